@@ -17,6 +17,8 @@ import { readOptions } from "./lib/check.ts";
 const USAGE = `usage: npm run chaos [-- options]
        npm run chaos -- nodes [--only <chain,…>] [--json]   endpoints with limits, on each chain that is known
        npm run chaos -- idle [--json]                       what agents without work take of free plans, in ten minutes
+       npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
+       npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)
@@ -47,20 +49,29 @@ const options = readOptions(USAGE, {
   ...{ full: flag, list: flag, json: flag },
 });
 const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
+const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
 /** What runs came to. */
 const tally = { faults: new Set<string>(), jobs: 0, settled: 0, wrongAccepted: 0, honestBondsLost: 0, stuck: 0 };
 const harm = (): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
 
 if (options.positionals[0] === "nodes") await tryNodes();
 else if (options.positionals[0] === "idle") await tellIdle();
-else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
+else if (options.positionals[0] === "cluster") {
+  const { tryCluster } = await import("../test/chaos/cluster/cluster.ts");
+  const cluster = await tryCluster(Number(options.jobs ?? 200), first, say);
+  console.log(JSON.stringify({ cluster }));
+  process.exitCode = cluster.paid === cluster.jobs && cluster.doubleVotes === 0 && cluster.speedup8over1 >= 6 ? 0 : 1;
+} else if (options.positionals[0] === "standby") {
+  const standby = await (await import("../test/chaos/cluster/standby.ts")).tryStandby(options.only?.split(","));
+  console.log(JSON.stringify({ standby }));
+  process.exitCode = Object.values(standby).includes(false) ? 1 : 0;
+} else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
 else {
   const chosen = options.only?.split(",").map((name) => {
     const found = faults.find((fault) => fault.name === name);
     if (found === undefined) throw new QuorateError("CHAOS_FAULT", `There is no fault "${name}": --list shows them.`);
     return found;
   });
-  const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
   let failed = 0;
   for (let seed = first; seed < first + (options.full ? 5 : 1); seed += 1) {
     try {

@@ -10,7 +10,7 @@ import { commandLine } from "./programs.ts";
 import { readManifest, root } from "./workspace.ts";
 
 /** Of the local market alone, since they load their own files or have parts for one platform; and what packages only try to load. */
-const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color)(\/|$)/;
+const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
 /** Node 20 has no SQLite. Commands that need it run with another Node, the others must load all the same. */
 const sqlite: Plugin = {
@@ -45,7 +45,7 @@ export async function buildCommand(target: string): Promise<void> {
     if (page.endsWith(".md")) keepLinks(join("docs", page), target, files);
   keepLinks("README.md", target, files);
   const dist = (name: string): string => join(target, "packages", name, "dist");
-  for (const name of ["cli", "proofs", "sandbox"]) rmSync(dist(name), { recursive: true, force: true });
+  for (const name of ["cli", "cluster", "proofs", "sandbox"]) rmSync(dist(name), { recursive: true, force: true });
   const place = (text: string, name: string, inside: string): string => {
     if (name === "cli" || name === "devnet") return text;
     const url = `new URL(${JSON.stringify(`../../${name}/dist/${inside}.js`)}, import.meta.url).href`;
@@ -61,6 +61,7 @@ export async function buildCommand(target: string): Promise<void> {
     ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
     ...(await alone("packages/sandbox/src/node/child.ts", sandbox)),
     ...(await alone("packages/proofs/src/prover/child.ts", prover)),
+    ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
     require.resolve(THREADS),
   ];
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));

@@ -43,7 +43,7 @@ const programs = {
   ),
 };
 /** Found in node_modules at run time: they load their own files, or are a compiler. */
-const external = /^(hardhat|@nomicfoundation|snarkjs|vite)(\/|$)/;
+const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)/;
 /** Modules of the local market look beside the bundle, the sandbox where its child is, others beside their source. */
 function place(sandbox: string, text: string, name: string, inside: string): string {
   if (name === "devnet") return text;

@@ -53,6 +53,7 @@ const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "n
   "integration sdk": { load: 0.4, isolation: "none" },
   "e2e queries": { load: 0.4 },
   "integration attacks": { load: 0.4, after: ["compile"] },
+  "integration cluster": { load: 0.5, isolation: "none" },
   "unit domain": { load: 0.4 },
   // Its programs have limits of time.
   "unit sandbox": { load: 0.9 },

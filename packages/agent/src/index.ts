@@ -1,6 +1,6 @@
 export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } from "@quorate/core";
 export { type Agent, type AgentPorts, type AgentStatus, createAgent, type JobPhase } from "./internal/agent.ts";
-export type { AnswerPhase, SandboxPort } from "./internal/answer.ts";
+export type { AnswerPhase, SandboxPort, WorkersPort } from "./internal/answer.ts";
 export { type Authorization, type ChainReader, createChainReader } from "./internal/chain-reader.ts";
 export { reportTime } from "./internal/committing.ts";
 export { type AgentConfig, agentConfigSchema } from "./internal/config.ts";
@@ -47,7 +47,7 @@ export { type Policy, policySchema } from "./internal/policy.ts";
 export { pricesOf } from "./internal/presence.ts";
 export { applyMessage, type Message, reduce } from "./internal/reduce.ts";
 export { type Duty, dutyOrder, turnOf } from "./internal/rotation.ts";
-export { type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
+export { agentHoldings, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
 export type {
   AgentState,
   BlockRef,
@@ -71,3 +71,4 @@ export {
   type FixedVote,
   type VoteGuard,
 } from "./internal/vote-guard.ts";
+export { type RunTasksOptions, runTasks } from "./internal/workers.ts";

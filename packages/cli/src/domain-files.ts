@@ -5,6 +5,7 @@ import * as z from "zod";
 import type { Context } from "./context.ts";
 import { queryMarketOf } from "./context.ts";
 import { parseFile } from "./json-file.ts";
+import { readWorkers } from "./workers-file.ts";
 import { writeWhole } from "./write-whole.ts";
 
 /**
@@ -130,6 +131,7 @@ export function domainConfigOf(context: Context): Readonly<Record<string, unknow
     rpcUrls: network.rpc,
     ...(network.rpcLimits === undefined ? {} : { rpcLimits: network.rpcLimits }),
     finality: { confirmations: network.confirmations },
+    workers: readWorkers(context.home),
     ...settings,
     dataDir: domainData(context.home),
   };

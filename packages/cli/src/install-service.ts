@@ -16,7 +16,7 @@ export type InstallOptions = { readonly print?: boolean; readonly force?: boolea
 /** A server of the command line that a service can keep running. */
 export type Server = {
   /** Group of commands whose `start` it is. */
-  readonly name: "provider" | "domain" | "relay";
+  readonly name: "provider" | "domain" | "relay" | "worker";
   /** Name of the key that it signs with, if any. */
   readonly key?: string;
   /** Options of its `start`. */

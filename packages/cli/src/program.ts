@@ -57,6 +57,15 @@ const groups: Readonly<Record<string, Group>> = {
     async () => (await import("./commands/network.ts")).networkCommand,
   ],
   relay: ["pass messages between users and providers", async () => (await import("./commands/relay.ts")).relayCommand],
+  worker: [
+    "add machines that compute for you",
+    async () => (await import("./commands/worker.ts")).workerCommand,
+    "node",
+  ],
+  migrate: [
+    "move your servers' data to PostgreSQL, or back",
+    async () => (await import("./commands/migrate.ts")).migrateCommand,
+  ],
   devnet: [
     "try everything here with test money",
     async () => (await import("./commands/devnet.ts")).devnetCommand,
@@ -76,7 +85,7 @@ const light: ReadonlySet<string> = new Set([
     "program list",
     "program show",
     "provider list",
-    ...["provider install", "domain install", "relay install"],
+    ...["provider install", "domain install", "relay install", "worker install"],
     "query verify",
     "check",
     "completion",

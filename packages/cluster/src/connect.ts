@@ -1,4 +1,4 @@
-import { Client, type ClientConfig } from "pg";
+import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
 
 /**
  * Connects to PostgreSQL with the TLS modes of `psql`: `require` encrypts and believes any certificate, `verify-full` checks it.
@@ -10,19 +10,45 @@ import { Client, type ClientConfig } from "pg";
  * @throws The client's error, whose message may repeat parts of the URL.
  */
 export async function connectPostgres(url: string, options: ClientConfig = {}): Promise<Client> {
+  const { Client } = await import("pg");
+  return await firstThatWorks(
+    url,
+    (config) => new Client({ ...config, ...options }),
+    (client) => client.connect(),
+  );
+}
+
+/**
+ * Opens connections as {@link connectPostgres} does, as many as are needed. One has worked when it returns.
+ *
+ * @param url `postgres://…`
+ * @param options Anything else that the pool takes.
+ */
+export async function openPool(url: string, options: PoolConfig = {}): Promise<Pool> {
+  const { Pool } = await import("pg");
+  const make = (config: ClientConfig): Pool =>
+    new Pool({ ...config, query_timeout: 30_000, ...options }).on("connect", (client) => client.on("error", () => {}));
+  return await firstThatWorks(url, make, (pool) => pool.query("SELECT 1"));
+}
+
+async function firstThatWorks<T extends { on(event: "error", listener: () => void): unknown; end(): Promise<void> }>(
+  url: string,
+  make: (config: ClientConfig) => T,
+  attempt: (made: T) => Promise<unknown>,
+): Promise<T> {
   const mode = new URL(url).searchParams.get("sslmode") ?? "";
-  const client = new Client({
+  const made = make({
     connectionTimeoutMillis: 15_000,
-    ...options,
+    keepAlive: true,
     connectionString: /^(prefer|require|verify-ca)$/.test(mode) ? `${url}&uselibpqcompat=true` : url,
   });
-  client.on("error", () => {});
+  made.on("error", () => {});
   try {
-    await client.connect();
-    return client;
+    await attempt(made);
+    return made;
   } catch (error) {
-    await client.end().catch(() => {});
+    await made.end().catch(() => {});
     if (mode !== "prefer" || !/not support SSL/.test((error as Error).message)) throw error;
-    return connectPostgres(url.replace("sslmode=prefer", "sslmode=disable"), options);
+    return firstThatWorks(url.replace("sslmode=prefer", "sslmode=disable"), make, attempt);
   }
 }

@@ -8,7 +8,7 @@ import { FatalError } from "./errors.ts";
 import { MIN_MESSAGE_BYTES, pad, unpad } from "./padding.ts";
 
 /** What a sealed message is for; part of the HPKE `info`. */
-export type SealPurpose = "key-wrap" | "offer" | "result" | "question" | "consent" | "subject" | "handover";
+export type SealPurpose = "key-wrap" | "offer" | "result" | "question" | "consent" | "subject" | "handover" | "task";
 
 /** X25519 keys. */
 export type EncryptionKeyPair = {

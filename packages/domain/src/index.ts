@@ -9,6 +9,7 @@ export {
   parseDomainConfig,
 } from "./internal/config.ts";
 export type { Dataset, Identity } from "./internal/context.ts";
+export { domainHoldings } from "./internal/context.ts";
 export type { Domain, DomainStatus, DomainStep } from "./internal/domain.ts";
 export type { RowProblem } from "./internal/import/mapper.ts";
 export { type ImportMapping, importMappingSchema } from "./internal/import/mapping.ts";
@@ -35,3 +36,4 @@ export type { AuditLogEntry, RegisteredSubject, StateSummary } from "./internal/
 export { signDomainProfile } from "./internal/profile.ts";
 export type { QuestionPhase } from "./internal/questions.ts";
 export { type RunDomainPorts, runDomain } from "./internal/run-domain.ts";
+export { proofTasks } from "./internal/workers.ts";

@@ -7,3 +7,4 @@ export {
   relayConfigSchema,
 } from "./config.ts";
 export { type RunningRelay, runRelay, type StartRelayOptions, startRelay } from "./relay.ts";
+export { relayHoldings } from "./storage.ts";

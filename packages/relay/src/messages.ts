@@ -43,6 +43,8 @@ export type MessageStore = {
   page(topic: Hex, after: Cursor | undefined, nowS: number): StoredPage;
   /** Removes what has expired, at most so many; returns how many were removed. */
   removeExpired(nowS: number, most: number): number;
+  /** Tells readers of what has been stored since they were last told, by whichever process. */
+  announce(): void;
   /** Live messages and their bytes. */
   totals(): { items: number; bytes: number };
 };
@@ -87,6 +89,7 @@ export function openMessages(
   const expired = db.prepare(
     "DELETE FROM messages WHERE seq IN (SELECT seq FROM messages WHERE expiry <= ? ORDER BY expiry LIMIT ?)",
   );
+  const topicsAfter = db.prepare("SELECT topic FROM messages NOT INDEXED WHERE seq > ?");
   const usage = usageReader(db);
   const admit = createAdmission(db, limits);
   const name = db.prepare("INSERT INTO named (account, scope, until) VALUES (?, ?, ?) ON CONFLICT DO NOTHING");
@@ -139,14 +142,12 @@ export function openMessages(
     queue = queue.slice(MAX_BATCH);
     if (queue.length > 0) setImmediate(flush);
     const results: (() => void)[] = [];
-    const topics = new Set<Hex>();
     try {
       db.exec("BEGIN IMMEDIATE");
       for (const waiting of batch) {
         try {
           const posted = store(waiting);
           results.push(() => waiting.resolve(posted));
-          if (!posted.duplicate) topics.add(waiting.envelope.topic);
         } catch (error) {
           results.push(() => waiting.reject(error));
         }
@@ -157,8 +158,13 @@ export function openMessages(
       for (const waiting of batch) waiting.reject(error);
       return;
     }
-    last = readLast();
     for (const answer of results) answer();
+    announce();
+  }
+
+  function announce(): void {
+    const topics = new Set(topicsAfter.all(last).map(({ topic }) => topic as Hex));
+    last = readLast();
     if (topics.size > 0) onStored(topics);
   }
 
@@ -177,6 +183,7 @@ export function openMessages(
 
   return {
     find,
+    announce,
     post: (delivery) =>
       new Promise((resolve, reject) => {
         queue.push({ ...delivery, resolve, reject });

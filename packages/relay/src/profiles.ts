@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { Address, Hex, MarketDomain } from "@quorate/core";
-import { hasShare } from "@quorate/service";
+import { hasShare, inTransaction } from "@quorate/service";
 import {
   encodePresence,
   encodeProfile,
@@ -126,34 +126,39 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
         `It is not signed by ${statement.provider} or by an agent of its profile, for a market of this relay.`,
       );
     }
-    const latest = select.get(provider) as Row | undefined;
+    const isKept = inTransaction(db, () => {
+      const latest = select.get(provider) as Row | undefined;
+      if (latest?.digest !== row.digest) return false;
+      if ((latestOf(latest) ?? -1) > statement.createdAt) throw relayError("OUTDATED", "A newer one is here.");
+      keep(provider);
+      return true;
+    });
     // the profile changed while the signature was checked: its agents may be others now
-    if (latest?.digest !== row.digest) return keepStatement(statement, { markets, nowS }, verify, latestOf, keep);
-    if ((latestOf(latest) ?? -1) > statement.createdAt) throw relayError("OUTDATED", "A newer one is here.");
-    keep(provider);
+    if (!isKept) await keepStatement(statement, { markets, nowS }, verify, latestOf, keep);
   }
 
   const store: ProfileStore = {
-    put: (profile, digest, source, trusted) => {
-      const provider = profile.provider.toLowerCase();
-      const known = select.get(provider) as Row | undefined;
-      if (known?.digest === digest) return false;
-      if (known !== undefined && known.created_at >= profile.createdAt) {
-        throw relayError(
-          "OUTDATED",
-          `A profile of ${profile.provider} from ${known.created_at} is here; this one is from ${profile.createdAt}. Sign a new one.`,
-        );
-      }
-      if (known === undefined) admit(source, trusted);
-      const json = JSON.stringify(encodeProfile(profile));
-      upsert.run(provider, digest, profile.createdAt, profile.expiry, source, trusted ? 1 : 0, json);
-      const speakers = [profile.provider, ...profile.body.agents].map((key) => key.toLowerCase());
-      const isOfOther = (json: string | null | undefined): boolean =>
-        json != null && !speakers.includes((JSON.parse(json) as { sender: string }).sender);
-      if (isOfOther(known?.presence)) dropPresence.run(provider);
-      if (isOfOther(known?.terms)) dropTerms.run(provider);
-      return true;
-    },
+    put: (profile, digest, source, trusted) =>
+      inTransaction(db, () => {
+        const provider = profile.provider.toLowerCase();
+        const known = select.get(provider) as Row | undefined;
+        if (known?.digest === digest) return false;
+        if (known !== undefined && known.created_at >= profile.createdAt) {
+          throw relayError(
+            "OUTDATED",
+            `A profile of ${profile.provider} from ${known.created_at} is here; this one is from ${profile.createdAt}. Sign a new one.`,
+          );
+        }
+        if (known === undefined) admit(source, trusted);
+        const json = JSON.stringify(encodeProfile(profile));
+        upsert.run(provider, digest, profile.createdAt, profile.expiry, source, trusted ? 1 : 0, json);
+        const speakers = [profile.provider, ...profile.body.agents].map((key) => key.toLowerCase());
+        const isOfOther = (json: string | null | undefined): boolean =>
+          json != null && !speakers.includes((JSON.parse(json) as { sender: string }).sender);
+        if (isOfOther(known?.presence)) dropPresence.run(provider);
+        if (isOfOther(known?.terms)) dropTerms.run(provider);
+        return true;
+      }),
     putPresence: (presence, markets, nowS) =>
       keepStatement(
         presence,

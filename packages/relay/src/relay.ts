@@ -1,18 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { type Clock, type Logger, silentLogger, systemClock, unixSeconds, untilAborted } from "@quorate/core";
-import { createBudget, createSourceOf, listenHttp, openDatabase } from "@quorate/service";
+import { createBudget, createSourceOf, listenHttp } from "@quorate/service";
 import { openBlocks } from "./blocks.ts";
-import { type Collected, openCollector, openWithReserve } from "./collector.ts";
+import { type Collected, openCollector } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
 import { createApp } from "./http/app.ts";
 import type { RelayContext } from "./http/context.ts";
 import { openMessages } from "./messages.ts";
 import { createRelayMetrics } from "./metrics.ts";
 import { openProfiles } from "./profiles.ts";
-import { migrations } from "./schema.ts";
+import { openStorage, reserveOf, type Storage } from "./storage.ts";
 import { createStreams } from "./streams.ts";
 
 /** Version that a relay tells its clients. */
@@ -48,27 +47,22 @@ export async function startRelay(options: StartRelayOptions): Promise<RunningRel
   const { clock = systemClock, logger = silentLogger, ...input } = options;
   const config = parseRelayConfig(input);
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
-  const db = openWithReserve(reserveOf(config), () =>
-    openDatabase(join(config.dataDir, "relay.sqlite"), { migrations: [...migrations] }),
-  );
+  const storage = await openStorage(config.dataDir, logger);
   try {
-    return await listen(db, config, clock, logger);
+    return await listen(storage, config, clock, logger);
   } catch (error) {
-    db.close();
+    await storage.close();
     throw error;
   }
 }
 
-function reserveOf({ dataDir }: Pick<RelayContext["config"], "dataDir">): string {
-  return join(dataDir, "reserve");
-}
-
 async function listen(
-  db: DatabaseSync,
+  storage: Storage,
   config: RelayContext["config"],
   clock: Clock,
   logger: Logger,
 ): Promise<RunningRelay> {
+  const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
   const limits = { ...config.limits, strangerShare };
   const streams = createStreams(limits);
@@ -78,8 +72,9 @@ async function listen(
     (topics) => streams.ring(topics),
     () => unixSeconds(clock),
   );
+  storage.onUpdate(messages.announce);
   const profiles = openProfiles(db, limits);
-  const blocks = await openBlocks(db, join(config.dataDir, "blocks"), limits);
+  const blocks = openBlocks(storage, limits);
   const metrics = createRelayMetrics(() => {
     const [ofMessages, ofBlocks] = [messages.totals(), blocks.totals()];
     return {
@@ -92,7 +87,7 @@ async function listen(
     };
   });
   const { collect, isFull } = await openCollector(
-    reserveOf(config),
+    reserveOf(config.dataDir),
     async (most) => {
       const nowS = unixSeconds(clock);
       return {
@@ -110,6 +105,7 @@ async function listen(
     messages,
     profiles,
     blocks,
+    refresh: storage.refresh,
     streams,
     metrics,
     clock,
@@ -120,7 +116,11 @@ async function listen(
     isTrusted: (account) => trusted.has(account.toLowerCase()),
   };
 
-  const app = createApp(context, () => (streams.closed ? "closing" : isFull() ? "full" : undefined));
+  const app = createApp(context, () => {
+    if (streams.closed) return "closing";
+    if (!storage.isConnected()) return "away";
+    return isFull() ? "full" : undefined;
+  });
   const { connections, connectionsPerSource } = limits;
   const server = await listenHttp(app, {
     host: config.host,
@@ -143,7 +143,7 @@ async function listen(
     streams.close();
     await server.close();
     await collecting;
-    db.close();
+    await storage.close();
     logger.info("relay_closed", { url });
   }
   logger.info("relay_listening", { url, markets: config.markets.length, dataDir: config.dataDir });

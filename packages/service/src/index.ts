@@ -2,7 +2,7 @@ export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
 export { type BackupManifest, backupState, restoreState } from "./database/backup.ts";
 export { emptyLog } from "./database/empty-log.ts";
-export { lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
+export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
 export { type Children, createChildren } from "./host/children.ts";
 export { type CheckResult, type HealthOptions, type HealthServer, startHealthServer } from "./host/health.ts";
 export { createLogger, type LoggerOptions, type LogLevel, limitInfo } from "./host/logger.ts";
@@ -24,7 +24,7 @@ export { type Budget, createBudget, createPlaces, hasShare, type Places, type Sh
 export { decodeState, encodeState } from "./journal/codec.ts";
 export { createJournal, type Journal, type JournalOptions, type JournalRecord } from "./journal/journal.ts";
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";
-export { writeSecretFile } from "./keystore/files.ts";
+export { replaceSecretFile, writeSecretFile } from "./keystore/files.ts";
 export { type CreateKeystoreOptions, createKeystore, loadKeystore } from "./keystore/keystore.ts";
 export { createOutbox } from "./outbox/outbox.ts";
 export { type GasCost, type OutboxOutlook, readGasCosts, readOutbox, type WaitingCall } from "./outbox/outlook.ts";

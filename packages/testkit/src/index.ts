@@ -9,3 +9,5 @@ export * from "./parsers.ts";
 export * from "./postgres.ts";
 export * from "./random.ts";
 export * from "./rpc-node.ts";
+export * from "./sqlite-dump.ts";
+export * from "./tcp-link.ts";

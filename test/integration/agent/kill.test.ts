@@ -3,11 +3,11 @@
  * finishes its jobs. The steps are read from the reducer: one without a kill here fails the last test.
  *
  * The killer stands outside: it reads the journal's table beside the running agent, and kills when a step appears.
+ *
+ * `npm run chaos -- standby` plays the same with two agents on PostgreSQL, whose leader is killed, frozen or cut off.
  */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { after, before, describe, it } from "node:test";
@@ -17,112 +17,84 @@ import { Flag, type Hex, JobStatus, Outcome, Verdict } from "@quorate/core";
 import { until } from "@quorate/testkit";
 import { getAbiItem } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { currentPrograms } from "../../../scripts/lib/programs.ts";
 import { startLocalAgent } from "./in-process.ts";
+import { Machines, type Mishap } from "./machines.ts";
 import { patiently, patientWindows, TestMarket, type TestProvider } from "./market.ts";
 
 /** Steps at which an agent was killed, over all scenarios. */
 const killed = new Set<string>();
 
-const program = join(await currentPrograms(), "agent", "agent-process.js");
+const { STANDBY_DATABASE: url, STANDBY_MISHAP: mishap = "kill" } = process.env;
 
 /** An agent process that is killed at each of some steps, once, and started again until it is disposed. */
 class Victim implements AsyncDisposable {
   readonly steps: Set<string>;
   readonly seen: string[] = [];
   readonly #market: TestMarket;
-  readonly #dataDir: string;
-  readonly #logFile: string;
-  readonly #config: string;
-  readonly #key: Hex;
-  #child: ChildProcess | undefined;
+  readonly #machines: Machines;
   #isOver = false;
   readonly #watching: Promise<void>;
   readonly #jobId: Hex;
 
-  constructor(
+  static async start(
     market: TestMarket,
     name: string,
     { provider, key }: { readonly provider: TestProvider; readonly key: Hex },
     jobId: Hex,
     steps: readonly string[],
     policy: Record<string, unknown> = {},
-  ) {
+  ): Promise<Victim> {
+    const config = market.agentConfig(provider.account.address, policy);
+    const database = url === undefined ? undefined : { url, failoverSeconds: 3 };
+    return new Victim(
+      market,
+      await Machines.start({ path: join(market.dir, name), key, config, database }),
+      jobId,
+      steps,
+    );
+  }
+
+  private constructor(market: TestMarket, machines: Machines, jobId: Hex, steps: readonly string[]) {
     this.#jobId = jobId;
     this.#market = market;
-    this.#key = key;
+    this.#machines = machines;
     this.steps = new Set(steps);
-    this.#dataDir = join(market.dir, name);
-    mkdirSync(this.#dataDir);
-    this.#logFile = join(market.dir, `${name}.log`);
-    this.#config = join(market.dir, `${name}.json`);
-    const config = {
-      ...market.domain,
-      provider: provider.account.address,
-      rpcUrls: [market.anvil.url],
-      relays: [market.relayUrl],
-      dataDir: this.#dataDir,
-      policy: market.policy(policy),
-      pollIntervalMs: 250,
-    };
-    writeFileSync(this.#config, JSON.stringify(config));
-    this.#start();
     this.#watching = this.#watch();
   }
 
   get log(): string {
-    return readFileSync(this.#logFile, "utf8");
-  }
-
-  #start(): void {
-    appendFileSync(this.#logFile, "--- started\n");
-    const child = spawn(process.execPath, [program, this.#config], {
-      env: { ...process.env, AGENT_KEY: this.#key },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    for (const stream of [child.stdout, child.stderr])
-      stream.on("data", (chunk) => appendFileSync(this.#logFile, chunk));
-    this.#child = child;
-  }
-
-  async #kill(): Promise<void> {
-    const child = this.#child;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill("SIGKILL");
-    await once(child, "exit");
+    return readFileSync(this.#machines.logFile, "utf8");
   }
 
   async #watch(): Promise<void> {
     let last = 0;
-    let db: DatabaseSync | undefined;
-    while (!this.#isOver) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
-      const child = this.#child;
-      if (child !== undefined && (child.exitCode !== null || child.signalCode === "SIGABRT"))
-        throw new Error(`the agent ended by itself with ${child.exitCode}:\n${this.log.slice(-3000)}`);
-      let rows: Record<string, unknown>[];
+    const open = new Map<string, DatabaseSync>();
+    const newSteps = (folder: string): Record<string, unknown>[] => {
       try {
-        db ??= new DatabaseSync(join(this.#dataDir, "agent.db"), { readOnly: true });
-        rows = db
+        const db = open.get(folder) ?? new DatabaseSync(join(folder, "agent.db"), { readOnly: true });
+        open.set(folder, db);
+        return db
           .prepare("SELECT seq, step FROM journal WHERE seq > ? AND job_id = ? ORDER BY seq")
           .all(last, this.#jobId);
       } catch {
         // The agent has not made its tables yet.
-        db?.close();
-        db = undefined;
-        continue;
+        open.get(folder)?.close();
+        open.delete(folder);
+        return [];
       }
-      for (const { seq, step } of rows) {
+    };
+    while (!this.#isOver) {
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      if (this.#machines.hasCrashed) throw new Error(`an agent ended by itself:\n${this.log.slice(-3000)}`);
+      for (const { seq, step } of this.#machines.folders.map(newSteps).find((rows) => rows.length > 0) ?? []) {
         last = seq as number;
         this.seen.push(step as string);
         if (!this.steps.delete(step as string)) continue;
-        await this.#kill();
+        await this.#machines.strike(mishap as Mishap, step as string);
         killed.add(step as string);
-        appendFileSync(this.#logFile, `--- killed at ${step}\n`);
-        this.#start();
       }
     }
-    db?.close();
+    for (const db of open.values()) db.close();
   }
 
   /** Waits until the journal has a step. */
@@ -148,33 +120,18 @@ class Victim implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isOver = true;
-    await this.#watching;
-    await this.#kill();
+    await this.#watching.finally(() => this.#machines[Symbol.asyncDispose]());
   }
 
   /** Every commitment that this provider ever signed for a job, wherever it shows. */
   async commitmentsOf(jobId: Hex, provider: string): Promise<string[]> {
     const own = provider.toLowerCase();
-    const carried = (await this.#market.relays.list(jobId)).flatMap((envelope) =>
-      (envelope.kind === "commitment" || envelope.kind === "set-commitment") &&
-      envelope.body.provider.toLowerCase() === own
-        ? [envelope.body.commitment]
-        : [],
-    );
     const facts = await this.#market.facts(jobId);
     const place = facts?.terms.places.findIndex((candidate) => candidate.provider.toLowerCase() === own);
     const placed = facts?.commitments.filter((commitment) => commitment.place === place) ?? [];
-    const db = new DatabaseSync(join(this.#dataDir, "votes.db"), { readOnly: true });
-    const fixed = db.prepare("SELECT commitment FROM votes WHERE job_id = ?").all(jobId);
-    db.close();
     assert.equal(placed.length, 1, "one commitment of the provider is on chain");
-    return [
-      ...new Set([
-        ...carried,
-        ...placed.map(({ commitment }) => commitment),
-        ...fixed.map((row) => row.commitment as string),
-      ]),
-    ];
+    const elsewhere = await this.#market.votesOf(jobId, provider, this.#machines.folders);
+    return [...new Set([...elsewhere, ...placed.map(({ commitment }) => commitment)])];
   }
 }
 
@@ -211,7 +168,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const places = [0, 1, 2];
     const turns = { commitments: { places, first: 0 }, openings: { places, first: 0 } };
     const job = await market.request(patientWindows, turns);
-    await using victim = new Victim(
+    await using victim = await Victim.start(
       market,
       "carrier",
       newbie,
@@ -263,7 +220,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     );
     /** It waits half a window for a carrier, before it sends anything itself. */
     const passHalfOfWindow = (): Promise<unknown> => market.anvil.rpc("evm_increaseTime", window / 2);
-    await using victim = new Victim(
+    await using victim = await Victim.start(
       market,
       "alone",
       newbie,
@@ -308,7 +265,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const newbie = await newcomer();
     const { provider } = newbie;
     const job = await market.request({ ...patientWindows, spares: 1 });
-    await using victim = new Victim(
+    await using victim = await Victim.start(
       market,
       "decliner",
       newbie,
@@ -338,7 +295,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       openings: { places, first: 0 },
     };
     const job = await market.request({ ...patientWindows, spares: 1 }, turns);
-    await using victim = new Victim(market, "spare", newbie, job.jobId, [
+    await using victim = await Victim.start(market, "spare", newbie, job.jobId, [
       "transaction-handed-over/promote",
       "chain-fact/SparePromoted",
       "transaction-ended/promote",
@@ -387,7 +344,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       "chain-fact/CommitmentSetPlaced",
       "transaction-ended/reveal-set",
     ];
-    await using victim = new Victim(fork, "forked", newbie, job.jobId, steps, deep);
+    await using victim = await Victim.start(fork, "forked", newbie, job.jobId, steps, deep);
     await fork.open(job, [provider, ...others]);
     const [{ blockNumber: openedIn } = { blockNumber: 0n }] = await fork.anvil.public.getLogs({
       address: fork.domain.market,

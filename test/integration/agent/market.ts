@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { jobMarketArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
 import { type Duty, dutyOrder, factEvents } from "@quorate/agent";
@@ -35,12 +36,10 @@ import {
   type SignedOffer,
   sealAad,
   sealTo,
-  silentLogger,
   statusAt,
-  systemClock,
   typedDomain,
 } from "@quorate/core";
-import { startRelay } from "@quorate/relay";
+import { type RelayConfigInput, type RunningRelay, startRelay } from "@quorate/relay";
 import { newestEngine } from "@quorate/sandbox";
 import { buildPackage, buildRequest, until } from "@quorate/testkit";
 import { createRelayClient, openOffer, REQUESTS_TOPIC, type RelayClient, sealOffer, signEnvelope } from "@quorate/wire";
@@ -84,7 +83,9 @@ export class TestMarket implements AsyncDisposable {
   /** One transaction of a key at a time: nonces come from the node. */
   #sending: Promise<unknown> = Promise.resolve();
 
-  static async start(): Promise<TestMarket> {
+  static async start(
+    relayOf: (config: RelayConfigInput) => Promise<Pick<RunningRelay, "url" | "close">> = startRelay,
+  ): Promise<TestMarket> {
     const anvil = await startAnvil();
     try {
       await anvil.rpc("evm_setAutomine", true);
@@ -107,12 +108,10 @@ export class TestMarket implements AsyncDisposable {
       const token = await deployed(testTokenArtifact, ["Test", "TST", 6]);
       const domain = { chainId: 31337, market };
       const dir = mkdtempSync(join(tmpdir(), "quorate-agent-"));
-      const relay = await startRelay({
+      const relay = await relayOf({
         dataDir: join(dir, "relay"),
         markets: [domain],
         port: 0,
-        clock: systemClock,
-        logger: silentLogger,
         // All actors of the test share one address.
         limits: { sourceShare: 100, writesPerMinute: 100_000, uploadsPerMinute: 100_000, readsPerMinute: 1_000_000 },
       });
@@ -166,6 +165,32 @@ export class TestMarket implements AsyncDisposable {
       retentionSeconds: 20,
       ...changes,
     };
+  }
+
+  /** Settings of an agent's process, but for its folder. */
+  agentConfig(provider: Address, policy: Record<string, unknown>): object {
+    return {
+      ...this.domain,
+      provider,
+      rpcUrls: [this.anvil.url],
+      relays: [this.relayUrl],
+      policy: this.policy(policy),
+      pollIntervalMs: 250,
+    };
+  }
+
+  /** Commitments of a provider for a job, as the relay and the folders of its agents show them. */
+  async votesOf(jobId: Hex, provider: string, folders: readonly string[]): Promise<readonly string[]> {
+    const carried = (await this.relays.list(jobId)).flatMap(({ kind, body }) =>
+      (kind === "commitment" || kind === "set-commitment") && body.provider.toLowerCase() === provider.toLowerCase()
+        ? [body.commitment]
+        : [],
+    );
+    const fixed = folders.flatMap((folder) => {
+      using db = new DatabaseSync(join(folder, "votes.db"), { readOnly: true, timeout: 5_000 });
+      return db.prepare("SELECT commitment FROM votes WHERE job_id = ?").all(jobId);
+    });
+    return [...carried, ...fixed.map((row) => row.commitment as string)];
   }
 
   /** Sends a call and waits until it is mined. */
@@ -278,6 +303,29 @@ export class TestMarket implements AsyncDisposable {
     providers: readonly TestProvider[],
     { spares = 0, keyFor }: { spares?: number; keyFor?: (place: number) => Uint8Array } = {},
   ): Promise<void> {
+    await this.send(this.requester, "open", [job.request, spares, await this.#offers(job, providers, keyFor)]);
+  }
+
+  /** Opens jobs at once, without waiting for a block between them. */
+  async openAll(jobs: readonly TestJob[], providers: readonly TestProvider[]): Promise<void> {
+    const calls = [];
+    for (const job of jobs) calls.push([job.request, 0, await this.#offers(job, providers)] as const);
+    const wallet = createWalletClient({ account: this.requester, chain: localChain, transport: http(this.anvil.url) });
+    const first = await this.anvil.public.getTransactionCount(this.requester);
+    const open = { address: this.domain.market, abi: jobMarketAbi, functionName: "open", gas: 1_000_000n } as const;
+    const hashes = await Promise.all(
+      calls.map((args, index) => wallet.writeContract({ ...open, args, nonce: first + index })),
+    );
+    for (const hash of hashes)
+      if ((await this.anvil.public.waitForTransactionReceipt({ hash })).status !== "success")
+        throw new Error("open reverted");
+  }
+
+  async #offers(
+    job: TestJob,
+    providers: readonly TestProvider[],
+    keyFor?: (place: number) => Uint8Array,
+  ): Promise<SignedOffer[]> {
     const offers = new Map<string, SignedOffer>();
     const everybody = providers.map(({ account }) => account.address.toLowerCase());
     await until(
@@ -291,7 +339,7 @@ export class TestMarket implements AsyncDisposable {
       },
       { timeoutMs: 120_000, everyMs: 200, what: "offers of every provider" },
     );
-    const chosen = await Promise.all(
+    return await Promise.all(
       everybody.map(async (provider, place) => {
         const offer = offers.get(provider) as SignedOffer;
         const aad = sealAad({ jobId: job.jobId, provider: offer.provider, ...this.domain });
@@ -300,7 +348,6 @@ export class TestMarket implements AsyncDisposable {
         return { ...offer, keyWrap: hex(wrap) };
       }),
     );
-    await this.send(this.requester, "open", [job.request, spares, chosen]);
   }
 
   /** A provider without an agent offers by hand; returns when the relay has it. */

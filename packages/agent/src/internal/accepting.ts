@@ -1,4 +1,4 @@
-import type { Hex, JobFacts } from "@quorate/core";
+import type { Hex, JobFacts, Requirements } from "@quorate/core";
 import { judgePanel } from "./judge-panel.ts";
 import { gasMoneyFor } from "./judge-request.ts";
 import type { PerformPorts } from "./perform-ports.ts";
@@ -27,17 +27,32 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
 export const UNKNOWN_OFFER =
   "The job was opened with another offer of this provider than the one in this folder. The folder is an older copy, or another computer runs this provider: if so, stop one.";
 
-/** Whether the sandbox would come to this job too late, if every job before it takes its whole wall time. */
-function overloaded(ports: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
-  const wallSeconds = (candidate: JobState): number => (candidate.requirements?.limits.wallTimeMs ?? 0) / 1000;
-  const ahead = [...ports.state().jobs.values()].filter((other) => {
-    if (other.jobId === job.jobId || other.vote !== undefined || other.panel?.stays !== true) return false;
-    const otherFacts = factsOf(other);
-    return otherFacts !== undefined && otherFacts.settled === undefined && otherFacts.openedAt <= facts.openedAt;
+function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
+  const { requirements } = job;
+  const earlier = [...state().jobs.values()].filter(
+    (other) => other.jobId !== job.jobId && (factsOf(other)?.openedAt ?? 0) <= facts.openedAt,
+  );
+  const slots = (requirements && workers?.slots(requirements)) ?? policy.maxConcurrentJobs;
+  return backlog(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
+}
+
+/** Says so if a job's turn would come too late, when every job before it takes its whole wall time. */
+export function backlog(
+  others: Iterable<JobState>,
+  slots: number,
+  job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
+): string | undefined {
+  if (slots === 0) return "no worker is there with the engine and the memory for it";
+  const wallSeconds = ({ requirements }: Pick<typeof job, "requirements">): number =>
+    (requirements?.limits.wallTimeMs ?? 0) / 1000;
+  const ahead = [...others].filter((other) => {
+    if (other.vote !== undefined || other.panel?.stays !== true) return false;
+    const facts = factsOf(other);
+    return facts !== undefined && facts.settled === undefined;
   });
-  const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / ports.policy.maxConcurrentJobs;
-  const available = facts.terms.commitWindow / 2;
-  if (ahead.length < ports.policy.maxConcurrentJobs || wait + wallSeconds(job) <= available) return undefined;
+  const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
+  const available = job.commitWindow / 2;
+  if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
   return `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s; half of the commit window is ${available} s`;
 }
 

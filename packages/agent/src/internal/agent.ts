@@ -17,7 +17,8 @@ import {
   untilAborted,
 } from "@quorate/core";
 import { type EnvelopeSigner, REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
-import type { SandboxPort } from "./answer.ts";
+import { backlog } from "./accepting.ts";
+import type { SandboxPort, WorkersPort } from "./answer.ts";
 import { type AgentEvent, type ChainReader, decodeAgentEvent } from "./chain-reader.ts";
 import type { Effect } from "./effect.ts";
 import { createEffectRunner, type EffectRunner } from "./effect-runner.ts";
@@ -65,6 +66,8 @@ export type AgentPorts = {
   readonly relays: RelayClient;
   readonly outbox: AgentOutbox;
   readonly sandbox: SandboxPort;
+  /** With them, the agent offers what they can bear, and `policy.maxConcurrentJobs` doesn't count. */
+  readonly workers?: WorkersPort | undefined;
   /** Keeps public files that several jobs name; without it relays are asked each time. */
   readonly sharedBlocks?: SharedBlocks;
   readonly clock: Clock;
@@ -620,6 +623,10 @@ class ProviderAgent implements Agent {
     // A new job would have to open on what is less than final.
     if (this.#standstill !== undefined)
       return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: this.#standstill }] };
+    const slots = this.#ports.workers?.slots(requirements);
+    const busy =
+      slots === undefined ? undefined : backlog(this.#state.jobs.values(), slots, { ...request, requirements });
+    if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
     const facts = await collectRequestFacts({
       request,
       requirements,

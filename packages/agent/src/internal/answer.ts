@@ -39,6 +39,37 @@ export type SandboxPort = {
   expect?(requirements: Requirements): ExpectedRun;
 };
 
+/** All that it takes to answer a job, wherever that is done. Plain data. */
+export type RunOrder = Pick<JobFacts["request"], "packageHash" | "contentHash" | "requirementsHash"> & {
+  readonly jobId: Hex;
+  readonly packageKey: Uint8Array;
+  /** What was offered for, where the journal has it. */
+  readonly requirements?: Requirements | undefined;
+  readonly maxPackageBytes: number;
+};
+
+/** Other machines that fetch and run packages in place of the agent's own sandbox. */
+export type WorkersPort = {
+  /** How many jobs with these requirements they run at a time. */
+  slots(requirements: Requirements): number;
+  /** The answer of one of them. */
+  answer(
+    order: RunOrder & { readonly requirements: Requirements },
+    ports: Pick<RunPorts, "onPhase" | "signal">,
+  ): Promise<ComputedAnswer>;
+};
+
+/** What fetches and runs a package. */
+type RunPorts = {
+  readonly relays: Pick<RelayClient, "getBlock">;
+  readonly sandbox: Pick<SandboxPort, "run" | "expect">;
+  readonly sharedBlocks?: SharedBlocks | undefined;
+  /** Waits for a free place in the sandbox; the returned function gives it back. */
+  readonly enter: (signal: AbortSignal) => Promise<() => void>;
+  readonly onPhase: (phase: AnswerPhase) => void;
+  readonly signal: AbortSignal;
+};
+
 /** The sandbox, ready for one package. */
 export type ExpectedRun = Pick<SandboxPort, "run"> & {
   /** Says that the package doesn't come. After a run it changes nothing. */
@@ -79,27 +110,19 @@ const LONGEST_PAUSE_MS = 10_000;
  * @param input Job, own place, key, ports.
  * @throws The signal's reason.
  */
-export async function computeAnswer(input: {
-  readonly facts: JobFacts;
-  readonly place: number;
-  readonly domain: MarketDomain;
-  /** Private half of the offer's key; undefined when it is lost. */
-  readonly privateKey: Hex | undefined;
-  readonly relays: RelayClient;
-  readonly sandbox: Pick<SandboxPort, "run" | "expect">;
-  /** What was offered for, where the journal has it. */
-  readonly requirements?: Requirements | undefined;
-  readonly maxPackageBytes: number;
-  readonly sharedBlocks?: SharedBlocks | undefined;
-  /** Waits for a free place in the sandbox; the returned function gives it back. */
-  readonly enter: (signal: AbortSignal) => Promise<() => void>;
-  readonly onPhase: (phase: AnswerPhase) => void;
-  readonly signal: AbortSignal;
-}): Promise<ComputedAnswer> {
-  const { facts, signal, onPhase } = input;
-  const { request, jobId } = facts;
-  let expected: ExpectedRun | undefined;
-  try {
+export function computeAnswer(
+  input: RunPorts &
+    Pick<RunOrder, "requirements" | "maxPackageBytes"> & {
+      readonly facts: JobFacts;
+      readonly place: number;
+      readonly domain: MarketDomain;
+      /** Private half of the offer's key; undefined when it is lost. */
+      readonly privateKey: Hex | undefined;
+      readonly workers?: WorkersPort | undefined;
+    },
+): Promise<ComputedAnswer> {
+  const { facts, signal, onPhase, workers, requirements, maxPackageBytes } = input;
+  return reporting(signal, async () => {
     onPhase("unwrapping");
     const packageKey = await unwrapKey(input);
     if (packageKey === undefined) {
@@ -107,27 +130,47 @@ export async function computeAnswer(input: {
       await untilAborted(signal);
       throw signal.reason;
     }
-    if (input.requirements !== undefined) expected = input.sandbox.expect?.(input.requirements);
+    const { packageHash, contentHash, requirementsHash } = facts.request;
+    const order = { jobId: facts.jobId, packageHash, contentHash, requirementsHash, packageKey, maxPackageBytes };
+    return workers === undefined || requirements === undefined
+      ? runOrder({ ...order, requirements }, input)
+      : workers.answer({ ...order, requirements }, input);
+  });
+}
+
+/**
+ * Fetches a package, opens it and runs it on this machine.
+ *
+ * @throws The signal's reason. All else becomes a report.
+ */
+export function runOrder(order: RunOrder, ports: RunPorts): Promise<ComputedAnswer> {
+  const { signal, onPhase, sandbox } = ports;
+  let expected: ExpectedRun | undefined;
+  return reporting(signal, async () => {
+    if (order.requirements !== undefined) expected = sandbox.expect?.(order.requirements);
     onPhase("fetching");
-    const pkg = await fetchPackage(input, packageKey);
+    const pkg = await fetchPackage(order, ports);
     signal.throwIfAborted();
-    const requirements = requirementsOf(pkg.manifest);
-    if (hashRequirements(requirements) !== request.requirementsHash)
+    if (hashRequirements(requirementsOf(pkg.manifest)) !== order.requirementsHash)
       throw new Reported(ReportCode.RequirementsExceeded, "the package's manifest is not the one that was offered for");
     onPhase("queued");
-    const leave = await input.enter(signal);
+    const leave = await ports.enter(signal);
     try {
       onPhase("running");
-      return answerOf(await (expected ?? input.sandbox).run(pkg, { signal }), packageKey, jobId);
+      return answerOf(await (expected ?? sandbox).run(pkg, { signal }), order.packageKey, order.jobId);
     } finally {
       leave();
     }
+  }).finally(() => expected?.end());
+}
+
+async function reporting(signal: AbortSignal, work: () => Promise<ComputedAnswer>): Promise<ComputedAnswer> {
+  try {
+    return await work();
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof Reported) return error.answer;
     return report(ReportCode.HostFailure, error instanceof Error ? error.message : String(error));
-  } finally {
-    expected?.end();
   }
 }
 
@@ -192,37 +235,27 @@ async function unwrapKey(input: {
   }
 }
 
-async function fetchPackage(
-  input: {
-    readonly facts: JobFacts;
-    readonly relays: RelayClient;
-    readonly maxPackageBytes: number;
-    readonly sharedBlocks?: SharedBlocks | undefined;
-    readonly signal: AbortSignal;
-  },
-  packageKey: Uint8Array,
-): Promise<Package> {
-  const { facts, relays, signal } = input;
-  const { packageHash, contentHash } = facts.request;
+async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: RunPorts): Promise<Package> {
+  const { packageHash, contentHash, packageKey, maxPackageBytes } = order;
   const rootBytes = await fetchBlock(relays, cidOfPackage(packageHash), signal);
   try {
     const root = readPackageRoot(packageHash, rootBytes);
-    if (root.totalBytes > input.maxPackageBytes)
+    if (root.totalBytes > maxPackageBytes)
       throw new Reported(
         ReportCode.RequirementsExceeded,
-        `the package has ${root.totalBytes} bytes, most is ${input.maxPackageBytes}`,
+        `the package has ${root.totalBytes} bytes, most is ${maxPackageBytes}`,
       );
     const leaves = await fetchAll(relays, root.leaves, signal);
     const pkg = openPackage({ packageHash, contentHash, root: rootBytes, leaves }, packageKey);
     const shared = Object.values(pkg.manifest.shared ?? {}).reduce((sum, { bytes }) => sum + bytes, 0);
-    if (root.totalBytes + shared > input.maxPackageBytes)
+    if (root.totalBytes + shared > maxPackageBytes)
       throw new Reported(
         ReportCode.RequirementsExceeded,
-        `the package has ${root.totalBytes + shared} bytes with its shared files, most is ${input.maxPackageBytes}`,
+        `the package has ${root.totalBytes + shared} bytes with its shared files, most is ${maxPackageBytes}`,
       );
     const getBlock = (cid: string): Promise<Uint8Array> => fetchBlock(relays, cid, signal);
     return await completePackage(pkg, (file) =>
-      readSharedFile(file, (cid) => input.sharedBlocks?.(cid, () => getBlock(cid)) ?? getBlock(cid)),
+      readSharedFile(file, (cid) => sharedBlocks?.(cid, () => getBlock(cid)) ?? getBlock(cid)),
     );
   } catch (error) {
     if (isQuorateError(error, "PACKAGE_MISMATCH") || isQuorateError(error, "PACKAGE_MALFORMED"))
@@ -231,7 +264,11 @@ async function fetchPackage(
   }
 }
 
-async function fetchAll(relays: RelayClient, cids: readonly string[], signal: AbortSignal): Promise<Uint8Array[]> {
+async function fetchAll(
+  relays: RunPorts["relays"],
+  cids: readonly string[],
+  signal: AbortSignal,
+): Promise<Uint8Array[]> {
   const blocks = new Array<Uint8Array>(cids.length);
   const queue = cids.entries();
   const worker = async (): Promise<void> => {
@@ -242,7 +279,7 @@ async function fetchAll(relays: RelayClient, cids: readonly string[], signal: Ab
 }
 
 /** Tries for as long as there is time: the requester may still be uploading. */
-async function fetchBlock(relays: RelayClient, cid: string, signal: AbortSignal): Promise<Uint8Array> {
+async function fetchBlock(relays: RunPorts["relays"], cid: string, signal: AbortSignal): Promise<Uint8Array> {
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
     try {
       return await relays.getBlock(cid, { signal });

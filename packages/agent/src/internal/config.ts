@@ -1,4 +1,5 @@
 import { CHAINS_PACE_MS } from "@quorate/chain";
+import { postgresSetting } from "@quorate/cluster";
 import { type Address, addressSetting, type NodeLimits, nodeLimitsSetting, urlSetting } from "@quorate/core";
 import { type Profile, profileSchema } from "@quorate/wire";
 import * as z from "zod";
@@ -28,6 +29,8 @@ export type AgentConfig = {
   readonly health?: { readonly host: string; readonly port: number } | undefined;
   /** How programs are kept apart from this machine. */
   readonly isolation: "process" | "bubblewrap";
+  /** Database of the workers that run its programs, `postgres://…`; it runs them itself when absent. */
+  readonly workers?: string | undefined;
   /** What the endpoints take at most, each of them; found out when absent. */
   readonly rpcLimits?: NodeLimits | undefined;
   /** Time between polls of the chain while there is work, milliseconds; {@link CHAINS_PACE_MS} leaves it to the chain. */
@@ -49,6 +52,7 @@ export const agentConfigSchema: z.ZodType<AgentConfig> = z.strictObject({
   policy: z.union([z.string().min(1), policySchema]),
   health: z.strictObject({ host: z.string().default("127.0.0.1"), port: z.int().min(0).max(65_535) }).optional(),
   isolation: z.enum(["process", "bubblewrap"]).default("process"),
+  workers: postgresSetting.optional(),
   rpcLimits: nodeLimitsSetting.optional(),
   pollIntervalMs: z.int().min(50).max(600_000).default(CHAINS_PACE_MS),
   profile: z

@@ -49,6 +49,7 @@ const passing: ReadonlySet<string> = new Set([
   "AGENT_NOT_AUTHORIZED",
   "FACTS_UNAVAILABLE",
   "FINALITY_STANDS_STILL",
+  "WORKERS_BUSY",
 ]);
 
 /** Requests remembered; strangers write them for free, so nothing may grow with them. */

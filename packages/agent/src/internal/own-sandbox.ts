@@ -41,7 +41,7 @@ export async function startOwnSandbox({
   retryMs = RETRY_MS,
 }: {
   readonly isolation: Isolation;
-  readonly limits: HostLimits;
+  readonly limits: Partial<HostLimits>;
   /** Folder for interpreters that are ready to start. */
   readonly keep?: string;
   /** Whether somebody has just made the trial. */

@@ -1,7 +1,7 @@
 import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
 import type { Outbox } from "@quorate/service";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
-import type { SandboxPort } from "./answer.ts";
+import type { SandboxPort, WorkersPort } from "./answer.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 import type { Policy } from "./policy.ts";
@@ -28,6 +28,7 @@ export type PerformPorts = {
   readonly relays: RelayClient;
   readonly outbox: AgentOutbox;
   readonly sandbox: SandboxPort;
+  readonly workers?: WorkersPort | undefined;
   /** Asks the relays each time when absent. */
   readonly sharedBlocks?: SharedBlocks | undefined;
   readonly places: Semaphore;

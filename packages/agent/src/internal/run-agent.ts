@@ -2,9 +2,10 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
 import { nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { connectWorkers, type Holdings, type StateFolder, type Workers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { createOutbox, type KeyAccount, loadKeystore, openDatabase } from "@quorate/service";
+import { createOutbox, type KeyAccount, loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { type Agent, createAgent } from "./agent.ts";
@@ -17,6 +18,7 @@ import { showPresence } from "./presence.ts";
 import { configError, parseConfig, type ReadConfig } from "./read-config.ts";
 import { serveHealth } from "./serve-health.ts";
 import { keepSharedBlocks } from "./shared-blocks.ts";
+import { runsOn } from "./workers.ts";
 
 /** Longest wait for a relay when health is asked for, milliseconds: one that hangs must not hide that others answer. */
 const HEALTH_RELAY_MS = 3_000;
@@ -34,12 +36,25 @@ export type RunAgentPorts = {
   readonly isHostTried?: boolean;
   readonly logger?: Logger;
   readonly clock?: Clock;
-  /** Called once, when the agent follows the chain's head. */
+  /** Called when another agent leads, and this one is ready to take over. */
+  readonly onStandby?: () => void;
+  /** Called when the agent follows the chain's head: once, and again whenever it takes the lead. */
   readonly onReady?: (agent: Agent, info: { readonly healthUrl?: string }) => void;
 };
 
+const FILES = { votes: "votes.db", journal: "agent.db" } as const;
+
 /**
- * Runs a provider's agent until aborted.
+ * What an agent stores, for moves to PostgreSQL and back.
+ *
+ * @param dataDir Folder of the agent.
+ */
+export function agentHoldings(dataDir: string): Holdings {
+  return { folder: dataDir, files: Object.values(FILES) };
+}
+
+/**
+ * Runs a provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent leads.
  *
  * @param input Configuration, checked by {@link agentConfigSchema}.
  * @param signal Ends it; whatever was under way goes on at the next start.
@@ -49,18 +64,34 @@ export type RunAgentPorts = {
  */
 export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAgentPorts = {}): Promise<void> {
   const config = await parseConfig(input);
-  const { logger = silentLogger, clock = systemClock } = ports;
+  const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await accountOf(config));
   checkKey(config, account);
+  mkdirSync(config.dataDir, { recursive: true, mode: 0o700 });
+  const workers = config.workers === undefined ? undefined : await connectWorkers({ url: config.workers, logger });
+  await whileLeading(config.dataDir, { signal, logger, onStandby }, (folder, term) =>
+    lead(config, { ...ports, account, folder, workers }, term),
+  ).finally(() => workers?.close());
+}
+
+async function lead(
+  config: ReadConfig,
+  ports: RunAgentPorts & {
+    readonly account: KeyAccount;
+    readonly folder: StateFolder;
+    readonly workers: Workers | undefined;
+  },
+  signal: AbortSignal,
+): Promise<void> {
+  const { account, folder, workers, logger = silentLogger, clock = systemClock } = ports;
   // Follows from the key: salts can be made again from a copy of the keystore alone.
   const secret = account.deriveSecret("agent");
   const { chainId, market, policy } = config;
   const domain = { chainId, market };
 
-  mkdirSync(config.dataDir, { recursive: true, mode: 0o700 });
   // The first lock decides: two agents on one folder could vote twice.
-  const votesDb = openDatabase(join(config.dataDir, "votes.db"));
-  const db = openDatabase(join(config.dataDir, "agent.db"));
+  const votesDb = folder.open(FILES.votes);
+  const db = folder.open(FILES.journal);
   const stop = new AbortController();
   const inner = AbortSignal.any([signal, stop.signal]);
   try {
@@ -70,7 +101,7 @@ export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAg
           isolation: config.isolation,
           limits: { wallTimeMs, memoryBytes, outputBytes },
           keep: join(config.dataDir, "programs"),
-          isTried: ports.isHostTried ?? false,
+          isTried: ports.isHostTried === true || workers !== undefined,
           logger,
           signal: inner,
         })
@@ -109,6 +140,7 @@ export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAg
         logger,
       }),
       sandbox: own.sandbox,
+      workers: workers && runsOn(workers, { urls: config.relays, domain }),
       sharedBlocks: keepSharedBlocks(join(config.dataDir, "shared")),
       clock,
       logger,
@@ -126,6 +158,7 @@ export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAg
         relays: createRelayClient({ urls: config.relays, domain, clock, signal: inner, timeoutMs: HEALTH_RELAY_MS }),
         account: account.address,
         problem: own.problem,
+        workers,
         logger,
         clock,
       },
@@ -144,8 +177,6 @@ export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAg
     await Promise.all([presence, gas]);
   } finally {
     stop.abort();
-    db.close();
-    votesDb.close();
   }
 }
 

@@ -1,4 +1,5 @@
 import { formatGasMoney, quorateErrorIn } from "@quorate/chain";
+import { type Workers, watchWorkers } from "@quorate/cluster";
 import type { Address, Clock, Logger } from "@quorate/core";
 import { createMetrics, startHealthServer } from "@quorate/service";
 import type { RelayClient } from "@quorate/wire";
@@ -29,6 +30,7 @@ export async function serveHealth(
     readonly relays: Pick<RelayClient, "status" | "clockBehindS">;
     readonly account: Address;
     readonly problem: OwnSandbox["problem"];
+    readonly workers?: Workers | undefined;
     readonly logger: Logger;
     readonly clock: Clock;
   },
@@ -58,6 +60,7 @@ export async function serveHealth(
     info: { name: "quorate-agent" },
     ready: {
       sandbox: () => ({ ok: problem() === undefined, detail: problem() ?? "programs can run" }),
+      ...(ports.workers && { workers: watchWorkers(ports.workers, metrics) }),
       chain: () => {
         const { caughtUp, lastBlockAt, head } = agent.status();
         // Either way: the clock may have been set back since.

@@ -42,6 +42,7 @@ export async function answer(
     privateKey: seed === undefined ? undefined : offerKeyPair(ports.secret, seed, jobId).privateKey,
     relays: ports.relays,
     sandbox: ports.sandbox,
+    workers: ports.workers,
     requirements: job.requirements,
     maxPackageBytes: ports.policy.limits.packageBytes,
     sharedBlocks: ports.sharedBlocks,

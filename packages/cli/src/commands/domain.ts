@@ -494,6 +494,7 @@ async function start(context: Context): Promise<void> {
   await runDomain(domainConfigOf(context), signal, {
     account: await context.account(agentKey),
     logger: createLogger({ level: "info", stream: process.stderr }),
+    onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
     onReady: ({ url, healthUrl }) =>
       output.result({ ready: true, pid: process.pid, url, healthUrl }, [
         `Answering at ${url}${healthUrl === undefined ? "" : `; health at ${healthUrl}/health`}. Ctrl-C ends it.`,

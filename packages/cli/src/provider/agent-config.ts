@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { Address } from "@quorate/core";
 import type { Context } from "../context.ts";
 import { policyFile, providerFolder, readProvider } from "../provider-files.ts";
+import { readWorkers } from "../workers-file.ts";
 
 /** Loaded when needed: a requester never runs an agent. */
 export function loadAgent(): Promise<typeof import("@quorate/agent")> {
@@ -31,6 +32,7 @@ export function agentConfig(
     relays: network.relays,
     dataDir: dataFolder(home),
     isolation,
+    workers: readWorkers(home),
     health,
     policy: policyFile(home),
     ...(profile === undefined ? {} : { profile }),

@@ -3,6 +3,7 @@ import type { Policy } from "@quorate/agent";
 import { loadPolicyFile } from "@quorate/service";
 import { policyFile } from "../provider-files.ts";
 import { typedSize } from "../units.ts";
+import { readWorkers } from "../workers-file.ts";
 import { loadAgent } from "./agent-config.ts";
 
 /** What a run takes beside the memory of its program: output, package and its process. */
@@ -16,6 +17,16 @@ function memoryHere(): number {
 }
 
 /**
+ * How many programs a machine has memory for at a time.
+ *
+ * @param memoryBytes - Of each.
+ * @param has - Bytes, as of {@link memoryProblem}.
+ */
+export function programsThatFit(memoryBytes: number, has: number = memoryHere()): number {
+  return Math.floor(has / (memoryBytes + BESIDE));
+}
+
+/**
  * Says so if a policy promises more memory than the machine has: a run that ends for that costs the bond of a seat.
  *
  * @param policy - What is taken.
@@ -25,8 +36,7 @@ export function memoryProblem(
   { limits: { memoryBytes }, maxConcurrentJobs }: Pick<Policy, "limits" | "maxConcurrentJobs">,
   has: number = memoryHere(),
 ): string | undefined {
-  const needed = maxConcurrentJobs * (memoryBytes + BESIDE);
-  if (needed <= has) return undefined;
+  if (maxConcurrentJobs <= programsThatFit(memoryBytes, has)) return undefined;
   return `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${typedSize(memoryBytes)} of memory each. This machine has ${typedSize(has)} in all, so a job may fail and cost its bond. Lower limits.memoryBytes or maxConcurrentJobs`;
 }
 
@@ -51,6 +61,7 @@ export function fitToMachine(policy: Policy, has: number = memoryHere()): Policy
  * @throws FatalError `POLICY_MISSING`, `POLICY_INVALID`
  */
 export async function memoryProblemOf(home: string): Promise<string | undefined> {
+  if (readWorkers(home) !== undefined) return undefined;
   const { policySchema } = await loadAgent();
   const problem = memoryProblem(await loadPolicyFile(policyFile(home), policySchema));
   return problem && `${problem} in ${policyFile(home)}`;

@@ -29,6 +29,10 @@ export async function start(context: Context): Promise<void> {
     await runAgent(config, signal, {
       account,
       logger: createLogger({ level: "info", stream: process.stderr }),
+      onStandby: () => {
+        noteRunning(home);
+        output.step("standing by: another agent leads, and this one takes over if it stops");
+      },
       onReady: (_agent, { healthUrl }) => {
         noteRunning(home, healthUrl);
         output.result({ ready: true, pid: process.pid, healthUrl }, [

@@ -9,6 +9,7 @@ import { keyAddress } from "../key-files.ts";
 import { policyFile, readProvider, readRunning } from "../provider-files.ts";
 import { chooseToken } from "../token.ts";
 import { formatDuration } from "../units.ts";
+import { readWorkers } from "../workers-file.ts";
 import { dataFolder, loadAgent } from "./agent-config.ts";
 import { readHealth } from "./run.ts";
 
@@ -53,9 +54,11 @@ export async function status(context: Context, options: { token?: string }): Pro
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
   const gasForDay =
     chain === undefined || policy === undefined ? undefined : gasMoneyOfDay(policy, gasOfDay, chain.gasPrice);
-  output.result({ provider, agent, running, health, ...facts, gasForDay, jobs, waiting }, [
+  const { lines, ...machines } = await readMachines(home, running !== undefined && running.healthUrl === undefined);
+  output.result({ provider, agent, running, health, ...machines, ...facts, gasForDay, jobs, waiting }, [
     `Agent     ${stands}`,
     `Provider  ${provider}`,
+    ...lines,
     `Jobs      ${open.length} under way, ${jobs.length - open.length} done${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
     ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${tellWaiting(call)}`),
     ...(chain === undefined
@@ -64,6 +67,19 @@ export async function status(context: Context, options: { token?: string }): Pro
         ]
       : tellChain(chain, agent, gasForDay)),
   ]);
+}
+
+/** Where the data is and who computes, unless both is this machine. */
+async function readMachines(home: string, isWaiting: boolean) {
+  const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster");
+  const [link, queue] = [readLink(dataFolder(home)), readWorkers(home)];
+  const database = link && databaseName(link.url);
+  const workers = queue === undefined ? undefined : await answerOf(listWorkers(queue));
+  const lines = [
+    database && `Data      in PostgreSQL at ${database}${isWaiting ? ". This agent stands by" : ""}`,
+    queue && `Workers   ${workers === undefined ? `no answer from ${databaseName(queue)}` : describeWorkers(workers)}`,
+  ];
+  return { database, workers, lines: lines.filter((line) => line !== undefined) };
 }
 
 /** A transaction that isn't through yet, and what can be done about it. */

@@ -20,6 +20,8 @@ export type ProverPort = {
     inputs: CircuitInputs,
     options: { readonly signal: AbortSignal },
   ): Promise<{ readonly proof: readonly bigint[]; readonly signals: readonly bigint[] }>;
+  /** Proofs that it makes at a time; one when absent. */
+  slots?(): number;
   /** Ends what it started. */
   close?(): Promise<void> | void;
 };
@@ -286,10 +288,15 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
   return {
     async step(signal) {
       let changed = false;
-      for (const question of questions.inPhase("asked")) {
-        signal.throwIfAborted();
-        if (isRested(question)) changed = (await prove(question, signal)) || changed;
-      }
+      const asked = questions.inPhase("asked").values();
+      const proveNext = async (): Promise<void> => {
+        for (const question of asked) {
+          signal.throwIfAborted();
+          if (isRested(question) && (await prove(question, signal))) changed = true;
+        }
+      };
+      for (const ended of await Promise.allSettled(Array.from({ length: prover.slots?.() ?? 1 }, proveNext)))
+        if (ended.status === "rejected") throw ended.reason;
       const proven = questions.inPhase("proven");
       for (const question of [...proven, ...questions.inPhase("expiring")]) {
         const item = question.outboxKey === undefined ? undefined : outbox.status(question.outboxKey);

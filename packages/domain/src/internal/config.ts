@@ -1,4 +1,5 @@
 import { CHAINS_PACE_MS } from "@quorate/chain";
+import { postgresSetting } from "@quorate/cluster";
 import {
   type Address,
   addressSetting,
@@ -108,6 +109,8 @@ export type DomainConfig = {
     /** Program that proves instead of snarkjs. */
     readonly executable?: string | undefined;
   };
+  /** Database of the workers that make its proofs, `postgres://…`; it makes them itself when absent. */
+  readonly workers?: string | undefined;
 };
 
 const address = addressSetting.transform((value): Address => getAddress(value.toLowerCase()));
@@ -219,6 +222,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
     })
     .default({ batch: false, reserveS: 30 }),
   refusalMs: z.int().min(0).max(60_000).default(1_000),
+  workers: postgresSetting.optional(),
   prover: z
     .strictObject({ artifactsDir: z.string().min(1).optional(), executable: z.string().min(1).optional() })
     .default({}),

@@ -1,7 +1,7 @@
-import { join } from "node:path";
+import { type Holdings, openFolder, type StateFolder } from "@quorate/cluster";
 import { type Address, FatalError, type Hex, type MarketDomain } from "@quorate/core";
 import { type DatasetDefinition, parseDatasetDefinition } from "@quorate/proofs";
-import { type KeyAccount, openDatabase, type StateDatabase } from "@quorate/service";
+import type { KeyAccount, StateDatabase } from "@quorate/service";
 import { migrations } from "./schema.ts";
 import type { State } from "./state.ts";
 import { upgradeState } from "./upgrade.ts";
@@ -18,6 +18,17 @@ export type Dataset = {
 /** Whose state it is. */
 export type Identity = MarketDomain & { readonly provider: Address };
 
+const FILE = "domain.db";
+
+/**
+ * What a data provider stores, for moves to PostgreSQL and back. Records travel encrypted, so no key is needed.
+ *
+ * @param dataDir Folder of the state.
+ */
+export function domainHoldings(dataDir: string): Holdings {
+  return { folder: dataDir, files: [FILE] };
+}
+
 /**
  * Opens the state of a domain provider under its lock. What is deleted is overwritten on the disk.
  *
@@ -26,16 +37,21 @@ export type Identity = MarketDomain & { readonly provider: Address };
  * @throws FatalError `ALREADY_RUNNING`, `STATE_KEY_WRONG`, `STATE_CORRUPT`.
  */
 export function openState(dataDir: string, account: KeyAccount): State {
-  const db = openDatabase(join(dataDir, "domain.db"), { migrations });
+  const folder = openFolder(dataDir);
   try {
-    db.exec("PRAGMA secure_delete = ON");
-    const vault = openVault(db, account);
-    upgradeState({ db, vault });
-    return { db, vault, close: () => db.close() };
+    return stateIn(folder, account);
   } catch (error) {
-    db.close();
+    folder.close();
     throw error;
   }
+}
+
+/** As {@link openState}, in a folder that this process has taken. */
+export function stateIn(folder: StateFolder, account: KeyAccount): State {
+  const db = folder.open(FILE, { migrations });
+  const vault = openVault(db, account);
+  upgradeState({ db, vault });
+  return { db, vault, close: () => folder.close() };
 }
 
 /**

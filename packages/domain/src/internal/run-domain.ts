@@ -1,5 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { formatGasMoney, nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { connectWorkers, type StateFolder, watchWorkers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core";
 import { createProver } from "@quorate/proofs/node";
 import {
@@ -15,7 +16,7 @@ import { serveAdmin } from "./admin.ts";
 import type { ProverPort } from "./answerer.ts";
 import { type ChainReader, createChainReader } from "./chain-reader.ts";
 import { type DomainConfig, domainConfigError, parseDomainConfig } from "./config.ts";
-import { openState } from "./context.ts";
+import { stateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createDomainApp, listen } from "./http.ts";
 import { registerDomainMetrics } from "./metrics.ts";
@@ -32,6 +33,7 @@ import {
 } from "./operations.ts";
 import { gasFor } from "./pledges.ts";
 import { assertProfile } from "./profile.ts";
+import { provesOn } from "./workers.ts";
 
 /** What may stand in for what {@link runDomain} makes itself. */
 export type RunDomainPorts = {
@@ -41,7 +43,9 @@ export type RunDomainPorts = {
   readonly prover?: ProverPort | undefined;
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
-  /** Called once, when the agent follows the chain's head and answers requests. */
+  /** Called when another agent leads, and this one is ready to take over. */
+  readonly onStandby?: (() => void) | undefined;
+  /** Called when the agent follows the chain's head and answers requests: once, and again whenever it takes the lead. */
   readonly onReady?:
     | ((info: { readonly url: string; readonly healthUrl?: string; readonly domain: Domain }) => void)
     | undefined;
@@ -58,7 +62,7 @@ export function clientsOf({ rpcUrls, rpcLimits: limits }: DomainConfig): readonl
 const STALE_MS = 120_000;
 
 /**
- * Runs a domain provider's agent until aborted.
+ * Runs a domain provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent leads.
  *
  * @param input Configuration, checked by `domainConfigSchema`.
  * @param signal Ends it; whatever was under way goes on at the next start.
@@ -69,18 +73,38 @@ const STALE_MS = 120_000;
 export async function runDomain(input: unknown, signal: AbortSignal, ports: RunDomainPorts = {}): Promise<void> {
   const settings = parseDomainConfig(input);
   await assertProfile(settings);
-  const { logger = silentLogger, clock = systemClock } = ports;
+  const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await accountOf(settings));
+  const prover = ports.prover ?? (await createProver({ ...settings.prover, logger }));
+  // A process that ends does not count as a reason for Node to wait.
+  const awake = setInterval(() => {}, 60_000);
+  await whileLeading(settings.dataDir, { signal, logger, onStandby }, (folder, term) =>
+    lead(settings, { ...ports, account, prover, folder }, term),
+  )
+    .finally(() => prover.close?.())
+    .finally(() => clearInterval(awake));
+}
+
+async function lead(
+  settings: DomainConfig,
+  ports: RunDomainPorts & { readonly account: KeyAccount; readonly prover: ProverPort; readonly folder: StateFolder },
+  signal: AbortSignal,
+): Promise<void> {
+  const { account, logger = silentLogger, clock = systemClock } = ports;
   const { chainId, market, provider, rpcLimits: limits } = settings;
   const metrics = createMetrics({ defaults: true });
   const closers: (() => unknown)[] = [];
   const stop = new AbortController();
   const inner = AbortSignal.any([signal, stop.signal]);
   try {
-    const state = openState(settings.dataDir, account);
-    closers.push(() => state.close());
-    const prover = ports.prover ?? (await createProver({ ...settings.prover, logger }));
-    closers.push(async () => prover.close?.());
+    const state = stateIn(ports.folder, account);
+    let { prover } = ports;
+    if (settings.workers !== undefined) {
+      const workers = await connectWorkers({ url: settings.workers, logger });
+      closers.push(() => workers.close());
+      watchWorkers(workers, metrics);
+      prover = provesOn(workers, prover, logger);
+    }
     const clients = clientsOf(settings);
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { pollIntervalMs } = await rhythmOf(chainId, sources, settings.pollIntervalMs, inner);
@@ -157,9 +181,7 @@ export async function runDomain(input: unknown, signal: AbortSignal, ports: RunD
     await running;
   } finally {
     stop.abort(new Error("the agent stops"));
-    // A process that ends does not count as a reason for Node to wait.
-    const awake = setInterval(() => {}, 1_000);
-    await closeAll(closers).finally(() => clearInterval(awake));
+    await closeAll(closers);
   }
 }
 

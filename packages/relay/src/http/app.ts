@@ -14,7 +14,7 @@ import { mountProfiles } from "./profiles.ts";
  * @param context Stores and ports.
  * @param troubleOf Why nothing is accepted now; undefined when all is well.
  */
-export function createApp(context: RelayContext, troubleOf: () => "closing" | "full" | undefined): Express {
+export function createApp(context: RelayContext, troubleOf: () => "closing" | "away" | "full" | undefined): Express {
   const app = express();
   app.disable("x-powered-by");
   app.set("etag", false);
@@ -37,6 +37,7 @@ export function createApp(context: RelayContext, troubleOf: () => "closing" | "f
     .get((_req, res) => {
       const trouble = troubleOf();
       if (trouble === "closing") throw relayError("RELAY_BUSY", "The relay is closing.");
+      if (trouble === "away") throw relayError("RELAY_BUSY", "The relay can't reach its database.");
       if (trouble === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
       res.set("Cache-Control", "no-store").json({ ok: true });
     })
@@ -56,6 +57,8 @@ export function createApp(context: RelayContext, troubleOf: () => "closing" | "f
       res.set("Cache-Control", "no-store").json({ name, version: context.version, markets, limits });
     })
     .all(methodNotAllowed("GET"));
+  // What one process has acknowledged, the next one behind the same address must know.
+  app.use((_req, _res, next) => context.refresh().then(() => next()));
   mountMessages(app, context);
   mountProfiles(app, context);
   mountBlocks(app, context);

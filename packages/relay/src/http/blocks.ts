@@ -106,13 +106,9 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
   if (isNotModified(req, cid)) return void blockHead(res, cid, undefined).status(304).end();
   if (req.method === "HEAD") return void blockHead(res, cid, size).end();
   spendRead(req, size, context);
-  const file = context.blocks.read(cid);
-  try {
-    // the file is opened before the answer begins, so that a lost file is an error and not a torn answer
-    await new Promise<void>((resolve, reject) => file.once("open", () => resolve()).once("error", reject));
-  } catch (cause) {
-    throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost. Upload it again.`, cause);
-  }
+  // Opened before the answer begins, so that a lost file is an error and not a torn answer.
+  const file = await context.blocks.read(cid);
+  if (file === undefined) throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost. Upload it again.`);
   try {
     await pipeline(file, blockHead(res, cid, size));
   } catch (error) {

@@ -12,7 +12,7 @@ export function emptyLog(db: DatabaseSync): boolean {
   const { timeout } = db.prepare("PRAGMA busy_timeout").get() as { timeout: number };
   db.exec("PRAGMA busy_timeout = 0");
   try {
-    return db.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.busy === 0;
+    return db.prepare("PRAGMA main.wal_checkpoint(TRUNCATE)").get()?.busy === 0;
   } finally {
     db.exec(`PRAGMA busy_timeout = ${timeout}`);
   }

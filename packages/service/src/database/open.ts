@@ -11,7 +11,12 @@ export type OpenDatabaseOptions = {
   readonly migrations?: readonly string[];
   /** Opens for reading beside a running process; takes no lock and changes nothing. */
   readonly readOnly?: boolean;
+  /** Opens a file that may be a working copy of data in PostgreSQL. Without it, such a file is refused. */
+  readonly openCopy?: (lock: DatabaseSync) => StateDatabase;
 };
+
+/** The table that makes a file a working copy: it says how far the copy has come. */
+export const COPY_TABLE = "quorate_copy";
 
 /** An open database that holds the lock of its file until it is closed. */
 export class StateDatabase extends DatabaseSync {
@@ -94,7 +99,8 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
   const lock = lockState(path);
   let db: StateDatabase | undefined;
   try {
-    db = new StateDatabase(path, lock, false);
+    db = options.openCopy?.(lock) ?? new StateDatabase(path, lock, false);
+    if (options.openCopy === undefined) refuseCopy(db);
     db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;");
     // Who names no schema, like a tool that copies the file, has no opinion on its version.
     if (options.migrations !== undefined) migrate(db, options.migrations);
@@ -102,10 +108,19 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
     emptyLog(db);
     return db;
   } catch (error) {
-    if (db === undefined) lock.close();
-    else db.close();
+    db?.close();
+    if (lock.isOpen) lock.close();
     throw explain(path, error);
   }
+}
+
+function refuseCopy(db: StateDatabase): void {
+  if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = ?").get(COPY_TABLE) === undefined) return;
+  throw new FatalError(
+    "STATE_IS_A_COPY",
+    `${db.path} is a copy of data in PostgreSQL, but the database.json beside it is gone. Copy that from another machine.`,
+    { docsPath: "guides/cluster.md" },
+  );
 }
 
 function migrate(db: StateDatabase, migrations: readonly string[]): void {

@@ -1,0 +1,107 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Bucket, Holdings, Moved } from "@quorate/cluster";
+import { FatalError } from "@quorate/core";
+import type { Command } from "commander";
+import { action } from "../action.ts";
+import type { Context } from "../context.ts";
+import { loadDomain } from "../domain-access.ts";
+import { domainData } from "../domain-files.ts";
+import { dataFolder, loadAgent } from "../provider/agent-config.ts";
+import { hasProvider } from "../provider-files.ts";
+import { parseDatabase } from "../workers-file.ts";
+
+type MigrateOptions = {
+  readonly to: string;
+  readonly data?: string;
+  readonly blocks?: string;
+  readonly name?: string;
+  readonly force?: boolean;
+};
+
+type Server = Holdings & { readonly server: "provider" | "data provider" | "relay" };
+
+/** `quorate migrate`: the data of a folder's servers, to PostgreSQL and back. */
+export function migrateCommand(command: Command): void {
+  command
+    .requiredOption("--to <where>", "postgres://user@host/database, or sqlite for the way back")
+    .option("--data <folder>", "move just this data folder (default: those of your provider, data provider and relay)")
+    .option(
+      "--blocks <url>",
+      "S3 bucket for a relay's blocks, with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION",
+    )
+    .option("--name <name>", "keeps it apart from other data in the same database")
+    .option("--force", "with --to sqlite: PostgreSQL is lost, so go on with this machine's copy")
+    .action(action(migrate));
+}
+
+async function migrate(context: Context, options: MigrateOptions): Promise<void> {
+  const { output, signal } = context;
+  const { databaseName, moveToPostgres, moveToSqlite } = await import("@quorate/cluster");
+  const { force, blocks, name } = options;
+  const url = options.to.toLowerCase() === "sqlite" ? undefined : await parseDatabase(options.to, "--to");
+  if (url === undefined ? (blocks ?? name) !== undefined : force === true)
+    throw new FatalError(
+      "USAGE_MIGRATE",
+      "--blocks and --name go with --to postgres://…, and --force with --to sqlite.",
+    );
+  const servers = await findServers(context.home, options.data);
+  if (blocks !== undefined && !servers.some(({ blobs }) => blobs !== undefined))
+    throw new FatalError(
+      "USAGE_MIGRATE",
+      "--blocks is for a relay, and there's none here. Name its folder with --data.",
+    );
+  const bucket = blocks === undefined ? undefined : bucketOf(blocks);
+  const place = url === undefined ? "SQLite" : `PostgreSQL at ${databaseName(url)}`;
+  const moved: (Partial<Moved> & Pick<Server, "server" | "folder">)[] = [];
+  for (const { server, ...holdings } of servers) {
+    output.progress(`moving the ${server}'s data`);
+    const counts = await (url === undefined
+      ? moveToSqlite(holdings, { force, signal })
+      : moveToPostgres(
+          holdings,
+          { url, name: name === undefined ? server : `${name} ${server}`, bucket: holdings.blobs && bucket },
+          signal,
+        ));
+    const what = `${counts?.rows} rows${holdings.blobs === undefined ? "" : ` and ${counts?.blobs} blocks`}`;
+    output.step(counts === undefined ? `the ${server}'s data was there already` : `moved ${what} of the ${server}`);
+    moved.push({ server, folder: holdings.folder, ...counts });
+  }
+  output.result({ to: url === undefined ? "sqlite" : databaseName(url), moved }, [
+    `Your data is in ${place}. Start your servers as usual.`,
+    url === undefined
+      ? "Delete the copies of this folder on other machines."
+      : "To add a machine, first copy this folder there with quorate backup and quorate restore.",
+  ]);
+}
+
+async function findServers(home: string, data: string | undefined): Promise<readonly Server[]> {
+  const [agent, domain, relay] = await Promise.all([loadAgent(), loadDomain(), import("@quorate/relay")]);
+  const all: readonly Server[] = [
+    { server: "provider", ...agent.agentHoldings(resolve(data ?? dataFolder(home))) },
+    { server: "data provider", ...domain.domainHoldings(resolve(data ?? domainData(home))) },
+    { server: "relay", ...relay.relayHoldings(resolve(data ?? join(home, "relay"))) },
+  ];
+  const found = all.filter(
+    ({ server, folder, files }) =>
+      files.some((file) => existsSync(join(folder, file))) ||
+      (server === "provider" && data === undefined && hasProvider(home)),
+  );
+  if (found.length > 0) return found;
+  throw new FatalError(
+    "STATE_MISSING",
+    `There's no data of a provider, a data provider or a relay in ${resolve(data ?? home)}. Start the server once, or name its folder with --data.`,
+  );
+}
+
+function bucketOf(url: string): Bucket {
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_REGION: region } = process.env;
+  if (!/^https?:\/\/[^@?#]+$/.test(url) || !URL.canParse(url))
+    throw new FatalError("USAGE_MIGRATE", "--blocks isn't valid: write it like https://s3.example.com/bucket.");
+  if (!accessKeyId || !secretAccessKey)
+    throw new FatalError(
+      "USAGE_MIGRATE",
+      "--blocks needs the bucket's keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+    );
+  return { url, region: region || "us-east-1", accessKeyId, secretAccessKey };
+}

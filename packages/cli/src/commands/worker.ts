@@ -1,0 +1,152 @@
+import { availableParallelism } from "node:os";
+import { join, resolve } from "node:path";
+import { FatalError } from "@quorate/core";
+import { createLogger } from "@quorate/service";
+import { type Command, Option } from "commander";
+import { action } from "../action.ts";
+import type { Context } from "../context.ts";
+import { loadDomain } from "../domain-access.ts";
+import { given } from "../given.ts";
+import { type InstallOptions, install, installCommand } from "../install-service.ts";
+import { loadAgent } from "../provider/agent-config.ts";
+import { programsThatFit } from "../provider/memory.ts";
+import { parseSize, parseWhole, typedSize } from "../units.ts";
+import { parseDatabase, readWorkers, writeWorkers } from "../workers-file.ts";
+
+type WorkerOptions = {
+  readonly database?: string;
+  readonly slots?: string;
+  readonly memory: string;
+  readonly isolation: "process" | "bubblewrap";
+  readonly prover?: string;
+  readonly provingKeys?: string;
+};
+
+const DATABASE = ["--database <url>", "postgres://… of the queue (default: the one from quorate worker use)"] as const;
+
+/** `quorate worker`: machines that compute for a provider or a data provider. */
+export function workerCommand(command: Command): void {
+  withSettings(command.command("start"))
+    .description("run programs and make proofs until Ctrl-C. The log is JSON on standard error")
+    .action(action(start));
+  withSettings(installCommand(command)).action(action(installWorker));
+  command
+    .command("use")
+    .argument("<database>", "postgres://… of the queue, or none")
+    .description("let your provider or data provider hand its work to workers")
+    .action(action(use));
+  command
+    .command("list")
+    .description("show the workers that are running")
+    .option(...DATABASE)
+    .action(action(list));
+}
+
+function withSettings(command: Command): Command {
+  const isolation = new Option("--isolation <mode>", "how programs are kept apart from this machine");
+  return command
+    .option(...DATABASE)
+    .option("--slots <number>", "tasks at a time (default: as many as cores and memory allow)")
+    .addOption(
+      new Option("--memory <size>", "most memory for one program")
+        .choices(["256MiB", "512MiB", "1GiB", "2GiB", "4GiB"])
+        .default("2GiB"),
+    )
+    .addOption(isolation.choices(["process", "bubblewrap"]).default("process"))
+    .option("--prover <file>", "program that makes proofs, such as rapidsnark")
+    .option("--proving-keys <folder>", "keys from a ceremony, the same as your data provider's");
+}
+
+async function databaseOf({ home }: Context, { database }: Pick<WorkerOptions, "database">): Promise<string> {
+  const url = database ?? readWorkers(home);
+  if (url !== undefined) return await parseDatabase(url, "The database");
+  throw new FatalError("USAGE_DATABASE", "Name the workers' database with --database postgres://user@host/database.");
+}
+
+/** A run that ends for lack of memory can cost a bond. */
+function sizeOf(options: WorkerOptions): { readonly slots: number; readonly memoryBytes: number } {
+  const memoryBytes = parseSize(options.memory, "--memory", 2 ** 32);
+  const fit = programsThatFit(memoryBytes);
+  const slots =
+    options.slots === undefined ? Math.min(availableParallelism(), fit) : parseWhole(options.slots, "--slots", 1, 256);
+  if (slots >= 1 && slots <= fit) return { slots, memoryBytes };
+  throw new FatalError(
+    "USAGE_MEMORY",
+    `This machine has room for ${fit} programs of ${typedSize(memoryBytes)} at a time. Lower --memory or --slots.`,
+  );
+}
+
+async function start(context: Context, options: WorkerOptions): Promise<void> {
+  const { home, output } = context;
+  const url = await databaseOf(context, options);
+  const { slots, memoryBytes } = sizeOf(options);
+  const [{ runWorker }, { runTasks }, { proofTasks }, { createProver }] = await Promise.all([
+    import("@quorate/cluster"),
+    loadAgent(),
+    loadDomain(),
+    import("@quorate/proofs/node"),
+  ]);
+  const logger = createLogger({ level: "info", stream: process.stderr });
+  const broken = new AbortController();
+  const signal = AbortSignal.any([context.signal, broken.signal]);
+  const onBroken = (problem: string): void =>
+    broken.abort(new FatalError("WORKER_BROKEN", `Programs can't run on this machine. ${problem}`));
+  const runs = await runTasks(
+    { cacheDir: join(home, "worker"), isolation: options.isolation, memoryBytes, logger, onBroken },
+    signal,
+  );
+  broken.signal.throwIfAborted();
+  const prover = await createProver({
+    executable: pathOf(options.prover),
+    artifactsDir: pathOf(options.provingKeys),
+    logger,
+  });
+  const onReady = (): void =>
+    output.result({ ready: true, pid: process.pid, slots, memoryBytes }, [
+      `Ready for work: ${slots} at a time, with up to ${typedSize(memoryBytes)} each. Press Ctrl-C to stop.`,
+    ]);
+  await runWorker({ url, slots, tasks: { ...runs, ...proofTasks(prover) }, logger, onReady }, signal).finally(() =>
+    prover.close(),
+  );
+  broken.signal.throwIfAborted();
+  output.step("stopped. Other workers take over what was running here");
+}
+
+const pathOf = (typed: string | undefined): string | undefined => typed && resolve(typed);
+
+async function installWorker(context: Context, options: WorkerOptions & InstallOptions): Promise<void> {
+  const { slots, memory, isolation, prover, provingKeys } = options;
+  const url = await databaseOf(context, options);
+  sizeOf(options);
+  const settings = given({ slots, memory, isolation, prover: pathOf(prover), "proving-keys": pathOf(provingKeys) });
+  const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  await install(context, { name: "worker", options: words }, options);
+  // Anybody can read a unit, and the URL may have a password.
+  if (options.print !== true && url !== readWorkers(context.home)) writeWorkers(context.home, url);
+}
+
+async function use(context: Context, database: string): Promise<void> {
+  const { home, output } = context;
+  if (database === "none") {
+    writeWorkers(home, undefined);
+    output.result({ database: null }, ["From its next start, your provider or data provider does its own work."]);
+    return;
+  }
+  const { databaseName, describeWorkers, listWorkers } = await import("@quorate/cluster");
+  const url = await databaseOf(context, { database });
+  const workers = await listWorkers(url);
+  writeWorkers(home, url);
+  output.result({ database: databaseName(url), workers: workers.length }, [
+    `From its next start, your provider or data provider hands its work to the workers at ${databaseName(url)}.`,
+    `Workers: ${describeWorkers(workers)}`,
+  ]);
+}
+
+async function list(context: Context, options: Pick<WorkerOptions, "database">): Promise<void> {
+  const { describeWorkers, listWorkers } = await import("@quorate/cluster");
+  const workers = await listWorkers(await databaseOf(context, options));
+  context.output.result({ workers }, [
+    ...workers.map(({ name, slots, busy }) => `${name}  ${busy} of ${slots} slots busy`),
+    `Workers: ${describeWorkers(workers)}`,
+  ]);
+}

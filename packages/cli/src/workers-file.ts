@@ -1,0 +1,51 @@
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { FatalError } from "@quorate/core";
+import { parseFile } from "./json-file.ts";
+import { writeWhole } from "./write-whole.ts";
+
+const fileOf = (home: string): string => join(home, "workers.json");
+
+/**
+ * The database through which this folder's servers and their workers meet, if there is one.
+ *
+ * @param home - State folder.
+ */
+export function readWorkers(home: string): string | undefined {
+  const file = fileOf(home);
+  if (!existsSync(file)) return undefined;
+  try {
+    const { database } = parseFile(file) as { readonly database?: unknown };
+    if (typeof database === "string") return database;
+  } catch {
+    // Said below, without a word of the file: it may have a password.
+  }
+  throw new FatalError("CONFIG_INVALID", `${file} doesn't name a database. Write it again with quorate worker use.`);
+}
+
+/**
+ * Keeps the workers' database where only the folder's owner can read it.
+ *
+ * @param home - State folder.
+ * @param database - Undefined forgets it.
+ */
+export function writeWorkers(home: string, database: string | undefined): void {
+  if (database === undefined) rmSync(fileOf(home), { force: true });
+  else writeWhole(fileOf(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
+}
+
+/**
+ * Checks a database's URL. The error doesn't repeat it.
+ *
+ * @param text - As typed.
+ * @param what - Where it was typed.
+ */
+export async function parseDatabase(text: string, what: string): Promise<string> {
+  const { postgresSetting } = await import("@quorate/cluster");
+  const [issue] = postgresSetting.safeParse(text).error?.issues ?? [];
+  if (issue === undefined) return text;
+  throw new FatalError(
+    "USAGE_DATABASE",
+    `${what} isn't valid: ${issue.message}. In a password, write # as %23, / as %2F and ? as %3F.`,
+  );
+}

@@ -1,0 +1,144 @@
+import { hostname } from "node:os";
+import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core";
+import { docsPath } from "../url.ts";
+import { Board, NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, unseal } from "./board.ts";
+
+/** A worker that is alive. */
+export type WorkerState = {
+  readonly name: string;
+  /** Kinds of task that it takes. */
+  readonly kinds: readonly string[];
+  /** Tasks that it does at a time. */
+  readonly slots: number;
+  /** Tasks that it has now. */
+  readonly busy: number;
+};
+
+/** The workers of a queue, for whoever has tasks. */
+export type Workers = {
+  /** As of a moment ago. None while the database is away. */
+  list(): readonly WorkerState[];
+  /** Tasks of a kind that they do at a time. */
+  slots(kind: string): number;
+  /**
+   * Has a task done, by another worker whenever one dies or fails. Waits for as long as there is none.
+   *
+   * @param input Plain data. Only the worker that takes the task can read it.
+   * @param options `queueMs` limits each wait for a free worker.
+   * @throws The signal's reason; a `TimeoutError` after `queueMs`; `TASK_FAILED` when several workers in a row didn't finish it.
+   */
+  run(
+    kind: string,
+    input: unknown,
+    options: { readonly signal: AbortSignal; readonly onTaken?: () => void; readonly queueMs?: number },
+  ): Promise<unknown>;
+  close(): Promise<void>;
+};
+
+/** A task that takes its worker down must not take all of them. */
+const MOST_ATTEMPTS = 5;
+const RETRY_MS = 1_000;
+
+const LIST = `SELECT name, kinds, slots, (SELECT count(*)::integer FROM quorate_work.task WHERE worker = member.id) AS busy
+  FROM quorate_work.member WHERE slots > 0 AND until > now() ORDER BY name`;
+
+/**
+ * The workers that are alive.
+ *
+ * @param url Database of the queue.
+ * @throws `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`
+ */
+export async function listWorkers(url: string): Promise<readonly WorkerState[]> {
+  const pool = await openTables(url);
+  return (await pool.query<WorkerState>(LIST).finally(() => pool.end())).rows;
+}
+
+/**
+ * Joins a queue to have tasks done. While its database is away, there are just no workers.
+ *
+ * @param options Database and logger.
+ * @throws `DATABASE_REFUSED`
+ */
+export async function connectWorkers(options: QueueOptions): Promise<Workers> {
+  const { logger } = options;
+  const board = new Board(options);
+  const closing = new AbortController();
+  let workers: readonly WorkerState[] = [];
+  const slots = (kind: string): number =>
+    workers.reduce((sum, each) => sum + (each.kinds.includes(kind) ? each.slots : 0), 0);
+  const look = async (): Promise<void> => {
+    let found: readonly WorkerState[] = [];
+    try {
+      await board.beat({ name: hostname(), kinds: [], slots: 0 });
+      found = await board.query<WorkerState>(LIST);
+    } finally {
+      if (found.length !== workers.length) logger.info("workers_changed", { workers: found.length });
+      workers = found;
+    }
+  };
+  await look().catch((error: unknown) =>
+    isQuorateError(error, "DATABASE_REFUSED") ? Promise.reject(error) : undefined,
+  );
+  const looking = board.repeat(look, closing.signal);
+
+  /** Undefined when no worker got as far as reading it. */
+  const attempt = async (
+    queued: AbortSignal,
+    ...[kind, input, { signal, onTaken }]: Parameters<Workers["run"]>
+  ): Promise<Outcome | undefined> => {
+    const id = crypto.randomUUID();
+    const { publicKey, privateKey } = generateEncryptionKeyPair();
+    try {
+      await board.query(
+        `WITH added AS (INSERT INTO quorate_work.task (id, asker, asker_key) VALUES ($1, $2, $3) RETURNING id)
+         SELECT ${QUEUE}.add_job($4, to_json(id), max_attempts => 1, job_key => id::text) FROM added`,
+        ...[id, board.id, publicKey, kind],
+      );
+      const workerKey = await board.until<Hex>(id, "worker_key", queued);
+      if (workerKey === undefined) return undefined;
+      onTaken?.();
+      await board.query(
+        `UPDATE quorate_work.task SET input = $2 WHERE id = $1 RETURNING ${NOTIFY}`,
+        id,
+        await seal(id, workerKey, input),
+      );
+      const output = await board.until<Uint8Array>(id, "output", signal);
+      return output === undefined
+        ? { failure: "the worker went away" }
+        : ((await unseal(id, privateKey, output)) as Outcome);
+    } catch (error) {
+      if (!isQuorateError(error, "DATABASE_UNREACHABLE")) throw error;
+      return undefined;
+    } finally {
+      await board.query(`DELETE FROM quorate_work.task WHERE id = $1 RETURNING ${NOTIFY}`, id).catch(() => {});
+    }
+  };
+
+  return {
+    list: () => workers,
+    slots,
+    async run(kind, input, running) {
+      const { signal, queueMs } = running;
+      for (let failures = 0; ; await pause(RETRY_MS, signal)) {
+        const queued = queueMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(queueMs)]);
+        while (slots(kind) === 0) await pause(RETRY_MS, queued);
+        const outcome = await attempt(queued, kind, input, running);
+        if (outcome === undefined) continue;
+        if ("value" in outcome) return outcome.value;
+        failures += 1;
+        logger.warn("task_not_finished", { kind, failures, reason: outcome.failure });
+        if (failures === MOST_ATTEMPTS)
+          throw new RetryableError(
+            "TASK_FAILED",
+            `Workers tried ${failures} times and didn't finish: ${outcome.failure}. Look at their logs.`,
+            { docsPath },
+          );
+      }
+    },
+    async close() {
+      closing.abort();
+      await looking;
+      await board.close();
+    },
+  };
+}

@@ -1,0 +1,180 @@
+// What askers and workers share beside graphile-worker's queue: who is there, and the tasks' sealed inputs and outputs.
+import { type Hex, type Logger, openSealed, pause, sealTo } from "@quorate/core";
+import { decodeState, encodeState } from "@quorate/service";
+import type { Client, Pool } from "pg";
+import { connectPostgres, openPool } from "../connect.ts";
+import { databaseError } from "../url.ts";
+
+/** Schema of graphile-worker's tables: an operator may have another queue in the same database. */
+export const QUEUE = "quorate_queue";
+
+/** Unlogged, so that they are in no log or backup. Askers write again what a crash of the server has emptied. */
+const schema = `
+BEGIN;
+SELECT pg_advisory_xact_lock(hashtext('quorate schema'));
+CREATE SCHEMA IF NOT EXISTS quorate_work;
+CREATE UNLOGGED TABLE IF NOT EXISTS quorate_work.member (
+  id uuid PRIMARY KEY, name text NOT NULL, kinds text[] NOT NULL, slots integer NOT NULL, until timestamptz NOT NULL
+);
+CREATE UNLOGGED TABLE IF NOT EXISTS quorate_work.task (
+  id uuid PRIMARY KEY,
+  asker uuid NOT NULL REFERENCES quorate_work.member ON DELETE CASCADE, asker_key text NOT NULL,
+  worker uuid REFERENCES quorate_work.member ON DELETE CASCADE, worker_key text,
+  input bytea, output bytea
+);
+COMMIT;`;
+
+/** Ends a statement that changes a task: wakes whoever waits for it. */
+export const NOTIFY = "pg_notify('quorate_task', id::text)";
+
+/** Settings of both sides of the queue. */
+export type QueueOptions = {
+  /** `postgres://…` */
+  readonly url: string;
+  readonly logger: Logger;
+  /** Silence after which others take this process for dead, milliseconds; 10 seconds by default. */
+  readonly leaseMs?: number | undefined;
+};
+
+/** What a member says of itself. An asker has no slots. */
+export type Offer = { readonly name: string; readonly kinds: readonly string[]; readonly slots: number };
+
+/** Connects and makes the tables. */
+export async function openTables(url: string): Promise<Pool> {
+  try {
+    const pool = await openPool(url, {
+      max: 4,
+      application_name: "quorate",
+      idle_in_transaction_session_timeout: 30_000,
+    });
+    await pool.query(schema).catch(async (error: unknown) => {
+      await pool.end();
+      throw error;
+    });
+    return pool;
+  } catch (error) {
+    throw databaseError(url, error);
+  }
+}
+
+/** A process at the board. When it's silent for too long it is removed, and its tasks with it. */
+export class Board {
+  readonly id: string = crypto.randomUUID();
+  readonly #options: QueueOptions;
+  readonly leaseMs: number;
+  readonly #waiting = new Map<string, () => void>();
+  #pool: Promise<Pool> | undefined;
+  #listener: Client | undefined;
+
+  constructor(options: QueueOptions) {
+    this.#options = options;
+    this.leaseMs = options.leaseMs ?? 10_000;
+  }
+
+  pool(): Promise<Pool> {
+    this.#pool ??= openTables(this.#options.url).catch((error: unknown) => {
+      this.#pool = undefined;
+      throw error;
+    });
+    return this.#pool;
+  }
+
+  /** @throws `DATABASE_UNREACHABLE`, `DATABASE_REFUSED` */
+  async query<Row>(text: string, ...values: readonly unknown[]): Promise<readonly Row[]> {
+    const asked = (await this.pool()).query(text, [...values]);
+    return (await asked.catch((error: unknown) => Promise.reject(databaseError(this.#options.url, error)))).rows;
+  }
+
+  /** Shows that this process is alive, and removes those that aren't. */
+  async beat({ name, kinds, slots }: Offer): Promise<void> {
+    await this.query(
+      `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))
+       ON CONFLICT (id) DO UPDATE SET kinds = excluded.kinds, slots = excluded.slots, until = excluded.until`,
+      ...[this.id, name, kinds, slots, this.leaseMs / 1_000],
+    );
+    await this.query("DELETE FROM quorate_work.member WHERE until < now()");
+    await this.#listen().catch(() => {});
+  }
+
+  /** Does something as often as a sign of life is due, until aborted. Logs when that begins and ceases to fail. */
+  async repeat(step: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { logger } = this.#options;
+    for (
+      let hasFailed = false;
+      await pause(this.leaseMs / 5, signal).then(
+        () => true,
+        () => false,
+      );
+    ) {
+      try {
+        await step();
+        if (hasFailed) logger.info("queue_back");
+        hasFailed = false;
+      } catch (error) {
+        if (!hasFailed) logger.error("queue_lost", { reason: (error as Error).message });
+        hasFailed = true;
+      }
+    }
+  }
+
+  /**
+   * Waits until a column of a task has a value, through outages too.
+   *
+   * @returns Undefined when the task is gone. Waiting for `NULL` waits for just that.
+   */
+  async until<T>(
+    task: string,
+    column: "worker_key" | "input" | "output" | "NULL",
+    signal: AbortSignal,
+  ): Promise<T | undefined> {
+    try {
+      for (;;) {
+        signal.throwIfAborted();
+        const changed = new AbortController();
+        this.#waiting.set(task, () => changed.abort());
+        const text = `SELECT ${column} AS value FROM quorate_work.task WHERE id = $1`;
+        const [row] = await this.query<{ value: T | null }>(text, task).catch(() => [{ value: null }]);
+        if (row?.value !== null) return row?.value;
+        // Notifications only make it quicker.
+        await pause(this.leaseMs / 5, AbortSignal.any([signal, changed.signal])).catch(() => {});
+      }
+    } finally {
+      this.#waiting.delete(task);
+    }
+  }
+
+  async close(): Promise<void> {
+    const pool = await this.#pool?.catch(() => undefined);
+    await pool?.query("DELETE FROM quorate_work.member WHERE id = $1", [this.id]).catch(() => {});
+    await Promise.all([this.#listener?.end(), pool?.end()]);
+  }
+
+  async #listen(): Promise<void> {
+    if (this.#listener !== undefined) return;
+    const listener = await connectPostgres(this.#options.url, { application_name: "quorate" });
+    this.#listener = listener;
+    listener.on("notification", ({ payload = "" }) => this.#waiting.get(payload)?.());
+    listener.on("end", () => {
+      this.#listener = undefined;
+    });
+    await listener.query("LISTEN quorate_task");
+  }
+}
+
+/** Encrypts plain data for a key that the other side has made for this task alone. */
+export function seal(task: string, recipient: Hex, value: unknown): Promise<Uint8Array> {
+  return sealTo({ recipient, purpose: "task", aad: Buffer.from(task), plaintext: Buffer.from(encodeState(value)) });
+}
+
+export async function unseal(task: string, privateKey: Hex, sealed: Uint8Array): Promise<unknown> {
+  const bytes = await openSealed({
+    privateKey,
+    purpose: "task",
+    aad: Buffer.from(task),
+    sealed: new Uint8Array(sealed),
+  });
+  return decodeState(new TextDecoder().decode(bytes));
+}
+
+/** What a worker says of a task. */
+export type Outcome = { readonly value: unknown } | { readonly failure: string };

@@ -1,0 +1,125 @@
+// Folders that one process at a time writes to: those of agents and data providers.
+import { join } from "node:path";
+import { isQuorateError, type Logger, pause, untilAborted } from "@quorate/core";
+import { emptyLog, type OpenDatabaseOptions, openDatabase, type StateDatabase } from "@quorate/service";
+import { databaseName } from "../url.ts";
+import { readSettledLink } from "./link.ts";
+import { Member } from "./member.ts";
+import { WorkingCopy } from "./working-copy.ts";
+
+/** The databases of a folder, wherever their data is kept. */
+export type StateFolder = {
+  /** Opens a file of the folder, as `openDatabase` does. */
+  open(file: string, options?: OpenDatabaseOptions): StateDatabase;
+  /** Closes what was opened, and lets another process lead. */
+  close(): void;
+};
+
+/** Pause between a standby's attempts to lead, milliseconds. */
+const STANDBY_MS = 500;
+/** Pause before the database is tried again, milliseconds. */
+export const RECONNECT_MS = 2_000;
+
+function folderOf(path: string, member?: Member): StateFolder {
+  const opened: StateDatabase[] = [];
+  return {
+    open(file, options) {
+      const db =
+        member === undefined
+          ? openDatabase(join(path, file), options)
+          : WorkingCopy.open(join(path, file), () => member.store(file), options);
+      opened.push(db);
+      return db;
+    },
+    close() {
+      for (const db of opened.splice(0)) db.close();
+      member?.session.close();
+    },
+  };
+}
+
+/**
+ * Takes a folder for a command that doesn't wait.
+ *
+ * @param path Folder with the database files.
+ * @throws `ALREADY_RUNNING` when another process leads; `DATABASE_UNREACHABLE`, `MOVE_UNFINISHED`, `STATE_MOVED`.
+ */
+export function openFolder(path: string): StateFolder {
+  const link = readSettledLink(path);
+  if (link === undefined) return folderOf(path);
+  const member = new Member(link);
+  try {
+    if (!member.tryLead()) throw member.busy();
+    return folderOf(path, member);
+  } catch (error) {
+    member.session.close();
+    throw error;
+  }
+}
+
+/**
+ * Runs a service on a folder. Where the data is in PostgreSQL, it stands by until it leads, and again whenever it has lost the lead.
+ *
+ * @param path Folder with the database files.
+ * @param options What ends it, and who is told when it begins to stand by.
+ * @param work The service. It gets a signal that also aborts when the lead is lost.
+ */
+export async function whileLeading(
+  path: string,
+  options: { readonly signal: AbortSignal; readonly logger: Logger; readonly onStandby?: (() => void) | undefined },
+  work: (folder: StateFolder, signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const { signal, logger } = options;
+  const link = readSettledLink(path);
+  if (link === undefined) {
+    const folder = folderOf(path);
+    return await work(folder, signal).finally(() => folder.close());
+  }
+  const database = databaseName(link.url);
+  while (!signal.aborted) {
+    const member = new Member(link);
+    const folder = folderOf(path, member);
+    const term = AbortSignal.any([signal, member.session.ended]);
+    try {
+      await Promise.race([member.session.settled, untilAborted(term)]);
+      signal.throwIfAborted();
+      if (!member.tryLead()) {
+        await standBy(path, member, term, () => {
+          logger.info("standing_by", { database });
+          options.onStandby?.();
+        });
+      }
+      logger.info("leading", { database });
+      await work(folder, term);
+      term.throwIfAborted();
+      return;
+    } catch (error) {
+      if (signal.aborted) return;
+      if (member.session.isOpen || isQuorateError(error, "DATABASE_REFUSED")) throw error;
+      logger.error("database_lost", { database, reason: (error as Error).message });
+    } finally {
+      folder.close();
+    }
+    await pause(RECONNECT_MS, signal).catch(() => {});
+  }
+}
+
+/** Follows the leader's writes until it's gone, so that there's nothing left to read then. */
+async function standBy(path: string, member: Member, signal: AbortSignal, onReady: () => void): Promise<void> {
+  const copies: WorkingCopy[] = [];
+  try {
+    for (const file of member.files()) {
+      const copy = WorkingCopy.open(join(path, file), () => member.store(file));
+      // Secrets that the leader has deleted must not live on here.
+      copy.onUpdate = () => emptyLog(copy);
+      copies.push(copy);
+    }
+    onReady();
+    do {
+      for (const copy of copies) copy.catchUp();
+      await pause(STANDBY_MS, signal);
+    } while (!member.tryLead());
+  } finally {
+    for (const copy of copies) copy.close();
+  }
+}

@@ -1,0 +1,98 @@
+import { FatalError } from "@quorate/core";
+import { databaseName, docsPath } from "../url.ts";
+import type { Link } from "./link.ts";
+import { Session } from "./session.ts";
+import type { Store } from "./store.ts";
+
+/** First half of the advisory locks of folders: "Quor". */
+const LOCKS = 0x51756f72;
+
+type Folder = { readonly lock: number; readonly takenBy: string | null };
+
+/**
+ * One process among those that share a folder's data. It leads while its session holds an advisory lock. It writes through that same
+ * session, and only to stores that name it as their leader: a write after the lock is gone fails either way.
+ */
+export class Member {
+  readonly session: Session;
+  readonly #link: Link;
+  readonly #stores = new Map<string, number>();
+  #leader: string | undefined;
+
+  constructor(link: Link, onNotified?: () => void) {
+    this.#link = link;
+    this.session = new Session(link.url, link.failoverSeconds * 1_000, onNotified);
+  }
+
+  /** The folder as the database knows it, if it does. */
+  find(): Folder | undefined {
+    if (this.session.query("SELECT WHERE to_regclass('quorate.folder') IS NOT NULL").length === 0) return undefined;
+    return this.session.query<Folder>('SELECT lock, taken_by AS "takenBy" FROM quorate.folder WHERE id = $1', [
+      this.#link.id,
+    ])[0];
+  }
+
+  /** Takes the lead unless somebody who is alive has it. */
+  tryLead(): boolean {
+    if (!this.#tryLock("pg_try_advisory_lock")) return false;
+    this.#leader = crypto.randomUUID();
+    this.session.query("UPDATE quorate.store SET leader = $1 WHERE folder = $2", [this.#leader, this.#link.id]);
+    return true;
+  }
+
+  /** Joins those who take turns at writing, unless somebody leads. */
+  tryShare(): boolean {
+    return this.#tryLock("pg_try_advisory_lock_shared");
+  }
+
+  /** Names of the database files. */
+  files(): readonly string[] {
+    const stores = this.session.query<{ id: number; file: string }>(
+      "SELECT id, file FROM quorate.store WHERE folder = $1 ORDER BY id",
+      [this.#link.id],
+    );
+    for (const { id, file } of stores) this.#stores.set(file, id);
+    return stores.map(({ file }) => file);
+  }
+
+  store(file: string): Store {
+    if (!this.#stores.has(file) && !this.files().includes(file)) throw this.#missing();
+    return { session: this.session, id: this.#stores.get(file) as number, leader: this.#leader };
+  }
+
+  /** For whoever didn't get the lock. */
+  busy(): FatalError {
+    return new FatalError(
+      "ALREADY_RUNNING",
+      `Another process uses this data in PostgreSQL at ${databaseName(this.#link.url)}. Run the command on the machine that leads, or stop all machines first.`,
+      { docsPath },
+    );
+  }
+
+  #tryLock(take: string): boolean {
+    const folder = this.find();
+    if (folder === undefined) throw this.#missing();
+    if (folder.takenBy !== null)
+      throw new FatalError(
+        "STATE_MOVED",
+        "This data was moved back to SQLite on another machine, and this folder is an old copy. Use that machine.",
+        { docsPath },
+      );
+    // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's clock.
+    this.session.query(
+      `SELECT pg_terminate_backend(pid, 2000) FROM pg_locks JOIN pg_stat_activity USING (pid)
+       WHERE locktype = 'advisory' AND datname = current_database() AND (classid, objid, objsubid) = ($1, $2, 2)
+         AND wait_event_type = 'Client' AND state_change < now() - make_interval(secs => $3)`,
+      [LOCKS, folder.lock, this.#link.failoverSeconds],
+    );
+    return this.session.query(`SELECT WHERE ${take}($1, $2)`, [LOCKS, folder.lock]).length > 0;
+  }
+
+  #missing(): FatalError {
+    return new FatalError(
+      "DATABASE_EMPTY",
+      `PostgreSQL at ${databaseName(this.#link.url)} doesn't have this folder's data. Check the URL in database.json. If the data is lost, quorate migrate --to sqlite --force goes on with this machine's copy.`,
+      { docsPath: `${docsPath}#if-postgresql-is-lost` },
+    );
+  }
+}

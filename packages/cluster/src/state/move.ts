@@ -1,0 +1,257 @@
+// Moves a folder's data to PostgreSQL and back. Until `database.json` says that a move has ended, nobody uses the folder, and every step
+// can be done again.
+import { hash } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
+import { FatalError } from "@quorate/core";
+import { inTransaction, openDatabase, replaceSecretFile, StateDatabase } from "@quorate/service";
+import { databaseName, docsPath } from "../url.ts";
+import { type Blobs, inBucket, openBlobs } from "./blobs.ts";
+import { type Bucket, type Link, linkFile, readLink, unfinished } from "./link.ts";
+import { Member } from "./member.ts";
+import { schema } from "./schema.ts";
+import { forget, LONG_MS, readHead, readSince, type Store, writeCommit } from "./store.ts";
+import { type Row, Tables } from "./tables.ts";
+import { WorkingCopy } from "./working-copy.ts";
+
+/** What a service stores. */
+export type Holdings = {
+  readonly folder: string;
+  /** Names of its database files. */
+  readonly files: readonly string[];
+  /** What lies beside them, and the names of that by the first database. */
+  readonly blobs?: { readonly local: Blobs; names(db: DatabaseSync): readonly string[] };
+};
+
+/** Where data goes. */
+export type Destination = {
+  readonly url: string;
+  /** Tells it from others in the same database. */
+  readonly name: string;
+  readonly bucket?: Bucket | undefined;
+};
+
+/** What a move came to; undefined stands for data that was there already. */
+export type Moved = { readonly rows: number; readonly blobs: number };
+
+/** Blobs that travel at the same time. */
+const AT_ONCE = 4;
+
+/**
+ * Moves data to PostgreSQL, and reads it back to compare. The database files stay, as working copies.
+ *
+ * @param holdings Of a service that doesn't run.
+ * @param destination Database, name, bucket.
+ * @param signal Stops it half-way.
+ * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`, `BUCKET_REFUSED`, `MOVE_CONFLICT`, `MOVE_DIFFERS`.
+ */
+export async function moveToPostgres(
+  holdings: Holdings,
+  { url, name, bucket }: Destination,
+  signal?: AbortSignal,
+): Promise<Moved | undefined> {
+  const { folder, files, blobs } = holdings;
+  const before = readLink(folder);
+  if (before?.moving !== undefined && before.moving !== "there") throw unfinished(folder, before);
+  const isThere = before !== undefined && before.moving === undefined;
+  if (isThere && (databaseName(before.url) !== databaseName(url) || (bucket && bucket.url !== before.bucket?.url)))
+    throw conflict(
+      `The data of ${folder} is in PostgreSQL at ${databaseName(before.url)} already. To move it elsewhere, first run quorate migrate --to sqlite.`,
+    );
+  if (isThere) return undefined;
+  const link: Link = { url, id: before?.id ?? crypto.randomUUID(), failoverSeconds: 10, bucket };
+  return await withMember(link, (member) =>
+    withFiles(holdings, async (databases) => {
+      if (before === undefined && databases.some((db) => new Tables(db).position() !== undefined))
+        throw conflict(
+          `${folder} is a copy of data in PostgreSQL, but its database.json is gone. Copy that from another machine.`,
+        );
+      await checkDestination(member, link, name);
+      await writeLink(folder, { ...link, moving: "there" });
+      const { session } = member;
+      session.query(
+        "INSERT INTO quorate.folder (id, name) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET name = $2, taken_by = NULL",
+        [link.id, name],
+      );
+      session.query("INSERT INTO quorate.store (folder, file) SELECT $1, unnest($2::text[]) ON CONFLICT DO NOTHING", [
+        link.id,
+        files,
+      ]);
+      if (!member.tryLead()) throw member.busy();
+      const rows = databases.reduce((sum, db, index) => sum + upload(db, member.store(files[index] as string)), 0);
+      const names = blobs?.names(databases[0] as DatabaseSync) ?? [];
+      const copied = blobs ? await withBlobs(link, (remote) => copyBlobs(names, blobs.local, remote, signal)) : 0;
+      signal?.throwIfAborted();
+      await writeLink(folder, link);
+      for (const blob of names) await blobs?.local.remove(blob);
+      return { rows, blobs: copied };
+    }),
+  );
+}
+
+/**
+ * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then on.
+ *
+ * @param holdings Of a service that runs on no machine.
+ * @param options With `force` PostgreSQL isn't asked: the working copy counts, however old it is. `signal` stops it half-way.
+ * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`, `STATE_MOVED`.
+ */
+export async function moveToSqlite(
+  holdings: Holdings,
+  { force = false, signal }: { readonly force?: boolean | undefined; readonly signal?: AbortSignal } = {},
+): Promise<Moved | undefined> {
+  const { folder, blobs } = holdings;
+  const link = readLink(folder);
+  if (link === undefined && !force) return undefined;
+  if (link !== undefined && !force) await withMember(link, (member) => takeBack(holdings, link, member, signal));
+  return await withFiles(holdings, async (databases) => {
+    const names = blobs?.names(databases[0] as DatabaseSync) ?? [];
+    if (link?.bucket !== undefined && blobs !== undefined) {
+      const bucket = inBucket(link.bucket, link.id);
+      if (force) await copyBlobs(names, bucket, blobs.local, signal);
+      else for (const name of names) await bucket.remove(name);
+    }
+    let rows = 0;
+    for (const tables of databases.map((db) => new Tables(db))) {
+      tables.setPosition(undefined);
+      for (const _ of tables.rows()) rows += 1;
+    }
+    await rm(linkFile(folder), { force: true });
+    return { rows, blobs: force && link?.bucket === undefined ? 0 : names.length };
+  });
+}
+
+/** Afterwards the folder has everything, and PostgreSQL only a note of who took it. */
+async function takeBack(
+  holdings: Holdings,
+  link: Link,
+  member: Member,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { folder, files, blobs } = holdings;
+  // Of a move that never arrived, the folder still has all.
+  const hasArrived = link.moving !== "there";
+  const move = hasArrived ? (link.moving ?? crypto.randomUUID()) : link.id;
+  const found = member.find();
+  if (found === undefined ? !hasArrived : found.takenBy === move) return;
+  if (!member.tryLead()) throw member.busy();
+  if (hasArrived) {
+    for (const file of files) WorkingCopy.open(join(folder, file), () => member.store(file)).close();
+    await writeLink(folder, { ...link, moving: move });
+    if (blobs !== undefined) {
+      const names = await withFiles(holdings, async ([db]) => blobs.names(db as DatabaseSync));
+      await withBlobs(link, (remote) => copyBlobs(names, remote, blobs.local, signal));
+    }
+  }
+  signal?.throwIfAborted();
+  const { session } = member;
+  session.query("BEGIN");
+  for (const file of member.files()) forget(member.store(file), Number.MAX_SAFE_INTEGER, "true");
+  for (const table of ["store", "block"])
+    session.query(`DELETE FROM quorate.${table} WHERE folder = $1`, [link.id], LONG_MS);
+  session.query("UPDATE quorate.folder SET name = NULL, taken_by = $2 WHERE id = $1", [link.id, move]);
+  session.query("COMMIT");
+}
+
+/** Whatever is wrong with the destination shows before the folder changes. */
+async function checkDestination({ session }: Member, link: Link, name: string): Promise<void> {
+  session.query(schema);
+  if (session.query("SELECT FROM quorate.folder WHERE name = $1 AND id != $2", [name, link.id]).length > 0)
+    throw conflict(
+      `PostgreSQL at ${databaseName(link.url)} has data called "${name}" already. To add a machine to it, copy the folder of the first with quorate backup and quorate restore. For something else, use another database or --name.`,
+    );
+  if (link.bucket === undefined) return;
+  const bucket = inBucket(link.bucket, link.id);
+  await bucket.put("trial", Uint8Array.of(1));
+  if ((await bucket.get("trial"))?.join() !== "1") throw differs(`a trial in ${link.bucket.url}`);
+  await bucket.remove("trial");
+}
+
+/** Returns the number of rows. */
+function upload(db: StateDatabase, store: Store): number {
+  const tables = new Tables(db);
+  store.session.query("BEGIN");
+  const position = writeCommit(store, readHead(store), tables.frame(), tables.rows(), true);
+  const [here, there] = [digestOf(tables.rows()), digestOf(readSince(store, undefined).rows)];
+  if (here.sum !== there.sum) throw differs(db.path);
+  store.session.query("COMMIT");
+  inTransaction(db, () => tables.setPosition(position));
+  return here.count;
+}
+
+/** The same in whatever order the rows come. */
+function digestOf(rows: Iterable<Row>): { readonly count: number; readonly sum: bigint } {
+  const digest = { count: 0, sum: 0n };
+  for (const { tbl, key, body } of rows) {
+    digest.count += 1;
+    digest.sum += BigInt(`0x${hash("sha256", `${tbl}\n${key}\n${body}`)}`);
+  }
+  return digest;
+}
+
+/** Returns how many there were. */
+async function copyBlobs(
+  names: readonly string[],
+  from: Blobs,
+  to: Blobs,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  const queue = names.values();
+  let count = 0;
+  const copy = async (): Promise<void> => {
+    for (const name of queue) {
+      signal?.throwIfAborted();
+      const bytes = await from.get(name);
+      if (bytes === undefined) continue;
+      await to.put(name, bytes);
+      const arrived = await to.get(name);
+      if (arrived === undefined || Buffer.compare(bytes, arrived) !== 0) throw differs(name);
+      count += 1;
+    }
+  };
+  for (const ended of await Promise.allSettled(Array.from({ length: AT_ONCE }, copy)))
+    if (ended.status === "rejected") throw ended.reason;
+  return count;
+}
+
+async function withMember<T>(link: Link, work: (member: Member) => Promise<T>): Promise<T> {
+  const member = new Member(link);
+  return await work(member).finally(() => member.session.close());
+}
+
+async function withBlobs<T>(link: Link, work: (blobs: Blobs) => Promise<T>): Promise<T> {
+  const blobs = await openBlobs(link);
+  return await work(blobs).finally(() => blobs.close());
+}
+
+/** Opens the files as they are, working copies too. */
+async function withFiles<T>(
+  { folder, files }: Holdings,
+  work: (databases: readonly StateDatabase[]) => Promise<T>,
+): Promise<T> {
+  const databases: StateDatabase[] = [];
+  try {
+    for (const path of files.map((file) => join(folder, file)))
+      databases.push(openDatabase(path, { openCopy: (lock) => new StateDatabase(path, lock, false) }));
+    return await work(databases);
+  } finally {
+    for (const db of databases) db.close();
+  }
+}
+
+function writeLink(folder: string, link: Link): Promise<void> {
+  return replaceSecretFile(linkFile(folder), `${JSON.stringify(link, undefined, 2)}\n`);
+}
+
+function conflict(message: string): FatalError {
+  return new FatalError("MOVE_CONFLICT", message, { docsPath });
+}
+
+function differs(what: string): FatalError {
+  return new FatalError(
+    "MOVE_DIFFERS",
+    `What was stored of ${what} doesn't read back the same. Nothing is lost. Check the server and try again.`,
+    { docsPath },
+  );
+}

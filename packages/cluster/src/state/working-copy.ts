@@ -1,0 +1,165 @@
+import type { DatabaseSync, StatementSync } from "node:sqlite";
+import { FatalError } from "@quorate/core";
+import { inTransaction, type OpenDatabaseOptions, openDatabase, StateDatabase } from "@quorate/service";
+import { docsPath } from "../url.ts";
+import { readHead, readSince, type Store, writeCommit } from "./store.ts";
+import { type Frame, type Position, Tables } from "./tables.ts";
+
+const ONLY_PRAGMAS = /^(\s*PRAGMA\s(?!\s*user_version\s*=)[^;]*(;\s*|$))+$/i;
+
+/**
+ * A SQLite file that follows a store in PostgreSQL. Queries run here. A transaction commits there first, with the rows that it
+ * changed, and fails if it can't: so nothing that a process has acted on is unknown to the next.
+ *
+ * A store with a leader has one writer. Without one, writers take turns, and each catches up before it begins.
+ */
+export class WorkingCopy extends StateDatabase {
+  /** Called when rows of others have arrived. */
+  onUpdate: () => void = () => {};
+  readonly #store: () => Store;
+  readonly #tables = new Tables({ exec: (sql) => super.exec(sql), prepare: (sql) => super.prepare(sql) });
+  /** As PostgreSQL has it. */
+  #frame: Frame | undefined;
+  /** While a transaction is open in PostgreSQL. */
+  #held: Store | undefined;
+
+  /** Opens a file and brings it up to date, before its migrations run. */
+  static open(path: string, store: () => Store, options: OpenDatabaseOptions = {}): WorkingCopy {
+    return openDatabase(path, { ...options, openCopy: (lock) => new WorkingCopy(path, lock, store) }) as WorkingCopy;
+  }
+
+  private constructor(path: string, lock: DatabaseSync, store: () => Store) {
+    super(path, lock, false);
+    this.#store = store;
+    try {
+      // Without recursive triggers, rows that a REPLACE pushes out would go unseen.
+      super.exec("PRAGMA secure_delete = ON; PRAGMA recursive_triggers = ON");
+      if (this.#tables.position() === undefined && !this.#tables.isEmpty())
+        throw new FatalError(
+          "STATE_NOT_A_COPY",
+          `${path} has data of its own, but database.json says that the data is in PostgreSQL. Move the file away to use what PostgreSQL has.`,
+          { docsPath },
+        );
+      this.#tables.watch();
+      this.#frame = this.#tables.frame();
+      this.catchUp();
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Takes over what others have committed. */
+  catchUp(): void {
+    if (readHead(this.#store()).stamp === this.#tables.position()?.stamp) return;
+    try {
+      const store = this.#hold("BEGIN ISOLATION LEVEL REPEATABLE READ");
+      this.#follow(store, readHead(store));
+    } finally {
+      this.#release();
+    }
+  }
+
+  override exec(sql: string): void {
+    if (/^\s*BEGIN\b/i.test(sql)) this.#begin();
+    else if (/^\s*(COMMIT|END)\b/i.test(sql)) this.#commit();
+    else if (ONLY_PRAGMAS.test(sql)) super.exec(sql);
+    else this.#transacted(() => super.exec(sql));
+  }
+
+  override prepare(sql: string): StatementSync {
+    const statement = super.prepare(sql);
+    if (/^\s*SELECT\b/i.test(sql) || ONLY_PRAGMAS.test(sql)) return statement;
+    for (const method of ["run", "get", "all"] as const) {
+      const call = statement[method].bind(statement) as (...values: unknown[]) => never;
+      statement[method] = (...values: unknown[]) => this.#transacted(() => call(...values));
+    }
+    statement.iterate = (...values: unknown[]) => statement.all(...(values as [])).values();
+    return statement;
+  }
+
+  #transacted<R>(work: () => R): R {
+    return this.isTransaction ? work() : inTransaction(this, work);
+  }
+
+  #begin(): void {
+    if (!this.isTransaction && this.#store().leader === undefined) {
+      // However the transaction ends, it's over by then: SQLite may roll back without being told.
+      queueMicrotask(() => this.#release());
+      const store = this.#hold();
+      this.#follow(store, readHead(store, "FOR UPDATE"));
+    }
+    super.exec("BEGIN IMMEDIATE");
+  }
+
+  #commit(): void {
+    const tables = this.#tables;
+    const frame = tables.frame();
+    const isWhole = frame.layout !== this.#frame?.layout;
+    if (!isWhole && frame.counters === this.#frame?.counters && !tables.hasChanges()) {
+      this.#release();
+      super.exec("COMMIT");
+      return;
+    }
+    const store = this.#held ?? this.#hold();
+    this.#held = undefined;
+    try {
+      const rows = isWhole ? tables.rows() : tables.changes();
+      tables.setPosition(writeCommit(store, tables.position() as Position, frame, rows, isWhole));
+      tables.forgetChanges();
+      store.session.query("COMMIT");
+      super.exec("COMMIT");
+      this.#frame = frame;
+      if (isWhole) tables.watch();
+    } catch (error) {
+      // PostgreSQL may have what this file lacks. The next session finds out.
+      store.session.abandon(error as Error);
+      throw error;
+    }
+  }
+
+  #follow(store: Store, head: Position): void {
+    const own = this.#tables.position();
+    if (own?.stamp === head.stamp) return;
+    if (own !== undefined && own.version > head.version)
+      throw new FatalError(
+        "DATABASE_BEHIND",
+        `PostgreSQL has lost changes that ${this.path} has, so it may have come from a backup. Going on could vote or pay twice. Stop all machines, then run quorate migrate --to sqlite --force on the one that led last.`,
+        { docsPath: `${docsPath}#if-postgresql-is-lost` },
+      );
+    const { frame, rows, isWhole } = readSince(store, own);
+    super.exec("PRAGMA foreign_keys = OFF; BEGIN IMMEDIATE");
+    try {
+      if (isWhole) this.#tables.load(frame, rows);
+      else this.#tables.update(frame, rows);
+      this.#tables.setPosition(head);
+      super.exec("COMMIT");
+    } catch (error) {
+      if (this.isTransaction) super.exec("ROLLBACK");
+      this.#tables.watch();
+      throw error;
+    } finally {
+      super.exec("PRAGMA foreign_keys = ON");
+    }
+    this.#frame = this.#tables.frame();
+    this.onUpdate();
+  }
+
+  #hold(begin = "BEGIN ISOLATION LEVEL READ COMMITTED"): Store {
+    this.#release();
+    const store = this.#store();
+    store.session.query(begin);
+    this.#held = store;
+    return store;
+  }
+
+  #release(): void {
+    const held = this.#held;
+    this.#held = undefined;
+    try {
+      held?.session.query("ROLLBACK");
+    } catch {
+      // The session has ended, and its transaction with it.
+    }
+  }
+}

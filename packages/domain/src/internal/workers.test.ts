@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { silentLogger } from "@quorate/core";
+import type { ProverPort } from "./answerer.ts";
+import { proofTasks, provesOn } from "./workers.ts";
+
+test("workers make the proofs, and the data provider makes those that they don't", async ({ signal }) => {
+  const proverOf = (mark: bigint): ProverPort => ({
+    prove: async (_, inputs) => ({ proof: [mark], signals: [inputs as never] }),
+  });
+  const tasks = proofTasks(proverOf(1n));
+  const working = async (kind: string, input: unknown) => tasks[kind]?.(input as never, signal);
+  const failing = () => Promise.reject(new Error("no free worker"));
+  for (const [slots, run, mark] of [
+    [4, working, 1n],
+    [4, failing, 2n],
+    [0, working, 2n],
+  ] as const) {
+    const prover = provesOn({ slots: () => slots, run }, proverOf(2n), silentLogger);
+    assert.deepEqual(await prover.prove("scorecard", 7n as never, { signal }), { proof: [mark], signals: [7n] });
+    assert.equal(prover.slots?.(), slots || 1);
+  }
+});

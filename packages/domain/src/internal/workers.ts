@@ -1,0 +1,38 @@
+// Both ends of a proof on another machine. The worker reads the one record that it proves something about, and keeps nothing.
+import type { Tasks, Workers } from "@quorate/cluster";
+import type { Logger } from "@quorate/core";
+import type { ProverPort } from "./answerer.ts";
+
+const KIND = "prove";
+/** Longest wait for a free worker, milliseconds: long programs may have all slots. */
+const QUEUE_MS = 5_000;
+
+type Task = readonly [circuit: Parameters<ProverPort["prove"]>[0], inputs: Parameters<ProverPort["prove"]>[1]];
+type Proved = Awaited<ReturnType<ProverPort["prove"]>>;
+
+/** The data provider's end. Whatever workers don't prove, it proves itself: a late answer costs the bond. */
+export function provesOn(workers: Pick<Workers, "slots" | "run">, own: ProverPort, logger: Logger): ProverPort {
+  return {
+    slots: () => Math.max(1, workers.slots(KIND)),
+    async prove(circuit, inputs, { signal }) {
+      try {
+        if (workers.slots(KIND) > 0)
+          return (await workers.run(KIND, [circuit, inputs] satisfies Task, { signal, queueMs: QUEUE_MS })) as Proved;
+      } catch (error) {
+        signal.throwIfAborted();
+        logger.warn("proving_here", { reason: (error as Error).message });
+      }
+      return await own.prove(circuit, inputs, { signal });
+    },
+  };
+}
+
+/**
+ * What a worker needs to make the proofs of data providers.
+ *
+ * @param prover From `createProver`, with the same keys as the data provider's.
+ * @returns Tasks for `runWorker`.
+ */
+export function proofTasks(prover: ProverPort): Tasks {
+  return { [KIND]: ([circuit, inputs]: Task, signal) => prover.prove(circuit, inputs, { signal }) };
+}

@@ -1,0 +1,96 @@
+import { randomBytes } from "node:crypto";
+import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
+import type { Readable } from "node:stream";
+import type { Blobs } from "@quorate/cluster";
+
+/** The bytes of blocks, by their CID. */
+export type BlockBytes = Blobs & {
+  /** For a download. Undefined for what was lost. */
+  stream(cid: string): Promise<Readable | undefined>;
+};
+
+const unlessMissing = (error: NodeJS.ErrnoException): undefined => {
+  if (error.code !== "ENOENT") throw error;
+};
+
+/**
+ * Blocks as files. One is written to a temporary file, flushed, renamed, and its folder flushed: what was acknowledged is whole.
+ *
+ * @param dir Folder of the blocks.
+ */
+export function blockFiles(dir: string): BlockBytes {
+  return {
+    get: (cid) => readFile(fileOf(dir, cid)).catch(unlessMissing),
+    stream: (cid) =>
+      open(fileOf(dir, cid)).then(
+        (file) => file.createReadStream(),
+        () => undefined,
+      ),
+    put: (cid, bytes) => writeDurably(join(dir, "tmp"), fileOf(dir, cid), bytes),
+    remove: (cid) => rm(fileOf(dir, cid), { force: true }),
+  };
+}
+
+/** CIDs of all blocks that have a record. */
+export function recordedBlocks(db: DatabaseSync): readonly string[] {
+  if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'blocks'").get() === undefined) return [];
+  return db
+    .prepare("SELECT cid FROM blocks")
+    .all()
+    .map(({ cid }) => cid as string);
+}
+
+/** Two characters near the end of a CID spread blocks over 1,024 folders, as IPFS stores do. */
+function fileOf(dir: string, cid: string): string {
+  return join(dir, cid.slice(-3, -1), cid);
+}
+
+async function writeDurably(temporary: string, file: string, bytes: Uint8Array): Promise<void> {
+  const draft = join(temporary, randomBytes(12).toString("hex"));
+  try {
+    await mkdir(temporary, { recursive: true });
+    const handle = await open(draft, "wx", 0o600);
+    try {
+      await handle.writeFile(bytes);
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
+    const folder = join(file, "..");
+    const made = await mkdir(folder, { recursive: true });
+    await rename(draft, file);
+    await syncFolder(folder);
+    if (made !== undefined) await syncFolder(join(folder, ".."));
+  } catch (error) {
+    await rm(draft, { force: true });
+    throw error;
+  }
+}
+
+async function syncFolder(folder: string): Promise<void> {
+  const handle = await open(folder, "r");
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Clears what a kill left behind: files without a record (never acknowledged) and records without a file. */
+export async function sweep(db: DatabaseSync, dir: string): Promise<void> {
+  await rm(join(dir, "tmp"), { recursive: true, force: true });
+  await mkdir(join(dir, "tmp"), { recursive: true });
+  const recorded = new Set(recordedBlocks(db));
+  const found = new Set<string>();
+  for (const folder of await readdir(dir, { withFileTypes: true })) {
+    if (!folder.isDirectory() || !/^[a-z2-7]{2}$/.test(folder.name)) continue;
+    for (const name of await readdir(join(dir, folder.name))) {
+      if (recorded.has(name) && fileOf(dir, name) === join(dir, folder.name, name)) found.add(name);
+      else await rm(join(dir, folder.name, name), { force: true });
+    }
+  }
+  const remove = db.prepare("DELETE FROM blocks WHERE cid = ?");
+  for (const cid of recorded) if (!found.has(cid)) remove.run(cid);
+}

@@ -1,0 +1,84 @@
+// Where a relay keeps things: in its folder, or in PostgreSQL together with other relay processes.
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import {
+  type Holdings,
+  type Link,
+  openBlobs,
+  readLink,
+  type SharedBlobs,
+  type SharedDatabase,
+  shareDatabase,
+} from "@quorate/cluster";
+import type { Logger } from "@quorate/core";
+import { openDatabase } from "@quorate/service";
+import { type BlockBytes, blockFiles, recordedBlocks, sweep } from "./block-files.ts";
+import { openWithReserve } from "./collector.ts";
+import { migrations } from "./schema.ts";
+
+/** Database and blocks of a relay. */
+export type Storage = SharedDatabase & Pick<SharedBlobs, "exclusively"> & { readonly bytes: BlockBytes };
+
+const FILE = "relay.sqlite";
+const blocksOf = (dataDir: string): string => join(dataDir, "blocks");
+export const reserveOf = (dataDir: string): string => join(dataDir, "reserve");
+
+/**
+ * What a relay stores, for moves to PostgreSQL and back.
+ *
+ * @param dataDir Folder of the relay.
+ */
+export function relayHoldings(dataDir: string): Holdings {
+  return { folder: dataDir, files: [FILE], blobs: { local: blockFiles(blocksOf(dataDir)), names: recordedBlocks } };
+}
+
+export function openStorage(dataDir: string, logger: Logger): Promise<Storage> {
+  const link = readLink(dataDir);
+  return link === undefined ? inFolder(dataDir) : inPostgres(dataDir, link, logger);
+}
+
+async function inFolder(dataDir: string): Promise<Storage> {
+  const db = openWithReserve(reserveOf(dataDir), () => openDatabase(join(dataDir, FILE), { migrations }));
+  await sweep(db, blocksOf(dataDir)).catch((error: unknown) => {
+    db.close();
+    throw error;
+  });
+  return {
+    db,
+    bytes: blockFiles(blocksOf(dataDir)),
+    exclusively: createLocks(),
+    refresh: async () => {},
+    onUpdate: () => {},
+    isConnected: () => true,
+    close: async () => db.close(),
+  };
+}
+
+async function inPostgres(dataDir: string, link: Link, logger: Logger): Promise<Storage> {
+  const shared = await shareDatabase(dataDir, link, { file: FILE, migrations, logger });
+  const blobs = await openBlobs(link).catch(async (error: unknown) => {
+    await shared.close();
+    throw error;
+  });
+  return {
+    ...shared,
+    bytes: { ...blobs, stream: (cid) => blobs.get(cid).then((bytes) => bytes && Readable.from([bytes])) },
+    exclusively: (cid, task) => blobs.exclusively(cid, () => shared.refresh().then(task)),
+    close: () => blobs.close().finally(shared.close),
+  };
+}
+
+/** Runs tasks on the same CID one after the other. */
+function createLocks(): <T>(cid: string, task: () => Promise<T>) => Promise<T> {
+  const tails = new Map<string, Promise<unknown>>();
+  return async (cid, task) => {
+    const before = tails.get(cid) ?? Promise.resolve();
+    const run = before.then(task, task);
+    tails.set(cid, run);
+    try {
+      return await run;
+    } finally {
+      if (tails.get(cid) === run) tails.delete(cid);
+    }
+  };
+}

@@ -1,0 +1,24 @@
+/**
+ * All that a SQLite file holds, with the types of its values and the order of its rows, to compare it with another.
+ *
+ * @param path File, which may be open elsewhere.
+ */
+export function dumpSqlite(path: string): unknown {
+  const db = new (process.getBuiltinModule("node:sqlite").DatabaseSync)(path, { readOnly: true });
+  try {
+    const objects = db
+      .prepare("SELECT type, name, sql FROM sqlite_schema WHERE name != 'quorate_copy' ORDER BY name")
+      .all();
+    const rows = objects
+      .filter(({ type }) => type === "table")
+      .map(({ name, sql }) => {
+        const isByKey = name === "sqlite_sequence" || /WITHOUT ROWID/.test(sql as string);
+        const select = db.prepare(`SELECT ${isByKey ? "" : "rowid, "}* FROM "${name}" ORDER BY 1`);
+        select.setReadBigInts(true);
+        return select.all();
+      });
+    return { version: db.prepare("PRAGMA user_version").get(), objects, rows };
+  } finally {
+    db.close();
+  }
+}

@@ -1,0 +1,53 @@
+// `released.tgz` has folders as the first release left them, on a local market that is gone, with some of the blocks.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { globSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, it } from "node:test";
+import { agentHoldings } from "@quorate/agent";
+import { type Holdings, moveToPostgres, moveToSqlite } from "@quorate/cluster";
+import { domainHoldings, domainStatus } from "@quorate/domain";
+import { relayHoldings } from "@quorate/relay";
+import { loadKeystore } from "@quorate/service";
+import { dumpSqlite } from "@quorate/testkit";
+import { startBucket } from "./bucket.ts";
+import { newDatabase, newFolder } from "./servers.ts";
+
+const released = newFolder();
+execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
+
+const blocksOf = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
+const contents = ({ folder, files }: Holdings): unknown => [
+  files.map((file) => dumpSqlite(join(folder, file))),
+  blocksOf(folder).map((block) => [block, readFileSync(join(folder, block))]),
+];
+
+describe("folders of the first release", () => {
+  for (const [name, holdingsOf] of Object.entries({
+    provider: agentHoldings,
+    domain: domainHoldings,
+    relay: relayHoldings,
+  }))
+    it(`move to PostgreSQL and back, and are equal: ${name}`, async () => {
+      await using s3 = await startBucket(newFolder());
+      const holdings = holdingsOf(newFolder(join(released, name)));
+      const before = contents(holdings);
+      const moved = await moveToPostgres(holdings, { url: await newDatabase(), name, bucket: s3.bucket });
+      assert.ok((moved?.rows ?? 0) > 500);
+      // All has to come from there.
+      assert.deepEqual(blocksOf(holdings.folder), []);
+      for (const file of holdings.files) rmSync(join(holdings.folder, file));
+      assert.equal((await moveToSqlite(holdings))?.rows, moved?.rows);
+      assert.deepEqual(contents(holdings), before);
+    });
+
+  it("are upgraded in PostgreSQL as they are in SQLite, with the key that they had", async () => {
+    const account = await loadKeystore(join(released, "domain-key.json"), "a long office passphrase 1");
+    const [here, there] = [newFolder(join(released, "domain")), newFolder(join(released, "domain"))];
+    await moveToPostgres(domainHoldings(there), { url: await newDatabase(), name: "domain" });
+    const other = newFolder(there);
+    const expected = await domainStatus({ dataDir: here, account });
+    assert.ok(expected.subjects > 0);
+    for (const dataDir of [there, other]) assert.deepEqual(await domainStatus({ dataDir, account }), expected);
+  });
+});
