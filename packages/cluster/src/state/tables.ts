@@ -17,7 +17,8 @@ type Counters = { readonly userVersion: number; readonly sequences: readonly { n
 type Table = { readonly name: string; readonly keys: readonly string[]; readonly columns: readonly string[] };
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-const list = (names: readonly string[], prefix = ""): string => names.map((name) => prefix + quoted(name)).join(", ");
+const each = (names: readonly string[], prefix = ""): string[] => names.map((name) => prefix + quoted(name));
+const list = (names: readonly string[], prefix = ""): string => each(names, prefix).join(", ");
 const changesOf = (table: string): string => quoted(`changed_${table}`);
 
 /** Reads and writes a database without knowing its tables. Whoever calls it has begun a transaction. */
@@ -78,7 +79,8 @@ export class Tables {
   *changes(): Iterable<Row> {
     for (const { name, keys, columns } of this.#changedTables()) {
       const rows = this.#values(
-        `SELECT ${list(keys, "changed.")}, ${list(columns, "kept.")} FROM (SELECT DISTINCT * FROM ${changesOf(name)}) changed
+        [...each(keys, "changed."), ...each(columns, "kept.")],
+`(SELECT DISTINCT * FROM ${changesOf(name)}) changed
          LEFT JOIN main.${quoted(name)} kept ON (${list(keys, "kept.")}) = (${list(keys, "changed.")})`,
       );
       for (const values of rows) {
@@ -94,7 +96,7 @@ export class Tables {
 
   *rows(): Iterable<Row> {
     for (const { name, keys, columns } of this.#tables())
-      for (const values of this.#values(`SELECT ${list(columns)} FROM main.${quoted(name)}`))
+      for (const values of this.#values(each(columns), `main.${quoted(name)}`))
         yield { tbl: name, key: encode(values.slice(0, keys.length)), body: encode(values.slice(keys.length)) };
   }
 
@@ -181,11 +183,12 @@ export class Tables {
     return this.#statement(sql).all(...values) as T[];
   }
 
-  #values(sql: string): Iterable<readonly SQLInputValue[]> {
-    const statement = this.#statement(sql);
+  /** The values of each row, in the order of the columns. */
+  *#values(columns: readonly string[], from: string): Iterable<readonly SQLInputValue[]> {
+    const named = columns.map((column, index) => `${column} AS c${index}`);
+    const statement = this.#statement(`SELECT ${named.join(", ")} FROM ${from}`);
     statement.setReadBigInts(true);
-    statement.setReturnArrays(true);
-    return statement.iterate() as Iterable<unknown> as Iterable<readonly SQLInputValue[]>;
+    for (const row of statement.iterate()) yield Object.values(row);
   }
 
   #statement(sql: string): StatementSync {
