@@ -41,7 +41,7 @@ export type Step = {
 };
 
 /** Limit of steps that start chains and processes, on a machine that is busy with others as well. */
-const LONG_MS = 30 * 60_000;
+const LONG_MS = 45 * 60_000;
 
 /** Folders of tests that aren't like the others, the longest first. */
 const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "none" }>> = {

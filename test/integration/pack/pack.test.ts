@@ -93,9 +93,26 @@ function ourErrors(compiler: string, compilerOptions: Record<string, unknown>, f
   return stdout.split("\n").filter((line) => /^(\w+\.ts|node_modules\/@quorate\/)|^error/.test(line));
 }
 
+/** Packages that a guide tells people to install. */
+function installedBy(guide: string): readonly string[] {
+  const [, names] = /dist\/quorate-\{(.*?)\}/.exec(readFileSync(join(root, "docs", "guides", guide), "utf8")) ?? [];
+  return names?.split(",") ?? assert.fail(`${guide} installs nothing`);
+}
+
+test("guides install all packages that theirs need", () => {
+  for (const guide of ["sdk.md", "proofs.md", "integrate.md"]) {
+    const names = installedBy(guide);
+    const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
+    const missing = needed.filter(
+      (name) => name.startsWith("@quorate/") && !names.includes(name.replace("@quorate/", "")),
+    );
+    assert.deepEqual(missing, [], guide);
+  }
+});
+
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
-  const wanted = ["abi", "core", "chain", "programs", "wire", "sandbox", "sdk"].map((name) => `@quorate/${name}`);
+  const wanted = installedBy("sdk.md").map((name) => `@quorate/${name}`);
   installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
   await runExample(t, project, oldestNode("sdk"));
 });

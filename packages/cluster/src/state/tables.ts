@@ -80,7 +80,7 @@ export class Tables {
     for (const { name, keys, columns } of this.#changedTables()) {
       const rows = this.#values(
         [...each(keys, "changed."), ...each(columns, "kept.")],
-`(SELECT DISTINCT * FROM ${changesOf(name)}) changed
+        `(SELECT DISTINCT * FROM ${changesOf(name)}) changed
          LEFT JOIN main.${quoted(name)} kept ON (${list(keys, "kept.")}) = (${list(keys, "changed.")})`,
       );
       for (const values of rows) {
