@@ -81,6 +81,8 @@ test("the commands are those of the guide", () => {
     ...["add", "use", "list"].map((name) => `network ${name}`),
     "relay start",
     "relay install",
+    ...["start", "install", "use", "list"].map((name) => `worker ${name}`),
+    "migrate",
     "devnet start",
     "devnet fund",
     "check",

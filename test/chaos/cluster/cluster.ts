@@ -1,13 +1,15 @@
 // One organization on many machines: 8 workers, 2 agents and 3 relay processes behind one address, killed at random while jobs run.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { jobMarketAbi } from "@quorate/abi";
 import { moveToPostgres } from "@quorate/cluster";
 import { type Hex, pause, Verdict } from "@quorate/core";
 import { type RelayConfigInput, relayHoldings } from "@quorate/relay";
+import { createLogger } from "@quorate/service";
 import { seededRandom, startPostgres, startTcpLink, until } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { currentPrograms } from "../../../scripts/lib/programs.ts";
@@ -67,6 +69,10 @@ async function startRelays(url: string, config: RelayConfigInput) {
 /** Runs the jobs, and counts what the chain, the relays and the agents' logs show of them. */
 export async function tryCluster(count: number, seed: number, say: (line: string) => void) {
   await using stack = new AsyncDisposableStack();
+  const logs = mkdtempSync(join(tmpdir(), "quorate-cluster-"));
+  const log = (name: string, line: string): void =>
+    appendFileSync(join(logs, `${name}.log`), `${new Date().toISOString()} ${line.trim()}\n`);
+  say(`seed ${seed}: the logs are in ${logs}`);
   const { url } = stack.use(await startPostgres());
   let restartRelay = async (_: number): Promise<void> => {};
   const market = stack.use(
@@ -83,13 +89,17 @@ export async function tryCluster(count: number, seed: number, say: (line: string
   for (const each of panel) await market.deposit(each.account, 10n ** 10n);
   const requesters = { mode: "allow", allow: [market.requester.address] };
   const policy = { requesters, maxLiveOffers: 100, carrying: { mode: "rotate", patienceSeconds: 20 } };
-  for (const peer of panel.slice(1)) stack.use(startLocalAgent(market, peer, { policy }));
+  const logger = createLogger({ level: "info", stream: { write: (line: string) => log("peers", line) } });
+  for (const peer of panel.slice(1)) stack.use(startLocalAgent(market, peer, { policy, logger }));
   const voted = new Set<Hex>();
   const agents = stack.use(
     await Machines.start({
       ...{ path: join(market.dir, "agent"), key, database: { url, failoverSeconds: 10 } },
       config: { ...market.agentConfig(account.address, policy), workers: url },
-      onLog: (line) => line.includes('"event":"vote_fixed"') && voted.add(JSON.parse(line).jobId),
+      onLog(line) {
+        log("agents", line);
+        if (line.includes('"event":"vote_fixed"')) voted.add(JSON.parse(line).jobId);
+      },
     }),
   );
   const workers: ChildProcess[] = [];
@@ -103,6 +113,7 @@ export async function tryCluster(count: number, seed: number, say: (line: string
       `${RUN_MS}`,
     ];
     const { child } = await start(stack, argv, (line) => {
+      log("workers", line);
       if (line.includes("task_started")) firstTaskAt ??= performance.now();
     });
     workers[index] = child;
@@ -166,7 +177,7 @@ export async function tryCluster(count: number, seed: number, say: (line: string
     while (jobs.length < count) {
       jobs.push(...(await open(Math.min(WORKERS, count - jobs.length))));
       await untilSettled(jobs, jobs.length < count ? 3 * WORKERS : 0);
-      say(`seed ${seed}: ${jobs.length} jobs opened, killed so far: ${JSON.stringify(killed)}`);
+      say(`${jobs.length} jobs opened, killed so far: ${JSON.stringify(killed)}`);
     }
   } finally {
     isOver = true;

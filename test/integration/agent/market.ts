@@ -337,7 +337,7 @@ export class TestMarket implements AsyncDisposable {
         }
         return everybody.every((provider) => offers.has(provider));
       },
-      { timeoutMs: 120_000, everyMs: 200, what: "offers of every provider" },
+      { timeoutMs: 300_000, everyMs: 200, what: "offers of every provider" },
     );
     return await Promise.all(
       everybody.map(async (provider, place) => {

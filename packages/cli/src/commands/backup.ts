@@ -28,7 +28,7 @@ export function backupCommands(): Command[] {
           const { files, createdAt } = await restoreState(resolve(folder), resolve(home));
           output.result({ home: resolve(home), createdAt, files }, [
             `Restored ${Object.keys(files).length} files of ${createdAt} to ${resolve(home)}.`,
-            "Never run the same agent key in two places, and let an agent of an older copy read the chain before anything else.",
+            "Don't run one agent on two machines, unless you moved its data to PostgreSQL before this backup. Let an agent of an older copy read the chain before anything else.",
           ]);
         }),
       ),

@@ -43,7 +43,7 @@ export type Offer = { readonly name: string; readonly kinds: readonly string[]; 
 export async function openTables(url: string): Promise<Pool> {
   try {
     const pool = await openPool(url, {
-      max: 4,
+      max: 3,
       application_name: "quorate",
       idle_in_transaction_session_timeout: 30_000,
     });

@@ -38,7 +38,7 @@ export async function openBlobs(link: Link): Promise<SharedBlobs> {
   const locks = await openPool(link.url, { max: 8, idle_in_transaction_session_timeout: 3 * TIMEOUT_MS }).catch(
     explain,
   );
-  const data = await openPool(link.url, { max: 4 }).catch(explain);
+  const data = await openPool(link.url, { max: 2 }).catch(explain);
   return {
     ...(link.bucket === undefined ? inTable(data, link.id, explain) : inBucket(link.bucket, link.id)),
     async exclusively(name, task) {
