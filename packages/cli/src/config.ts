@@ -133,7 +133,7 @@ export function readConfig(home: string): Config {
     if (error instanceof SyntaxError) {
       throw new FatalError(
         "CONFIG_INVALID",
-        `${file} can't be used. ${error.message}. Repair it, or move it away and add the network again.`,
+        `${file} can't be used. ${error.message}. Fix it, or move it away and add the network again.`,
         { cause: error },
       );
     }
@@ -147,7 +147,7 @@ export function readConfig(home: string): Config {
   if (!parsed.success) {
     throw new FatalError(
       "CONFIG_INVALID",
-      `${file} is not usable:\n${z.prettifyError(parsed.error)}\nRepair these fields.`,
+      `${file} is not usable:\n${z.prettifyError(parsed.error)}\nCorrect these fields.`,
     );
   }
   return parsed.data;

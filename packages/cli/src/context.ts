@@ -325,7 +325,7 @@ export async function connect(network: Nodes, output: Output): Promise<PublicCli
   if (chainId !== network.chainId) {
     throw new FatalError(
       "CONFIG_WRONG_CHAIN",
-      `${network.rpc[0]} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Repair the RPC URL or the network.`,
+      `${network.rpc[0]} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
     );
   }
   return client;

@@ -76,7 +76,7 @@ export function findDomainSettings(home: string): DomainSettings | undefined {
   if (parsed.success) return parsed.data as unknown as DomainSettings;
   throw new FatalError(
     "CONFIG_INVALID",
-    `${file} is not usable:\n${z.prettifyError(parsed.error)}\nRepair these fields.`,
+    `${file} is not usable:\n${z.prettifyError(parsed.error)}\nCorrect these fields.`,
   );
 }
 
@@ -91,7 +91,7 @@ export function readDomainSettings(home: string): DomainSettings {
   if (settings !== undefined) return settings;
   throw new FatalError(
     "CONFIG_NO_DOMAIN",
-    `There is no domain provider in ${home} yet. Make one: quorate domain init DEFINITION --name NAME.`,
+    `There's no data provider in ${home} yet. Make one: quorate domain init DEFINITION --name NAME.`,
   );
 }
 

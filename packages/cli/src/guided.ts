@@ -48,7 +48,7 @@ export async function ask(
 ): Promise<string> {
   if (!process.stdin.isTTY || output.json) {
     if (otherwise !== undefined) return otherwise;
-    throw new FatalError("USAGE_COMMAND_LINE", `${question}: nobody is here to ask. Say it with ${option}.`);
+    throw new FatalError("USAGE_COMMAND_LINE", `${question}: there's no terminal to ask in. Give it with ${option}.`);
   }
   const prompt = `${question}${otherwise ? ` [${otherwise}]` : ""}: `;
   for (;;) {

@@ -80,7 +80,7 @@ export function newKeyFile(home: string, name: string): string {
   if (!KEY_NAME.test(name)) {
     throw new FatalError(
       "USAGE_KEY_NAME",
-      `"${name}" cannot name a key. Use up to 32 small letters, digits and dashes.`,
+      `"${name}" isn't a valid key name. Use up to 32 lowercase letters, digits and dashes.`,
     );
   }
   const file = keyFile(home, name);

@@ -143,7 +143,7 @@ export async function requireResult(pkg: Package, signal: AbortSignal, seen?: Ru
   if (output.length > 0) return output;
   throw new FatalError(
     "RESULT_EMPTY",
-    `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, say --no-preview.`,
+    `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, add --no-preview.`,
   );
 }
 

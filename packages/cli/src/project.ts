@@ -66,7 +66,7 @@ export function findProject(folder: string): Project | undefined {
   if (!existsSync(file)) return undefined;
   const { data, error } = schema.safeParse(readJsonFile(file, "description of a package"));
   if (data !== undefined) return data;
-  throw new FatalError("USAGE_PROJECT", `${file} is not usable:\n${z.prettifyError(error)}\nRepair these fields.`);
+  throw new FatalError("USAGE_PROJECT", `${file} is not usable:\n${z.prettifyError(error)}\nCorrect these fields.`);
 }
 
 /**

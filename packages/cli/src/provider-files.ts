@@ -77,7 +77,7 @@ export function readProvider(home: string): ProviderSettings {
     if (parsed.success) return parsed.data;
     throw new FatalError(
       "CONFIG_INVALID",
-      `${file} is not usable:\n${z.prettifyError(parsed.error)}\nRepair these fields.`,
+      `${file} is not usable:\n${z.prettifyError(parsed.error)}\nCorrect these fields.`,
     );
   } catch (error) {
     if (error instanceof SyntaxError) {

@@ -173,7 +173,7 @@ export function papersOf({ name, birthDate, document }: PapersOptions): Papers |
   if (name === undefined || birthDate === undefined || document === undefined) {
     throw new FatalError(
       "USAGE_PAPERS",
-      "Papers are a name, a birth date and a document number. Give all of the three.",
+      "ID details are a name, a birth date and a document number. Give all three.",
     );
   }
   return { name, birthDate: parseDay(birthDate, "--birth-date"), documentNumber: document };

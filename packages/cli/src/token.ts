@@ -71,7 +71,7 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     if (isQuorateError(error, "NODES_DISAGREE")) throw error;
     throw new FatalError(
       "USAGE_TOKEN",
-      `${address} does not answer like an ERC-20 token on this chain. Check the address and the network.`,
+      `${address} doesn't look like an ERC-20 token on this chain. Check the address and the network.`,
       { cause: error },
     );
   }

@@ -26,7 +26,7 @@ export function readTrust(home: string): TrustPolicy {
     if (!(error instanceof SyntaxError)) throw withCode(error, file);
     throw new FatalError(
       "TRUST_POLICY_INVALID",
-      `${file} can't be used. ${error.message}. Repair it, or move it away to start again.`,
+      `${file} can't be used. ${error.message}. Fix it, or move it away to start again.`,
       { cause: error },
     );
   }

@@ -31,7 +31,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
   const papers = papersOf(options);
   if ((options.challenge === undefined) !== (options.signature === undefined)) {
-    throw new FatalError("USAGE_CHALLENGE", "--challenge and --signature belong together. Give both or none.");
+    throw new FatalError("USAGE_CHALLENGE", "--challenge and --signature go together. Give both or neither.");
   }
   if (options.signature !== undefined && !/^0x([0-9a-fA-F]{2})+$/.test(options.signature)) {
     throw new FatalError(

@@ -105,7 +105,7 @@ export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Pack
     parts.every(({ index, salt, name, bytes }) => hashPart(salt, name, bytes) === hashes[index]?.toLowerCase());
   const manifest = parts.find(({ index }) => index === 0);
   if (!isOurs || manifest === undefined) {
-    throw new FatalError("PACKAGE_MISMATCH", "The package does not match: what is shown is no part of it.");
+    throw new FatalError("PACKAGE_MISMATCH", "The package does not match: what is shown isn't part of it.");
   }
   return {
     manifest: parseManifest(readJson(manifest.bytes)),

@@ -37,6 +37,6 @@ function readFailure(content: Uint8Array): Omit<Extract<TaskResult, { kind: "fai
 function malformed(): FatalError {
   return new FatalError(
     "RESULT_MALFORMED",
-    "This is no result of several tasks. Was the job one of `quorate job map`?",
+    "This isn't a result of several tasks. Did the job come from `quorate job map`?",
   );
 }

@@ -321,7 +321,7 @@ function claimFolder(folder: string, onStep: (text: string) => void): void {
     if (!existsSync(join(folder, "logs")) && !existsSync(pidFile)) {
       throw new FatalError(
         "DEVNET_FOLDER",
-        `${folder} exists and was not made by a local market; it is not touched. Name another folder.`,
+        `${folder} exists and doesn't belong to a local market, so it was left alone. Choose another folder.`,
       );
     }
     onStep("starting clean: what an earlier local market left is removed");

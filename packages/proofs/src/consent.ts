@@ -64,12 +64,12 @@ export function verifyConsent({ consent, question, now }: VerifyConsentParameter
     throw invalid("is not signed by the subject's key");
   }
   if (notAfter < now) {
-    throw new FatalError("CONSENT_EXPIRED", `The consent ended on ${dateOf(notAfter)}. Ask the subject again.`);
+    throw new FatalError("CONSENT_EXPIRED", `The consent ended on ${dateOf(notAfter)}. Ask the person again.`);
   }
 }
 
 function invalid(why: string): FatalError {
-  return new FatalError("CONSENT_INVALID", `The consent ${why}. Ask the subject again.`, {
+  return new FatalError("CONSENT_INVALID", `The consent ${why}. Ask the person again.`, {
     docsPath: "protocol/queries.md#what-the-subjects-client-checks",
   });
 }

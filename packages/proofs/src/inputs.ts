@@ -65,10 +65,10 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   const query = queryOfQuestion(question);
   verifyConsent({ consent, question, now });
   if (subjectKey[0] !== question.subjectKey[0] || subjectKey[1] !== question.subjectKey[1]) {
-    throw refusal("SUBJECT_MISMATCH", "The question is about another subject than the record.");
+    throw refusal("SUBJECT_MISMATCH", "The question and the record are about different people.");
   }
   if (person !== question.person) {
-    throw refusal("PERSON_MISMATCH", "The record is of another person than the one that the asker saw papers of.");
+    throw refusal("PERSON_MISMATCH", "The record doesn't match the ID details the asker saw.");
   }
   checkProvable(record, statement);
   if (!Number.isInteger(i) || i < 0 || i >= record.budget) {
@@ -76,7 +76,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   }
   const leaf = leafOf(record, { subjectId: subjectIdOf(subjectKey, person), nk: assertField(nk, "nk") });
   if (leaf !== consent.leaf) {
-    throw refusal("CONSENT_OTHER_RECORD", "The consent is about another state of the record. Ask the subject again.");
+    throw refusal("CONSENT_OTHER_RECORD", "The consent is for a different version of the record. Ask the person again.");
   }
   checkPath(path);
   if (path.index.length !== TREE_DEPTH) {

@@ -50,7 +50,7 @@ export function queryOfQuestion(question: Question | BlindQuestion): bigint {
   if (!isPublicKey(subjectKey)) {
     throw new FatalError(
       "SUBJECT_KEY_INVALID",
-      "The subject's key is no usable point of Baby Jubjub. Ask for its card.",
+      "The person's key isn't a valid Baby Jubjub point. Ask them for their card again.",
     );
   }
   const { topic, params } = encodeStatement(statement);

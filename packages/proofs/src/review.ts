@@ -274,7 +274,7 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
     refuse("MARKET", `it is for market ${request.market} on chain ${request.chainId}, which you do not use`);
   }
   const dataset = datasetIdOf(request.provider, definitionHash(request.definition));
-  if (dataset !== request.dataset) refuse("DATASET", "the description of the data is not the registered one");
+  if (dataset !== request.dataset) refuse("DATASET", "it describes the data differently than the provider registered it");
   const { key } = request.questionKey;
   if (!chainFacts.keySignerOk) refuse("KEY", "its one-time key is not signed by the provider or an agent of it");
   if (!sameAddress(key.provider, request.provider) || !sameAddress(key.asker, request.asker)) {
@@ -283,7 +283,7 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
   if (key.dataset !== request.dataset) refuse("KEY", "its one-time key is for another dataset");
   if (key.expiry < now) refuse("KEY", `its one-time key ended on ${dateOf(key.expiry)}; the asker has to begin again`);
   if (!sameAddress(subject.provider, request.provider) || !samePoint(request.subjectKey, subject.publicKey)) {
-    refuse("SUBJECT", "it is about another subject's key");
+    refuse("SUBJECT", "it's about someone else's key");
   }
   const { circuit, nullifierTopic } = orRefuse(
     () => encodeStatement(request.statement),
@@ -300,15 +300,15 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
     );
   }
   const { root } = chainFacts;
-  if (root.publishedAt === 0) refuse("ROOT", "its state of the data was never published by the provider");
-  if (root.revoked) refuse("ROOT", "the provider has revoked its state of the data");
-  if (!root.askable) refuse("ROOT", "its state of the data is too old to ask about");
+  if (root.publishedAt === 0) refuse("ROOT", "it's about data that was never published by the provider");
+  if (root.revoked) refuse("ROOT", "the provider has revoked the data it's about");
+  if (!root.askable) refuse("ROOT", "its data is too old to ask about");
 }
 
 /** Own record against what was stored, and against the tree. */
 function checkRecord({ request, subject, record: own }: ReviewParameters): bigint {
   const { record, person, path, nk, stored } = own;
-  if (person !== request.person) refuse("PERSON", "it names another person than your record");
+  if (person !== request.person) refuse("PERSON", "its ID details don't match your record");
   if (nk !== undefined && nk !== subject.nk) {
     refuse("NULLIFIER_KEY", "the provider put another nullifier key into your record than yours");
   }
@@ -321,7 +321,7 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
     );
   }
   const notThere = (why: string, cause?: unknown): never => {
-    return refuse("PATH", `your record does not lie in the provider's published tree. ${why}`, cause);
+    return refuse("PATH", `your record isn't in the provider's published data. ${why}`, cause);
   };
   const [leaf, root] = orRefuse(() => {
     const own = leafOf(record, { subjectId: subjectIdOf(subject.publicKey, person), nk: subject.nk });

@@ -209,7 +209,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   }
 
   if (isTrusted) add(passed("provider", "You accept the word of the provider that registered the record."));
-  else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "The provider is none of those that are accepted.")));
+  else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "This isn't a provider you accept.")));
   const missing = [accepts.statement === undefined ? "statement" : "", accepts.person === undefined ? "person" : ""];
   if (missing.some((name) => name !== "")) {
     const names = missing.filter((name) => name !== "").join(" and ");
@@ -251,7 +251,7 @@ function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, 
     }
   };
   if (rpc !== undefined && !(Array.isArray(rpc) && rpc.every(isUrl))) {
-    throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc: is no list of URLs.");
+    throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc: isn't a list of URLs.");
   }
   return { accepts, rpc, now };
 }

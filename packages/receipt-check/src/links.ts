@@ -30,7 +30,7 @@ export type LinkParameters = {
  */
 export function checkReturnAddress(address: string, askerName?: string | undefined): string {
   const refuse = (why: string): never => {
-    throw new FatalError("RETURN_ADDRESS_INVALID", `Nobody is sent back to this address: ${why}.`);
+    throw new FatalError("RETURN_ADDRESS_INVALID", `This return address can't be used: ${why}.`);
   };
   const url = URL.canParse(address) && address.length <= LONGEST_ADDRESS ? new URL(address) : refuse("it isn't one");
   const isLocal = /^(?:(?:.+\.)?localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(url.hostname);
@@ -69,7 +69,7 @@ export function linkTo(page: string, { app, back }: LinkParameters, askerName?: 
   if (link !== undefined && /^https?:$/.test(link.protocol)) return link.href;
   throw new FatalError(
     "RETURN_ADDRESS_INVALID",
-    "`app` is no address of the web app. It begins with https:// or http://.",
+    "`app` isn't the web app's address. That starts with https:// or http://.",
   );
 }
 

@@ -60,5 +60,5 @@ function isDate(text: string): boolean {
 }
 
 function refuse(why: string): never {
-  throw new FatalError("PAPERS_INVALID", `The papers ${why}. Copy name, birth date and number as they stand there.`);
+  throw new FatalError("PAPERS_INVALID", `The papers ${why}. Copy the name, birth date and number exactly as they're written.`);
 }

@@ -152,7 +152,7 @@ export function drawChallenge(party: string, now: number = Math.floor(Date.now()
   if (typeof party !== "string" || party.trim() === "" || party.length > 200 || /\p{C}/u.test(party)) {
     throw new FatalError("CHALLENGE_INVALID", "A challenge names who asks for it: 1 to 200 characters on one line.");
   }
-  if (!isUnixTime(now)) throw new FatalError("CHALLENGE_INVALID", "A challenge is drawn now: in seconds since 1970.");
+  if (!isUnixTime(now)) throw new FatalError("CHALLENGE_INVALID", "A challenge needs the current time, in seconds since 1970.");
   const random = crypto.getRandomValues(new Uint8Array(16));
   const digits = Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("");
   return `For ${party}, ${new Date(now * 1_000).toISOString().slice(0, 19)}Z, ${digits}`;
@@ -252,7 +252,7 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
     throw refused("VACUOUS", cause.message, cause);
   }
   if (parameters.person !== undefined && parameters.person !== receipt.person) {
-    throw refused("PERSON", "it is about another person than the papers");
+    throw refused("PERSON", "it doesn't match the ID details");
   }
   const age = now - statement.asOf;
   if (age > (parameters.maxAge ?? DEFAULT_MAX_AGE_S)) {
@@ -323,7 +323,7 @@ async function checkChain(
     getCode(client, { address: verifier }),
   ]);
   const [status, , cipher] = question;
-  if (status !== QuestionStatus.Answered) throw refused("UNANSWERED", "the chain knows no answer to its question");
+  if (status !== QuestionStatus.Answered) throw refused("UNANSWERED", "the chain has no answer to its question");
   if (cipher !== receipt.cipher) throw refused("CIPHER", "the chain has another answer");
   if (!used) throw refused("NULLIFIER", "its proof is not the one that was paid for");
   const [owner] = registered;
@@ -332,7 +332,7 @@ async function checkChain(
   if (publishedAt === 0) throw refused("ROOT", "the provider never published the data that it is proved from");
   if (revoked) throw refused("ROOT", "the provider revoked the data that it is proved from");
   if (keccak256(code ?? "0x") !== receipt.verifierCodeHash.toLowerCase()) {
-    throw refused("CODE", "the verifier has other code than it says");
+    throw refused("CODE", "the verifier's code isn't what the receipt says");
   }
   return { publishedAt, supersededAt };
 }

@@ -412,7 +412,7 @@ function timeOf(asOf: number): bigint {
 }
 
 function whole(number: number, label: string): bigint {
-  return Number.isSafeInteger(number) ? BigInt(number) : invalid("is no whole number", label);
+  return Number.isSafeInteger(number) ? BigInt(number) : invalid("isn't a whole number", label);
 }
 
 function signed(number: bigint, shift: bigint, label: string): bigint {

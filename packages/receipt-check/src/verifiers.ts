@@ -101,5 +101,5 @@ export function parseVerificationKey(json: unknown): VerificationPoints {
     signals: key.IC.map(one),
   };
   if (isUsableKey(points)) return points;
-  throw new FatalError("VERIFICATION_KEY_INVALID", "The verification key holds a point that is none of its curve.");
+  throw new FatalError("VERIFICATION_KEY_INVALID", "The verification key has a point that isn't on its curve.");
 }

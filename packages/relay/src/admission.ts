@@ -91,7 +91,7 @@ export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candida
         return;
       throw relayError(
         "SOURCE_QUOTA_EXCEEDED",
-        "Your address fills its share of this topic or relay. Wait for messages to expire, or use other relays.",
+        "Your address has used up its share of this topic or relay. Wait for messages to expire, or use other relays.",
       );
     };
     const both = (key: string, what: "items" | "bytes"): { strangers: number; expected: number } => ({

@@ -59,7 +59,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
     if (!hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own, size)) {
       throw relayError(
         "SOURCE_QUOTA_EXCEEDED",
-        "Your address fills its share of the relay's blocks. Wait for blocks to expire, or use other relays.",
+        "Your address has used up its share of the relay's blocks. Wait for blocks to expire, or use other relays.",
       );
     }
     pending.total += size;

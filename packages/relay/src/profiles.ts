@@ -102,7 +102,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
     }
     const own = number(countSource.get(source));
     if (trusted || hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own)) return;
-    throw relayError("SOURCE_QUOTA_EXCEEDED", "Your address has posted as many profiles as it may.");
+    throw relayError("SOURCE_QUOTA_EXCEEDED", "Your address has reached its limit of profiles.");
   }
 
   /** Stores what an agent says of its provider, if the profile that is here names the agent. */

@@ -137,7 +137,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const { package: shown } = certificate;
     assert.ok(shown);
     const forged = await check({ ...certificate, package: { ...shown, shared: { "main.js": utf8("print(43)") } } });
-    assert.match(forged.sentence, /program or the data shown are not those of the job/);
+    assert.match(forged.sentence, /program or data shown don't belong to this job/);
   });
 
   test("the result alone can be shown, and tells nothing of program and data", async () => {

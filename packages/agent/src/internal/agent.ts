@@ -618,7 +618,7 @@ class ProviderAgent implements Agent {
     if (this.#state.horizons === undefined)
       throw new RetryableError(
         "CHAIN_NOT_READ",
-        "The agent has not read the chain up to its head yet. Try again in a moment.",
+        "The agent is still catching up with the chain. Try again in a moment.",
       );
     // A new job would have to open on what is less than final.
     if (this.#standstill !== undefined)

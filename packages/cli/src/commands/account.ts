@@ -40,7 +40,7 @@ export function accountCommand(command: Command): void {
         if (!/^0x[0-9a-fA-F]{64}$/.test(privateKey)) {
           throw new FatalError(
             "USAGE_PRIVATE_KEY",
-            "Standard input holds no private key: 0x and 64 hex digits are expected, for example: quorate account import NAME < key.txt",
+            "There's no private key on standard input. A key is 0x and 64 hex digits. For example: quorate account import NAME < key.txt",
           );
         }
         const passphrase = await newPassphrase(context, name);

@@ -74,7 +74,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   requireRoom(options);
   if (options.badge !== undefined) requirePlace(options.badge);
   if (options.save !== undefined && existsSync(options.save))
-    throw new FatalError("FILE_EXISTS", `${options.save} is there already. Name a new folder.`);
+    throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
   if (/^0x[0-9a-f]*$/i.test(file) && file.length < 66 && !existsSync(file))
     throw new FatalError("USAGE_JOB", `${file} is only the start of a job ID. Type all 66 characters.`);
   const certificate = /^0x[0-9a-f]{64}$/i.test(file)
@@ -119,7 +119,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   }
   if (options.badge !== undefined) {
     if (settlement === undefined)
-      throw new FatalError("USAGE_BADGE", "A badge says what the chain says: leave out --offline.");
+      throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
     writeWhole(options.badge, badge("quorate", `accepted by ${settlement.agreeing} of ${settlement.seats}`), SHARED);
   }
   output.result({ verdict, sentence, jobId, result, settlement, steps, draw, blocks, file: options.out }, [

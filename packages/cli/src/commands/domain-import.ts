@@ -41,9 +41,9 @@ const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
 /** What a file leaves open. */
 function withTableOptions(command: Command): Command {
   return command
-    .option("--encoding <name>", "of a text, such as windows-1252, macintosh or cp850")
-    .option("--delimiter <character>", "what divides the columns of CSV")
-    .option("--sheet <name>", "of a workbook")
+    .option("--encoding <name>", "text encoding, such as windows-1252, macintosh or cp850")
+    .option("--delimiter <character>", "character between the columns of a CSV file")
+    .option("--sheet <name>", "sheet to read from a workbook")
     .option("--header <line>", "line with the names of the columns; 0 if there are none: they're Column 1, Column 2 …");
 }
 
@@ -52,12 +52,12 @@ export function importCommand(command: Command): void {
   withTableOptions(command.command("import <source>"))
     .description("import records, all or nothing; on a terminal you see first what was understood")
     .requiredOption("--mapping <file>", "which columns become which records")
-    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres; found out unless told")
+    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
     .option("--query <sql>", "SELECT of sqlite and postgres")
     .option("--decimal <mark>", "what marks decimals: . or ,")
     .option("--dates <order>", "what comes first in dates: dmy the day, mdy the month")
-    .option("--dataset <id>", "data set by id or name, if there are several")
-    .option("--correct", "records that overlap earlier ones end these, and new papers take the place of earlier ones")
+    .option("--dataset <id>", "dataset by ID or name, if there are several")
+    .option("--correct", "end earlier records where new ones overlap, and replace ID details that changed")
     .option(
       "--new-papers <reference...>",
       "with --correct: they're the same people, though most of their ID details changed",
@@ -66,7 +66,7 @@ export function importCommand(command: Command): void {
     .option("--leave-out <reference...>", "store the others, and leave these people as they are")
     .option("--add-up", "add up rows of one person about the same time, as for two contracts")
     .option("--dry-run", "show what would be stored, and store nothing")
-    .option("--yes", "store without a question")
+    .option("--yes", "store without asking first")
     .action(action(importRecords));
 }
 
@@ -76,15 +76,15 @@ export function mappingCommand(command: Command): void {
     .description(
       "write a mapping for an export of DATEV, SAP, ADP, Workday or a spreadsheet; look it over before you import",
     )
-    .requiredOption("--attribute <name>", "of the data set, which the records are about")
-    .option("--preset <name>", "datev, sap, adp, workday or spreadsheet; found out unless told")
+    .requiredOption("--attribute <name>", "attribute the records are about")
+    .option("--preset <name>", "datev, sap, adp, workday or spreadsheet (default: detected)")
     .option("--from <date>", "first day of records if no column says it (default: 1 January)")
     .option("--until <date>", "last day of records if no column says it (default: 31 December)")
     .option(
       "--times <number>",
       "how often each number counts: 12 for a month's pay that becomes a year's, 1000 for thousands",
     )
-    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres; found out unless told")
+    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
     .option("--query <sql>", "SELECT of sqlite and postgres")
     .addHelpText(
       "after",

@@ -230,8 +230,8 @@ function withDomainOptions(command: Command): Command {
     .option("--agent-key <name>", "name of the server's key (default: domain-agent)")
     .option("--valid <duration>", "how long the server may sign for you", "90d")
     .option("--reserve <amount>", "part of your balance the server can never use (default: no change)")
-    .option("--host <address>", "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or as it is)")
-    .option("--port <number>", "port; 0 takes a free one (default: 7500, or as it is)");
+    .option("--host <address>", "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or no change)")
+    .option("--port <number>", "port; 0 takes a free one (default: 7500, or no change)");
 }
 
 async function init(context: Context, file: string, options: InitOptions): Promise<void> {
@@ -483,7 +483,7 @@ async function requireVerifier(
   if (known[circuit as keyof typeof known].some((hash) => hash === found)) return;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
-    `${verifier} is no known verifier of ${circuit} (code hash ${found}). Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,
+    `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,
   );
 }
 

@@ -18,23 +18,23 @@ export function networkCommand(command: Command): void {
     .command("add <name>")
     .description("add a network, or change its settings")
     .option("--rpc <url...>", "nodes of the chain (JSON-RPC)")
-    .option("--rpc-batch <calls>", "calls that the nodes take in one request (default: found out)")
-    .option("--rpc-rate <calls>", "calls that they take in a second (default: found out)")
-    .option("--rpc-blocks <blocks>", "blocks that they take in one question for events (default: found out)")
+    .option("--rpc-batch <calls>", "most calls your nodes accept in one request (default: detected)")
+    .option("--rpc-rate <calls>", "most calls they accept per second (default: detected)")
+    .option("--rpc-blocks <blocks>", "most blocks they search for events at once (default: detected)")
     .option("--chain-id <id>", "chain id (default: what the first endpoint says)")
     .option("--market <address>", "address of the JobMarket (default: the known one of the chain)")
     .option("--query-market <address>", "address of the QueryMarket (default: the known one of the chain)")
     .option(
       "--verifier <circuit=hash...>",
-      "code hashes of verifiers to take besides the known ones: compare them with the published ones first",
+      "code hashes of more verifiers to accept. Compare them with the published ones first",
     )
     .option(
       "--verification-key <circuit=file...>",
-      "published keys of such verifiers, by circuit or code hash: proofs are held against them",
+      "published keys of such verifiers, by circuit or code hash: proofs are checked against them",
     )
     .option("--token <address>", "token for all amounts, unless you name another")
     .option("--relay <url...>", "relays")
-    .option("--from-block <number>", "block of the deployment (default: found out)")
+    .option("--from-block <number>", "block of the deployment (default: detected)")
     .option("--confirmations <number>", "blocks after which an event is acted on")
     .option(
       "--agreement <number>",
@@ -123,7 +123,7 @@ export async function addNetwork(
   if (!NETWORK_NAME.test(name)) {
     throw new FatalError(
       "USAGE_NETWORK",
-      `"${name}" cannot name a network. Use up to 32 small letters, digits and dashes.`,
+      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
     );
   }
   const known = config.networks[name];
@@ -261,7 +261,7 @@ async function askChainId(url: string, limits: NodeLimits | undefined, signal: A
     signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `${url} does not say which chain it serves. Check the URL and whether the node runs, or say --chain-id.`,
+      `${url} does not say which chain it serves. Check the URL and whether the node runs, or add --chain-id.`,
       { cause: error },
     );
   }

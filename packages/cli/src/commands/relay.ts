@@ -61,7 +61,7 @@ function withSettings(command: Command): Command {
     .option("--host <address>", "address to listen on")
     .option("--port <number>", "port, or 0 for any free one")
     .option("--data <folder>", "folder for its data (default: relay, beside your keys)")
-    .option("--config <file>", "settings as JSON. Options on the command line count more");
+    .option("--config <file>", "settings as JSON. Options on the command line override them");
 }
 
 function readSettings(file: string): Record<string, unknown> {

@@ -146,7 +146,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   const until = statusName === "committing" ? view.revealAt : view.revealDeadline;
   throw new RetryableError(
     "JOB_NOT_SETTLEABLE",
-    `Nothing can be done by a stranger now: the job is ${statusName}. It moves on by itself within ${formatDuration((until ?? 0) - view.head.timestamp)} at most; try again then.`,
+    `There's nothing to finish yet. The job is ${statusName}. It moves on by itself within ${formatDuration((until ?? 0) - view.head.timestamp)} at most. Try again then.`,
   );
 }
 

@@ -212,7 +212,7 @@ export function requireTrust(context: Context): void {
   if (accept !== "allow-list" || allow.length > 0) return;
   throw new FatalError(
     "TRUST_NOBODY",
-    `You trust no provider yet, so none can be chosen, and you haven't paid. Name those that may read your program and data: ${context.next("trust allow ADDRESS")}`,
+    `You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: ${context.next("trust allow ADDRESS")}`,
   );
 }
 

@@ -92,6 +92,6 @@ function inTheWay(path: string, count: number): FatalError {
   const others = count === 1 ? "" : `, and so are ${count - 1} more`;
   return new FatalError(
     "FILE_EXISTS",
-    `${path} is there already${others}. Nothing was replaced. Name another folder, or say --overwrite, which replaces files but no folders and links.`,
+    `${path} is there already${others}. Nothing was replaced. Choose another folder, or add --overwrite. It replaces files, but not folders or links.`,
   );
 }

@@ -60,7 +60,7 @@ export async function planJobs(
   if (failed !== undefined) {
     throw new FatalError(
       "JOB_FAILED",
-      `The program fails for ${wordsOf(failed.number)}. Nothing was requested or paid. It said:\n${failed.said || "nothing"}\nTo run all tasks anyway, say --no-preview.`,
+      `The program fails for ${wordsOf(failed.number)}. Nothing was requested or paid. It said:\n${failed.said || "nothing"}\nTo run all tasks anyway, add --no-preview.`,
     );
   }
   for (const { number, result } of tried)

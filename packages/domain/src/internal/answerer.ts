@@ -185,7 +185,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       const { proof: words, signals } = await prover.prove(built.circuit, built.inputs, { signal });
       ports.onStep?.("proof-made", question);
       if (signals.length !== built.signals.length || signals.some((value, n) => value !== built.signals[n]))
-        throw refusal("PROOF_OTHER_SIGNALS", "The prover proved something else than it was asked for.");
+        throw refusal("PROOF_OTHER_SIGNALS", "The prover's proof doesn't match the question.");
       const [cipher, nullifier] = built.signals;
       proof = { cipher, nullifier, proof: words as ProofWords };
       ports.onProved?.(ports.nowMs() - startedAt);

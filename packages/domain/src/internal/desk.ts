@@ -152,9 +152,9 @@ export function createDesk(ports: DeskPorts): Desk {
       throw refusal("ASKER_REFUSED", "The policy does not serve this asker.");
     const { open, since } = questions.quotesOf(asker, now - DAY_S);
     if (open >= policy.limits.openQuotesPerAsker)
-      throw refusal("ASKER_LIMIT", "The asker has as many open quotes as it may have.");
+      throw refusal("ASKER_LIMIT", "The asker has reached their limit of open quotes.");
     if (since >= policy.limits.quotesPerAskerPerDay)
-      throw refusal("ASKER_LIMIT", "The asker got as many quotes in a day as it may get.");
+      throw refusal("ASKER_LIMIT", "The asker has reached their daily limit of quotes.");
   };
 
   const offerOf = (dataset: Dataset, statement: Statement, verifier: Address): DomainOfferConfig => {
@@ -187,7 +187,7 @@ export function createDesk(ports: DeskPorts): Desk {
       looked += 1;
       if (looked === MOST_LOOKED_UP) break;
     }
-    throw refusal("BUDGET_SPENT", "The record gave, or promised, as many answers as it may.");
+    throw refusal("BUDGET_SPENT", "All of this record's answers are used or promised.");
   };
 
   /** Everything that depends on a subject's record. Holds the lock: two questions must not take one index. */
@@ -205,18 +205,18 @@ export function createDesk(ports: DeskPorts): Desk {
   }): Promise<SignedQuote> => {
     const { message, dataset, content, consent, statement, offer, verifierCodeHash, query, subject, now } = input;
     const { keys } = subject;
-    if (keys === undefined) throw refusal("SUBJECT_UNKNOWN", "The subject did not enrol.");
+    if (keys === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
     const askable = publications.askable(dataset.id, content.root, now, ports.graceOf(dataset.id));
     if (askable === undefined) throw refusal("ROOT_NOT_ASKABLE", "The root is not one that can be asked about.");
     const record = records
       .of(subject.id, dataset.id)
       .find(({ slot }) => slot !== undefined && isPlaced(askable.tree, slot, consent.leaf));
     if (record?.slot === undefined)
-      throw refusal("RECORD_UNKNOWN", "The consent is about no record of the subject in this tree.");
+      throw refusal("RECORD_UNKNOWN", "The consent doesn't match any of this person's published records.");
     if (record.leaf !== consent.leaf)
       throw refusal(
         "RECORD_CHANGED",
-        "The record was corrected since; nobody is told what the provider knows to be wrong.",
+        "The record has been corrected since. The provider doesn't answer from a record it knows is wrong.",
       );
     const expiry = Math.min(now + policy.quoteLifeS, askable.until ?? Number.MAX_SAFE_INTEGER, consent.notAfter);
     if (expiry < now + LEAST_QUOTE_LIFE_S)
@@ -330,7 +330,7 @@ export function createDesk(ports: DeskPorts): Desk {
       checkAsker(asker, now);
       pledges.demand(means, offer);
       const subject = subjects.byKey(content.subjectKey);
-      if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "The subject did not enrol.");
+      if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
       try {
         return await quoteFor({
           message,

@@ -113,7 +113,7 @@ export function createDomainApp(ports: HttpPorts): Express {
         const arrivedAt = performance.now();
         // Taken for the work alone: neither who sends slowly nor who waits for a refusal keeps others out.
         const leave = places.take(source);
-        if (leave === undefined) throw domainError("DOMAIN_BUSY", "The agent works on as many requests as it can.");
+        if (leave === undefined) throw domainError("DOMAIN_BUSY", "The data provider is busy. Try again later.");
         let answer: unknown;
         try {
           answer = await handle(parseBody(schema, body), req);

@@ -60,13 +60,13 @@ export function createPledges({ policy, provider, agent, reader, questions }: Pl
     demand({ free, gasBalance, gasPrice }, { token, bond }) {
       const { promised, locked } = questions.bondsIn(token);
       if (bond > 0n && free < promised + bond)
-        throw refusal("BOND_SHORT", "The provider's free balance does not cover the bonds of one more quote.");
+        throw refusal("BOND_SHORT", "The provider's available balance doesn't cover the bond for another quote.");
       const most = policy.maxLockedBonds[token];
       if (most !== undefined && promised + locked + bond > most)
         throw refusal("BOND_LIMIT", "One more quote would bind more than the policy allows in this token.");
       const { maxFeePerGasWei } = policy.gas;
       if (gasPrice > maxFeePerGasWei)
-        throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy pays: nothing could be answered.");
+        throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");
       if (gasBalance < gasFor(questions.openCount() + 1, gasPrice, maxFeePerGasWei))
         throw refusal(
           "GAS_SHORT",

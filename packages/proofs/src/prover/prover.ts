@@ -166,7 +166,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
         finish({
           error: new RetryableError(
             "PROVER_FAILED",
-            "The prover's process died twice over one proof. Look at the memory of the machine, then try again.",
+            "The prover crashed twice on the same proof. Check that the machine has enough memory, then try again.",
           ),
         });
         return;
@@ -231,7 +231,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       if (reply.kind !== "proof") throw failureOf(reply);
       const signals = reply.signals.map(BigInt) as unknown as Signals;
       if (expected?.some((value, n) => value !== signals[n]) === true) {
-        throw new FatalError("PROOF_WRONG", "The proof says something else than the question: it is not used.");
+        throw new FatalError("PROOF_WRONG", "The proof doesn't match the question, so it isn't used.");
       }
       return { proof: wordsOf(reply.points), signals, witnessMs: reply.witnessMs, proveMs: reply.proveMs };
     },

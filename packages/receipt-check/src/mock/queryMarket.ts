@@ -166,7 +166,7 @@ export function mockQueryMarket(): MockQueryMarket {
     receipt: (parameters) => receiptToJson(make(parameters)) as Readonly<Record<string, unknown>>,
     async visit(link, parameters) {
       const [, part, query = ""] = /#\/prove\/([\w-]+)(\?.*)?$/.exec(link) ?? [];
-      if (part === undefined) throw new FatalError("WISH_INVALID", "This is no link of receiptLink.");
+      if (part === undefined) throw new FatalError("WISH_INVALID", "This link wasn't made by receiptLink.");
       const back = checkReturnAddress(new URLSearchParams(query).get("back") ?? "");
       const { statement, challenge } = parseReceiptWish(fromLinkPart(part), back);
       const receipt = make({ ...parameters, statement });

@@ -45,7 +45,7 @@ export function mountBlocks(router: Router, context: RelayContext): void {
 }
 
 function notFound(cid: string): Error {
-  return relayError("BLOCK_NOT_FOUND", `The block ${cid} is not here: never uploaded, or its time is over.`);
+  return relayError("BLOCK_NOT_FOUND", `The block ${cid} isn't here. It was never uploaded, or it has expired.`);
 }
 
 /** An upload under way. */
@@ -78,7 +78,7 @@ function uploadSlots({ config, sourceOf }: RelayContext): RequestHandler {
     if (places.size >= most && places.of(source) === 0) cutSlowest();
     const leave = places.take(source);
     if (leave === undefined) {
-      throw relayError("RELAY_BUSY", "The relay takes other uploads at the moment. Try again soon.");
+      throw relayError("RELAY_BUSY", "The relay is busy with other uploads. Try again soon.");
     }
     const upload: Upload = { req, bytesBefore: req.socket.bytesRead, startedAt: performance.now(), leave };
     uploads.add(upload);

@@ -182,7 +182,7 @@ function cursorOf(value: unknown): Cursor | undefined {
   if (value === undefined) return undefined;
   const parsed = cursorSchema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw relayError("INVALID_QUERY", "The cursor is none of this relay. Leave it out to read from the beginning.");
+  throw relayError("INVALID_QUERY", "The cursor isn't from this relay. Leave it out to read from the beginning.");
 }
 
 function waitOf(value: unknown): number {

@@ -149,5 +149,5 @@ function fieldsOf({ issues }: z.core.$ZodError): string {
 }
 
 function invalid(what: string): FatalError {
-  return new FatalError("CERTIFICATE_INVALID", `This is no certificate of a result: ${what}.`);
+  return new FatalError("CERTIFICATE_INVALID", `This isn't a certificate of a result: ${what}.`);
 }

@@ -203,7 +203,7 @@ function requireSettings(options: CheckCertificateOptions): void {
   if (!(Number.isInteger(accepts?.chainId) && accepts.chainId > 0)) refuse("chainId is no chain's number");
   if (!isAddress(accepts.market, { strict: false })) refuse("market is no address");
   const isUrl = (url: unknown): boolean => typeof url === "string" && /^https?:/i.test(url) && URL.canParse(url);
-  if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc is no list of URLs");
+  if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc isn't a list of URLs");
 }
 
 function conclude(
@@ -251,7 +251,7 @@ function openShown({ request, package: shown }: Certificate): Package | undefine
 }
 
 function foreign(): FatalError {
-  return new FatalError("CERTIFICATE_INVALID", "The program or the data shown are not those of the job.");
+  return new FatalError("CERTIFICATE_INVALID", "The program or data shown don't belong to this job.");
 }
 
 async function askChain(client: PublicClient, certificate: Certificate, jobId: Hex): Promise<Settlement> {

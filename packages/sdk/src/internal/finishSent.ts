@@ -102,7 +102,7 @@ function hadNoEffect(error: unknown): error is QuorateError {
 export function walletSilent(details: Readonly<Record<string, string>>): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    "A wallet was asked to send and its answer never came. Look at its history: wait for what is pending there, or say `nothingIsPending`.",
+    "Your wallet didn't say if it sent the transaction. Check its history, and wait for anything pending. If nothing is, pass `nothingIsPending`.",
     { details },
   );
 }

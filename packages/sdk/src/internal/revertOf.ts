@@ -30,7 +30,7 @@ export async function revertOf(
   }
   return new FatalError(
     "TRANSACTION_REVERTED",
-    `Transaction ${hash} was mined and reverted; nothing but gas was spent, and the node did not say why. Read the job's state and try again.`,
+    `Transaction ${hash} was reverted, and the node didn't say why. You only paid for gas. Read the job's state and try again.`,
     { details: { hash } },
   );
 }

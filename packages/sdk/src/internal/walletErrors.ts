@@ -14,7 +14,7 @@ export async function requireWalletChain(client: MarketClient): Promise<void> {
   if (found === client.chainId) return;
   throw new FatalError(
     "WRONG_CHAIN",
-    `The wallet is on chain ${found}, the market on chain ${client.chainId}. Switch the wallet's network; nothing was signed.`,
+    `The wallet is on chain ${found}, the market on chain ${client.chainId}. Nothing was signed. Switch the wallet's network.`,
     { details: { found, required: client.chainId } },
   );
 }

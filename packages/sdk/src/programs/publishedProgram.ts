@@ -134,5 +134,5 @@ function parse<T>(schema: z.ZodType<T, unknown>, value: unknown): T {
 }
 
 function malformed(why: string): FatalError {
-  return new FatalError("PROGRAM_MALFORMED", `This is no program that can be used: ${why}.`);
+  return new FatalError("PROGRAM_MALFORMED", `This program can't be used: ${why}.`);
 }

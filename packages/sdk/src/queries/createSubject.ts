@@ -344,5 +344,5 @@ function keyNotKnown(cause: unknown): never {
 }
 
 function unexpected({ kind }: SubjectReply): FatalError {
-  return new FatalError("DOMAIN_BAD_RESPONSE", `The domain provider answered with "${kind}", which was not asked for.`);
+  return new FatalError("DOMAIN_BAD_RESPONSE", `The data provider answered with "${kind}", which was not asked for.`);
 }

@@ -131,7 +131,7 @@ export function recordFor(records: readonly FetchedRecord[], statement: Statemen
   const name = statement.kind === "attribute" ? statement.attribute.name : statement.scorecard.name;
   throw new FatalError(
     "RECORD_NOT_FOUND",
-    `The provider holds no record "${name}" of you. Nothing can be consented to.`,
+    `The provider holds no record "${name}" about you, so there's nothing to agree to.`,
   );
 }
 

@@ -233,7 +233,7 @@ async function requireVerifier({ client }: AskerContext, offer: DomainOffer, kno
   if (found === offer.verifierCodeHash && known.some((hash) => hash.toLowerCase() === found)) return;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
-    `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, which is none of the known ones. What its proofs say is unknown: add the hash only if you compared it with the published one.`,
+    `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, which isn't a known one, so its proofs could mean anything. Only add the hash after you've compared it with the published one.`,
     { details: { verifier: offer.verifier, circuit: offer.circuit, ...(found === undefined ? {} : { found }) } },
   );
 }
@@ -256,6 +256,6 @@ async function requireKey(
 function keyInvalid(why: string): FatalError {
   return new FatalError(
     "QUESTION_KEY_INVALID",
-    `The one-time key of the domain provider cannot be used: ${why}. Nothing was sent to it; check the URL.`,
+    `The data provider's one-time key can't be used: ${why}. Nothing was sent to it. Check the URL.`,
   );
 }

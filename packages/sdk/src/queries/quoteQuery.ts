@@ -63,7 +63,7 @@ async function requestQuote(
     if (consent === undefined) {
       throw new FatalError(
         "CONSENT_MISSING",
-        `The subject's consent to query ${queryId} is missing. Send them the request, then continue with their consent.`,
+        `The person's consent to question ${queryId} is missing. Send them the request, then continue with their consent.`,
       );
     }
     if (record.key.key.expiry <= head.timestamp) throw keyExpired();
@@ -111,7 +111,7 @@ async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: nu
   if (onChain.root !== 0n) return onChain.root;
   throw new RetryableError(
     "DATASET_NOT_PUBLISHED",
-    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent; ask again once it has published.`,
+    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. Ask again once it has published.`,
   );
 }
 
@@ -147,7 +147,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
     if (!(cause instanceof BaseError)) throw cause;
     throw new FatalError(
       "WALLET_REFUSED",
-      `The wallet did not sign the sealed question: ${cause.shortMessage}. Nothing was sent; the same call asks it again.`,
+      `The wallet did not sign the sealed question: ${cause.shortMessage}. Nothing was sent, so you can try again.`,
       { cause },
     );
   }
@@ -177,7 +177,7 @@ async function requireGoodQuote(
   if (wrong.length > 0) {
     throw new FatalError(
       "QUOTE_MISMATCH",
-      `The provider's quote is not for what was asked and advertised: ${wrong.join(", ")}. You haven't paid. Don't use this provider.`,
+      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. Don't use this provider.`,
       { details: { fields: wrong.join(",") } },
     );
   }

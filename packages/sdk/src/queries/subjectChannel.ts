@@ -78,7 +78,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       if (doubt !== undefined) {
         throw new FatalError(
           "QUESTION_KEY_INVALID",
-          `The one-time key of the domain provider cannot be used: ${doubt}. Nothing was sent; check the URL.`,
+          `The data provider's one-time key can't be used: ${doubt}. Nothing was sent. Check the URL.`,
         );
       }
       const { encryptionKey } = signed.key;

@@ -26,7 +26,7 @@ export function failureOf(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex): F
       : `${nameOf(failure.cause)}${failure.cause === failureCauses.NonZeroExit ? ` (exit code ${failure.exitCode})` : ""}`;
   return new FatalError(
     "JOB_FAILED",
-    `The program of job ${jobId} failed the same way everywhere: ${words}. Run it at home to see why. Fix it, then request the job again.`,
+    `The program of job ${jobId} failed the same way everywhere: ${words}. Run it on your own computer to see why. Fix it, then request the job again.`,
     { details: failure === undefined ? {} : { cause: nameOf(failure.cause), exitCode: failure.exitCode } },
   );
 }

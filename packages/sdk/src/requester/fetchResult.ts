@@ -83,7 +83,7 @@ export async function fetchResult(
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
       "RESULT_DISPUTED",
-      `Your node says that job ${jobId} ended with another result than the one its providers signed. Don't rely on either. Ask another node.`,
+      `Your node says that job ${jobId} ended with a different result from the one its providers signed. Don't rely on either. Ask another node.`,
       { details: { jobId } },
     );
   }

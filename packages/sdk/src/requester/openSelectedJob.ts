@@ -185,7 +185,7 @@ async function storeSelection(
     if (record.selection !== undefined) return record;
     throw new FatalError(
       "SELECTION_MISSING",
-      `No panel was selected for job ${record.jobId} yet. Collect offers, select, and open with the selection.`,
+      `You haven't selected providers for job ${record.jobId} yet. Collect offers, select, and open with the selection.`,
     );
   }
   if (!selection.complete) {
@@ -254,7 +254,7 @@ async function requirePackage(context: RequesterContext, record: JobRecord, sign
     signal?.throwIfAborted();
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `No relay gives the package of job ${record.jobId}, so no provider could run it. Upload it again with \`requestJob\`, then open; nothing was paid.`,
+      `No relay gives the package of job ${record.jobId}, so no provider could run it. Upload it again with \`requestJob\`, then open the job. You haven't paid.`,
       { cause, details: { cid: record.packageCid } },
     );
   }
@@ -272,7 +272,7 @@ async function requireGoodOffers(
   );
   throw new FatalError(
     "OFFERS_REFUSED",
-    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. Select again without them; nothing was paid.`,
+    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. You haven't paid. Select again without them.`,
     {
       details: {
         providers: bad.map(({ place }) => offers[place]?.provider ?? "").join(","),

@@ -178,7 +178,7 @@ async function intoPlace<R>(target: string, build: (temporary: string) => Promis
   if (existing.length > 0)
     throw new FatalError(
       "FILE_EXISTS",
-      `${place} is not empty and is not replaced. Choose another place, or move it away.`,
+      `${place} isn't empty, so it wasn't replaced. Choose another place, or move it away.`,
       { details: { path: place } },
     );
   const temporary = join(dirname(place), `.${basename(place)}.${process.pid}.tmp`);
@@ -201,7 +201,7 @@ async function demandDirectory(path: string): Promise<void> {
 }
 
 function invalid(source: string, what: string, cause?: unknown): FatalError {
-  return new FatalError("BACKUP_INVALID", `${source} is no complete backup: ${what}. Use another one.`, {
+  return new FatalError("BACKUP_INVALID", `${source} isn't a complete backup: ${what}. Use another one.`, {
     cause,
     details: { path: source },
   });

@@ -40,7 +40,7 @@ export class StateDatabase extends DatabaseSync {
 export function alreadyRunning(path: string, cause?: unknown): FatalError {
   return new FatalError(
     "ALREADY_RUNNING",
-    `Another process uses ${path}. Stop it first; two processes on one state could vote or pay twice.`,
+    `Another process uses ${path}. Stop it first. Two processes with the same state could vote or pay twice.`,
     { cause, details: { path } },
   );
 }

@@ -88,7 +88,7 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
 function invalid(file: string): FatalError {
   return new FatalError(
     "KEYSTORE_INVALID",
-    `${file} is no readable key file (Web3 Secret Storage, version 3). Restore it from a copy.`,
+    `${file} isn't a readable key file (Web3 Secret Storage, version 3). Restore it from a copy.`,
     { details: { file } },
   );
 }

@@ -340,7 +340,7 @@ function normalizeUrl(text: string): string {
   ) {
     throw new FatalError(
       "INVALID_RELAY_URL",
-      `${text.slice(0, 200)} is no base URL of a relay: give http(s)://host[:port][/path].`,
+      `${text.slice(0, 200)} isn't a relay's base URL. Use http(s)://host[:port][/path].`,
     );
   }
   return url.href.replace(/\/+$/, "");
@@ -363,7 +363,7 @@ function publishFailed(what: string, failed: PublishReport["failed"]): QuorateEr
   const errors = failed.map(({ error }) => error);
   const Class = errors.some((error) => error instanceof RetryableError) ? RetryableError : FatalError;
   const why = errors.map((error) => error.message).join(" ");
-  return new Class("RELAY_PUBLISH_FAILED", `${what} was accepted by no relay. ${why}`, {
+  return new Class("RELAY_PUBLISH_FAILED", `${what} wasn't accepted by any relay. ${why}`, {
     cause: new AggregateError(errors),
     docsPath: "guides/relay.md",
     details: { codes: errors.map((error) => error.code).join(",") },

@@ -137,7 +137,7 @@ async function readBounded(
   const tooLarge = (): FatalError =>
     new FatalError(
       party === "domain" ? "DOMAIN_RESPONSE_TOO_LARGE" : "RELAY_RESPONSE_TOO_LARGE",
-      `The ${nameOf(party, host)} sent more than ${maxBytes} bytes; the answer was dropped. Leave it if it repeats.`,
+      `The ${nameOf(party, host)} sent more than ${maxBytes} bytes, so its answer was dropped. If this happens again, use another one.`,
       { details: { host, maxBytes } },
     );
   if (Number(response.headers.get("content-length") ?? 0) > maxBytes) throw tooLarge();

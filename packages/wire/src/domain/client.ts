@@ -76,7 +76,7 @@ export function createDomainClient(options: DomainClientOptions): DomainClient {
   if (base === undefined || (base.protocol !== "https:" && base.protocol !== "http:") || base.username !== "") {
     throw new FatalError(
       "INVALID_DOMAIN_URL",
-      "The URL of a domain provider is an http or https URL without credentials. Correct it.",
+      "A data provider's URL starts with http:// or https://, and has no user name or password. Correct it.",
     );
   }
   const { timeoutMs = 30_000, signal, fetch: given = (input, init) => globalThis.fetch(input, init) } = options;

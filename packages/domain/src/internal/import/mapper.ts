@@ -186,7 +186,7 @@ function budgetOf(row: Row, from: FromColumn | number): number {
   if (typeof from === "number") return from;
   const budget = wholeIn(row, from.column);
   if (budget >= 1 && budget <= 65_535) return budget;
-  throw rowError("BUDGET_INVALID", `The column "${from.column}" (budget) is no whole number from 1 to 65535.`);
+  throw rowError("BUDGET_INVALID", `The column "${from.column}" (budget) isn't a whole number from 1 to 65535.`);
 }
 
 function invalid(why: string): FatalError {
