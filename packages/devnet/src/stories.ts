@@ -44,7 +44,7 @@ const common = {
 } as const;
 
 const reinstatement = {
-  title: "A shadow shows that it agrees again",
+  title: "A provider on probation earns back trust",
   program: "stock-volatility",
   offers: 5,
   wishes: { ...common, seats: 2, quorum: 2, spares: 0, shadows: 1 },
@@ -57,8 +57,8 @@ export const stories: readonly Story[] = [
     name: "caught",
     title: "Three seats, two equal answers decide, and one machine lies",
     explanation:
-      "Five organizations offer. The requester trusts all of them and takes the three cheapest. One of them returns a wrong answer: two agree against it, " +
-      "its bond goes to quarantine and it is on probation from now on. The seats vote by a set that all of them sign: two transactions are the whole job.",
+      "Five providers make offers, and the customer takes the three cheapest. One gives a wrong answer. The other two agree, so " +
+      "its bond is put on hold and it's on probation. They sign their answers together, so the whole job takes two transactions.",
     program: "stock-volatility",
     offers: 5,
     // Nobody waits for the end of this window: half of it is the time to agree on the set, on the slowest machine.
@@ -68,10 +68,10 @@ export const stories: readonly Story[] = [
   },
   {
     name: "replaced",
-    title: "One organization goes silent after the award, and a spare takes its seat",
+    title: "One provider goes silent, and a spare takes over",
     explanation:
-      "A speech synthesizer that was compiled to WASI and knows nothing of this market. The provider on probation gets no seat. One of the chosen disappears before it commits: " +
-      "once its time is over, anybody may promote the spare, which does the work instead.",
+      "The program is an ordinary speech synthesizer, compiled to WASI. The provider on probation isn't chosen. Another disappears before it answers. " +
+      "When its time is up, anyone can call in the spare provider.",
     program: "spoken-bulletin",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 1 },
@@ -80,9 +80,9 @@ export const stories: readonly Story[] = [
   },
   {
     name: "unreadable",
-    title: "One provider cannot open the package, and nobody is convicted",
+    title: "One provider can't decrypt the job, and isn't blamed",
     explanation:
-      "The requester seals garbage to one provider. It cannot compute, says so with a report, and keeps its bond: only two computed answers can be held against each other.",
+      "The customer sends one provider a broken key. It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
     program: "stock-volatility",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 0 },
@@ -95,10 +95,10 @@ export const stories: readonly Story[] = [
       name: `shadow-${turn}`,
       explanation:
         turn === 1
-          ? "The provider on probation takes part as a shadow: it works, commits and opens like the others, is paid when it agrees, and its vote weighs nothing."
+          ? "The provider on probation takes part without a vote. It works like the others, and is paid if it agrees."
           : turn === 2
             ? "Again. Three computed answers in a row that agree with the majority end the probation."
-            : "The third one. Afterwards the provider claims its bond back from quarantine.",
+            : "The third one. After this, the provider gets its bond back.",
     }),
   ),
 ];

@@ -160,7 +160,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "income-true",
     title: "Is the income high enough? It is",
     explanation:
-      "The lender asks the payroll provider about somebody whose papers it has seen. The applicant's client recomputes the question, says in plain words what will be learned, and consents. The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
+      "The lender asks the payroll provider about someone whose ID it has seen. The applicant reads what the lender would learn, and agrees. The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
     applicant: "ada",
     at: "payroll",
     manner: "looks",
@@ -171,7 +171,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "income-false",
     title: "The same question about somebody who earns less",
     explanation:
-      "False is proved like true, costs the same and looks the same: on chain, nobody sees which of the two it was.",
+      "A no is proved like a yes, and costs the same. On the chain, nobody can tell them apart.",
     applicant: "bruno",
     at: "payroll",
     manner: "looks",
@@ -182,7 +182,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "refused",
     title: "An applicant refuses",
     explanation:
-      "Without the consent of the one whom it is about there is no question: nothing reaches provider or chain.",
+      "If the person doesn't agree, there's no question. Nothing reaches the provider or the chain.",
     applicant: "chiara",
     at: "payroll",
     manner: "refuses",
@@ -193,7 +193,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "stale-record",
     title: "A record that has ended proves nothing",
     explanation:
-      "The applicant's record ended last month, and a client that does not look consents all the same. There is no proof for it, so the provider gives no quote, with the words that it has for every refusal.",
+      "The applicant's record ended last month, but a careless app agrees anyway. Nothing can be proved, so the provider refuses without saying why.",
     applicant: STALE_APPLICANT,
     at: "payroll",
     manner: "blindly",
@@ -204,7 +204,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "borrowed-record",
     title: "A borrowed record proves nothing either",
     explanation:
-      "Somebody with a low income shows its own papers together with the key of a friend who earns more and signs for it. The lender computes the person from the papers, and the record belongs to another one.",
+      "Someone with a low income shows their own ID, and has a friend who earns more sign the consent. The friend's record doesn't match the ID.",
     applicant: BORROWER,
     lentBy: "ada",
     at: "payroll",
@@ -216,7 +216,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "scorecard",
     title: "Debt ratio and credit score in one answer",
     explanation:
-      "Loans cost at most 36 % of the income, and the score is at least 700: two clauses over a credit file, one true or false. Which clause decides stays hidden.",
+      "Loans cost at most 36 % of the income, and the score is at least 700: two conditions, and one yes or no. The lender doesn't learn which one decided.",
     applicant: "greta",
     at: "credit",
     manner: "looks",
@@ -227,7 +227,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "silent",
     title: "A provider is paid nothing for silence",
     explanation:
-      "The credit provider's process is killed once it is asked. When its time is over, anybody may end the question: the price goes back, and the bond is burnt.",
+      "The credit provider's process is killed once it is asked. When its time is up, anyone can end the question. The lender gets its money back, and the provider loses its bond.",
     applicant: "hugo",
     at: "credit",
     manner: "looks",

@@ -7,7 +7,7 @@ export const chart: ProgramDescription = {
   title: "Bar chart",
   about: "One bar for each name. Lines of the same name are added up. Without amounts, it counts the lines.",
   columns: [
-    { name: "name", about: "What stands below the bar." },
+    { name: "name", about: "The label under the bar." },
     { name: "amount", about: "How high it is.", isOptional: true },
   ],
   options: [

@@ -5,7 +5,7 @@ export const compare: ProgramDescription = {
   version: "1.0",
   title: "Two lists compared",
   about:
-    "Shows what stands in both of two lists, and what in one alone, such as who was invited and who came. Put the lists side by side into one table.",
+    "Shows what's on both lists and what's on only one, such as who was invited and who came. Put the lists side by side into one table.",
   columns: [
     { name: "first", about: "One list." },
     { name: "second", about: "The other. It may be longer or shorter." },

@@ -19,7 +19,7 @@ export const tender: ProgramDescription = {
     {
       name: "weights",
       about:
-        "What counts how much, with commas between: a column, its points, and what earns all of them: lowest, highest, or marks like of 100.",
+        "For each criterion, write its column, its points, and what earns full points: lowest, highest, or a scale such as of 100. Put commas between criteria.",
     },
     ...amountOptions,
   ],
