@@ -171,10 +171,7 @@ export function withPapersOptions(command: Command): Command {
 export function papersOf({ name, birthDate, document }: PapersOptions): Papers | undefined {
   if (name === undefined && birthDate === undefined && document === undefined) return undefined;
   if (name === undefined || birthDate === undefined || document === undefined) {
-    throw new FatalError(
-      "USAGE_PAPERS",
-      "ID details are a name, a birth date and a document number. Give all three.",
-    );
+    throw new FatalError("USAGE_PAPERS", "ID details are a name, a birth date and a document number. Give all three.");
   }
   return { name, birthDate: parseDay(birthDate, "--birth-date"), documentNumber: document };
 }

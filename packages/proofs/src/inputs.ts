@@ -76,7 +76,10 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   }
   const leaf = leafOf(record, { subjectId: subjectIdOf(subjectKey, person), nk: assertField(nk, "nk") });
   if (leaf !== consent.leaf) {
-    throw refusal("CONSENT_OTHER_RECORD", "The consent is for a different version of the record. Ask the person again.");
+    throw refusal(
+      "CONSENT_OTHER_RECORD",
+      "The consent is for a different version of the record. Ask the person again.",
+    );
   }
   checkPath(path);
   if (path.index.length !== TREE_DEPTH) {

@@ -219,7 +219,12 @@ describe("a review refuses", () => {
   const cases: readonly (readonly [string, ReviewParameters, string, RegExp])[] = [
     ["another market", request({ market: PROVIDER }), "MARKET", /which you do not use/],
     ["another chain", request({ chainId: 1 }), "MARKET", /on chain 1/],
-    ["a description that is not registered", request({ definition: renamed }), "DATASET", /describes the data differently/],
+    [
+      "a description that is not registered",
+      request({ definition: renamed }),
+      "DATASET",
+      /describes the data differently/,
+    ],
     ["a one-time key of a stranger", facts({ keySignerOk: false }), "KEY", /not signed/],
     ["a one-time key for another asker", otherKey({ asker: MARKET }), "KEY", /another asker/],
     ["a one-time key of another provider", otherKey({ provider: MARKET }), "KEY", /another provider/],
@@ -241,7 +246,12 @@ describe("a review refuses", () => {
     ["a revoked root", root({ revoked: true }), "ROOT", /revoked/],
     ["a root beyond its grace", root({ askable: false, supersededAt: NOW - 1 }), "ROOT", /too old/],
     ["a root that the record is not in", request({ root: 5n }), "PATH", /isn't in the provider's published data/],
-    ["a path that is none", record({ path: { index: [9], siblings: [] } }), "PATH", /isn't in the provider's published data/],
+    [
+      "a path that is none",
+      record({ path: { index: [9], siblings: [] } }),
+      "PATH",
+      /isn't in the provider's published data/,
+    ],
     ["another person", request({ person: 5n }), "PERSON", /ID details don't match/],
     ["another nullifier key", record({ nk: 5n }), "NULLIFIER_KEY", /nullifier key/],
     [

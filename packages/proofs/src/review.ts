@@ -274,7 +274,8 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
     refuse("MARKET", `it is for market ${request.market} on chain ${request.chainId}, which you do not use`);
   }
   const dataset = datasetIdOf(request.provider, definitionHash(request.definition));
-  if (dataset !== request.dataset) refuse("DATASET", "it describes the data differently than the provider registered it");
+  if (dataset !== request.dataset)
+    refuse("DATASET", "it describes the data differently than the provider registered it");
   const { key } = request.questionKey;
   if (!chainFacts.keySignerOk) refuse("KEY", "its one-time key is not signed by the provider or an agent of it");
   if (!sameAddress(key.provider, request.provider) || !sameAddress(key.asker, request.asker)) {

@@ -60,5 +60,8 @@ function isDate(text: string): boolean {
 }
 
 function refuse(why: string): never {
-  throw new FatalError("PAPERS_INVALID", `The papers ${why}. Copy the name, birth date and number exactly as they're written.`);
+  throw new FatalError(
+    "PAPERS_INVALID",
+    `The papers ${why}. Copy the name, birth date and number exactly as they're written.`,
+  );
 }

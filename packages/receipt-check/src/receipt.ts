@@ -152,7 +152,8 @@ export function drawChallenge(party: string, now: number = Math.floor(Date.now()
   if (typeof party !== "string" || party.trim() === "" || party.length > 200 || /\p{C}/u.test(party)) {
     throw new FatalError("CHALLENGE_INVALID", "A challenge names who asks for it: 1 to 200 characters on one line.");
   }
-  if (!isUnixTime(now)) throw new FatalError("CHALLENGE_INVALID", "A challenge needs the current time, in seconds since 1970.");
+  if (!isUnixTime(now))
+    throw new FatalError("CHALLENGE_INVALID", "A challenge needs the current time, in seconds since 1970.");
   const random = crypto.getRandomValues(new Uint8Array(16));
   const digits = Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("");
   return `For ${party}, ${new Date(now * 1_000).toISOString().slice(0, 19)}Z, ${digits}`;

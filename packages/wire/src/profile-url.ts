@@ -79,7 +79,10 @@ export async function verifyProfileUrl(
   }
   const document = proofDocumentSchema.safeParse(json);
   if (!document.success) {
-    return refused("PROFILE_URL_UNREADABLE", `${target} isn't a valid quorate.json: ${describeIssues(document.error)}.`);
+    return refused(
+      "PROFILE_URL_UNREADABLE",
+      `${target} isn't a valid quorate.json: ${describeIssues(document.error)}.`,
+    );
   }
   const isNamed = document.data.providers.some(
     (entry) =>

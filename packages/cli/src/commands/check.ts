@@ -118,8 +118,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     for (const [name, bytes] of shownFiles) writeWhole(join(options.save, name), bytes, SHARED);
   }
   if (options.badge !== undefined) {
-    if (settlement === undefined)
-      throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
+    if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
     writeWhole(options.badge, badge("quorate", `accepted by ${settlement.agreeing} of ${settlement.seats}`), SHARED);
   }
   output.result({ verdict, sentence, jobId, result, settlement, steps, draw, blocks, file: options.out }, [

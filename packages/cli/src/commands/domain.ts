@@ -230,7 +230,10 @@ function withDomainOptions(command: Command): Command {
     .option("--agent-key <name>", "name of the server's key (default: domain-agent)")
     .option("--valid <duration>", "how long the server may sign for you", "90d")
     .option("--reserve <amount>", "part of your balance the server can never use (default: no change)")
-    .option("--host <address>", "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or no change)")
+    .option(
+      "--host <address>",
+      "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or no change)",
+    )
     .option("--port <number>", "port; 0 takes a free one (default: 7500, or no change)");
 }
 

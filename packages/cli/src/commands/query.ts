@@ -203,7 +203,10 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
 async function ask(context: Context, queryId: Hex, options: AskOptions): Promise<void> {
   const { output, signal } = context;
   if (options.attribute !== undefined || options.statement !== undefined || options.url !== undefined) {
-    throw new FatalError("USAGE_QUERY", "You can't change a question once it's written. Leave out the statement and the provider.");
+    throw new FatalError(
+      "USAGE_QUERY",
+      "You can't change a question once it's written. Leave out the statement and the provider.",
+    );
   }
   if (options.yes !== true && (!process.stdin.isTTY || output.json)) {
     throw new FatalError("USAGE_CONFIRM", "This costs money. Add --yes to confirm.");

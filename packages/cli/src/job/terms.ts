@@ -140,7 +140,8 @@ export async function checkTerms(
  */
 export async function showPrices(context: Context, pkg: Package, token: Token): Promise<void> {
   const online = await onlineProviders(context);
-  if (online === undefined) throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.");
+  if (online === undefined)
+    throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.");
   const wishes = { token: token.address };
   const job = { wishes, requirements: requirementsOf(pkg.manifest), packageBytes: encryptedBytes(pkg) };
   const { takers, others } = compareTerms(online, job);

@@ -170,8 +170,7 @@ export const queryStories: readonly QueryStory[] = [
   {
     name: "income-false",
     title: "The same question about somebody who earns less",
-    explanation:
-      "A no is proved like a yes, and costs the same. On the chain, nobody can tell them apart.",
+    explanation: "A no is proved like a yes, and costs the same. On the chain, nobody can tell them apart.",
     applicant: "bruno",
     at: "payroll",
     manner: "looks",
@@ -181,8 +180,7 @@ export const queryStories: readonly QueryStory[] = [
   {
     name: "refused",
     title: "An applicant refuses",
-    explanation:
-      "If the person doesn't agree, there's no question. Nothing reaches the provider or the chain.",
+    explanation: "If the person doesn't agree, there's no question. Nothing reaches the provider or the chain.",
     applicant: "chiara",
     at: "payroll",
     manner: "refuses",

@@ -29,7 +29,10 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
   const { target, mostSeats, mostSpares } = policy.replication;
   const leastSeats = Math.max(2, policy.replication.leastSeats);
   if (leastSeats > mostSeats) {
-    throw new FatalError("TRUST_POLICY_INVALID", `replication: from ${leastSeats} to ${mostSeats} seats isn't a valid range.`);
+    throw new FatalError(
+      "TRUST_POLICY_INVALID",
+      `replication: from ${leastSeats} to ${mostSeats} seats isn't a valid range.`,
+    );
   }
   const ranked = [...history.values()]
     .map(({ jobs, aligned, missed }) => ({
