@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verifyProof } from "@quorate/proofs";
-import { createProver, type Prover } from "@quorate/proofs/node";
+import { createProver, type Prover, proveSample } from "@quorate/proofs/node";
 import { assertCode, until } from "@quorate/testkit";
 import scorecardKey from "../../circuits/keys/scorecard.json" with { type: "json" };
 import { scorecard, sealedAnswer } from "./support/reference.ts";
@@ -198,9 +198,8 @@ describe("an external prover", () => {
        process.exit(spawnSync(process.execPath, [cli, "groth16", "prove", key, witness, proof, signals]).status);`,
     );
     const prover = await createProver({ executable: path });
-    const { inputs, signals } = question(11n);
-    const made = await prover.prove("sealed-answer", inputs, { signals });
-    assert.equal(await verifyProof("sealed-answer", made.proof, signals), true);
+    const made = await proveSample(prover);
+    assert.equal(await verifyProof("sealed-answer", made.proof, made.signals), true);
     const witness = readFileSync(join(folder, "seen"), "utf8");
     assert.equal(existsSync(witness), false);
     await prover.close();

@@ -1,3 +1,4 @@
 export { type CircuitArtifacts, circuitArtifacts } from "./prover/artifacts.ts";
 export type { CircuitFiles } from "./prover/messages.ts";
 export { createProver, type Proof, type ProveOptions, type Prover, type ProverOptions } from "./prover/prover.ts";
+export { proveSample } from "./prover/sample.ts";

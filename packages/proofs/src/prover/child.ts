@@ -8,9 +8,10 @@ import { join } from "node:path";
 import type { Circuit } from "@quorate/receipt-check/questions";
 import { type VerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
 import { type WitnessCalculator, WitnessCalculatorBuilder } from "circom_runtime";
-import { curves, groth16 } from "snarkjs";
+import { groth16 } from "snarkjs";
 import type { CircuitInputs } from "../inputs.ts";
-import { type Curve, type Groth16Proof, type ProvingKey, proveGroth16, readProvingKey } from "./groth16.ts";
+import { type Curve, loadCurve } from "./curve.ts";
+import { type Groth16Proof, type ProvingKey, proveGroth16, readProvingKey } from "./groth16.ts";
 import type { ChildReply, ChildRequest, ChildSettings, ProofPoints } from "./messages.ts";
 
 type Warm = {
@@ -38,7 +39,7 @@ async function warmUp(circuit: Circuit): Promise<Warm> {
   const fresh: Warm = {
     calculator: await calculatorOf(wasm),
     wasm,
-    curve: (await curves.getCurveFromName("bn128")) as Curve,
+    curve: await loadCurve(),
     provingKey: keyFile === undefined ? undefined : readProvingKey(keyFile),
     verificationKey: files.verificationKey ?? snarkjsKey(verificationKeyOf(circuit)),
   };

@@ -1,8 +1,10 @@
-// Groth16 over BN254 with proving keys of snarkjs. Curve, transforms and sums of points are those of snarkjs' WebAssembly; this file
+// Groth16 over BN254 with proving keys of snarkjs. Curve and transforms are those of snarkjs' WebAssembly; this file
 // evaluates the constraints. snarkjs crosses into WebAssembly for each coefficient, which is an eighth of its time for circuits with
 // wide hashes; here the rows are kept as numbers, and are evaluated while the workers already add points.
 // Whoever calls this verifies the proof: a mistake here can make a proof that is refused, never one that lies.
 import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
+import type { Curve } from "./curve.ts";
+import { sumOfMultiples } from "./sum-of-multiples.ts";
 
 /** A proof as snarkjs writes it: decimal strings, points in projective coordinates. */
 export type Groth16Proof = {
@@ -11,32 +13,6 @@ export type Groth16Proof = {
   readonly pi_c: readonly string[];
   readonly protocol: string;
   readonly curve: string;
-};
-
-/** A point in the curve's own bytes: affine or projective. */
-type Point = Uint8Array;
-/** A group; a coordinate is a number, or a pair of them. */
-type Group<Coordinate> = {
-  /** `Σ scalar · base` by the workers: affine bases, scalars of 32 bytes, lowest first. */
-  multiExpAffine(bases: Uint8Array, scalars: Uint8Array): Promise<Point>;
-  add(a: Point, b: Point): Point;
-  timesScalar(point: Point, scalar: bigint): Point;
-  toAffine(point: Point): Point;
-  toObject(point: Point): readonly Coordinate[];
-};
-/** BN254 in WebAssembly, with its workers: `getCurveFromName("bn128")` of snarkjs. */
-export type Curve = {
-  readonly G1: Group<bigint>;
-  readonly G2: Group<readonly [bigint, bigint]>;
-  readonly Fr: {
-    /** Roots of unity by the logarithm of their order. */
-    readonly w: readonly Uint8Array[];
-    e(value: bigint): Uint8Array;
-    fft(values: Uint8Array): Promise<Uint8Array>;
-    ifft(values: Uint8Array): Promise<Uint8Array>;
-    /** Multiplies value n by `first · factor^n`. */
-    batchApplyKey(values: Uint8Array, first: Uint8Array, factor: Uint8Array): Promise<Uint8Array>;
-  };
 };
 
 /** A coefficient of a row. */
@@ -182,7 +158,7 @@ function matricesOf(section: Uint8Array, rows: number, variables: number): reado
 /**
  * Makes a proof.
  *
- * @param curve BN254 of snarkjs
+ * @param curve from `loadCurve`
  * @param key from {@link readProvingKey}
  * @param witnessFile a `.wtns` of the same circuit
  * @returns proof and public signals as snarkjs writes them
@@ -200,17 +176,17 @@ export async function proveGroth16(
   // The workers add points while this thread evaluates the constraints.
   const scalarsB = gather(scalars, key.variablesB, WORD);
   const sums = Promise.all([
-    G1.multiExpAffine(key.pointsA, scalars),
-    G1.multiExpAffine(key.pointsB1, scalarsB),
-    G2.multiExpAffine(key.pointsB2, scalarsB),
+    sumOfMultiples(curve, G1, key.pointsA, scalars),
+    sumOfMultiples(curve, G1, key.pointsB1, scalarsB),
+    sumOfMultiples(curve, G2, key.pointsB2, scalarsB),
   ]);
   const witness = Array.from({ length: key.variables }, (_, n) => wordAt(scalars, n * WORD));
   const onDomain = evaluate(key, witness);
   const beside = Promise.all(onDomain.map((values) => shiftDomain(curve, values, key.domain)));
   const [[sumA, sumB1, sumB2], [a, b, c]] = await Promise.all([sums, beside]);
   if (a === undefined || b === undefined || c === undefined) throw new Error("three polynomials are transformed");
-  const privateSum = G1.multiExpAffine(key.pointsC, scalars.slice((key.publicSignals + 1) * WORD));
-  const quotientSum = G1.multiExpAffine(key.pointsH, quotient(a, b, c));
+  const privateSum = sumOfMultiples(curve, G1, key.pointsC, scalars.slice((key.publicSignals + 1) * WORD));
+  const quotientSum = sumOfMultiples(curve, G1, key.pointsH, quotient(a, b, c));
 
   const [r, s] = [randomScalar(), randomScalar()];
   const add = (group: typeof G1 | typeof G2, ...points: readonly Uint8Array[]): Uint8Array =>

@@ -1,9 +1,12 @@
-// The parts of snarkjs and circom_runtime that prove; neither ships types.
+// The parts of snarkjs, its curves and circom_runtime that prove; none ships types.
 declare module "snarkjs" {
   export const groth16: {
     verify(key: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean>;
   };
-  export const curves: { getCurveFromName(name: "bn128"): Promise<unknown> };
+}
+
+declare module "ffjavascript" {
+  export function buildBn128(isSingleThread: boolean, extend: (module: never) => void): Promise<unknown>;
 }
 
 declare module "circom_runtime" {
