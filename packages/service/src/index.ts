@@ -4,6 +4,7 @@ export { type BackupManifest, backupState, restoreState } from "./database/backu
 export { emptyLog } from "./database/empty-log.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
 export { type Children, createChildren } from "./host/children.ts";
+export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
 export { type CheckResult, type HealthOptions, type HealthServer, startHealthServer } from "./host/health.ts";
 export { createLogger, type LoggerOptions, type LogLevel, limitInfo } from "./host/logger.ts";
 export { createMetrics, type Metrics } from "./host/metrics.ts";

@@ -92,6 +92,8 @@ export type AgentStatus = {
   readonly failures: Readonly<Record<string, number>>;
   /** Paid to this provider in jobs that settled since the start, base units by token. */
   readonly income: Readonly<Record<Address, bigint>>;
+  /** Places in opened jobs that it has decided on since the start. */
+  readonly seats?: { readonly taken: number; readonly declined: number };
   /** Newest block that the agent has acted on. */
   readonly head?: { readonly number: number; readonly timestamp: number };
   readonly final?: { readonly number: number; readonly timestamp: number };
@@ -171,6 +173,7 @@ class ProviderAgent implements Agent {
   /** Jobs that another copy of the folder offered for or voted in, and when they were last open. */
   readonly #foreign: Map<Hex, number> = new Map();
   readonly #income: Record<Address, bigint> = {};
+  readonly #seats = { taken: 0, declined: 0 };
   /** Local time at which a request was last worth a look, milliseconds since the epoch. */
   #stirredAt = 0;
   /** Whether the market holds bonds of this provider: jobs are open then, also such that this folder doesn't know. */
@@ -226,6 +229,7 @@ class ProviderAgent implements Agent {
       effects: this.#runner?.active() ?? [],
       failures: Object.fromEntries(this.#runner?.failures() ?? []),
       income: this.#income,
+      seats: { ...this.#seats },
       ...(horizons === undefined ? {} : { head: horizons.head }),
       ...(horizons?.final === undefined ? {} : { final: horizons.final }),
       ...(lastBlockAt === undefined ? {} : { lastBlockAt }),
@@ -378,6 +382,7 @@ class ProviderAgent implements Agent {
       // Effects may record again at once: never inside this transaction.
       afterCommit(this.#ports.db, () => {
         if (stamped.kind === "keys-deleted") this.#countIncome(stamped.jobId);
+        if (stamped.kind === "panel-judged") this.#seats[stamped.stays ? "taken" : "declined"] += 1;
         this.#dispatch({ type: "journaled", entry: stamped });
       });
     });

@@ -18,6 +18,9 @@ export function registerAgentMetrics(metrics: Metrics, status: () => AgentStatus
   metrics.labelled("agent_failures_total", "Failures of effects since the start, by code", "code", () =>
     Object.entries(status().failures),
   );
+  metrics.labelled("agent_seats_total", "Places in opened jobs since the start, by decision", "decision", () =>
+    Object.entries(status().seats ?? {}),
+  );
   metrics.labelled("agent_income_base_units", "Paid in jobs that settled since the start, by token", "token", () =>
     Object.entries(status().income).map(([token, amount]) => [token, Number(amount)] as const),
   );

@@ -152,3 +152,19 @@ test("an agent that too few nodes answer says so for gas and bond", async () => 
 test("an agent that is ended while it starts keeps no port", async () => {
   await assert.rejects(fetch(`${await serve(AbortSignal.abort())}/health`), { name: "TypeError" });
 });
+
+test("metrics tell gas, authorization, declined seats and failed checks, and ask the node once for many", async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  const authorization = t.mock.fn(async () => ({ maxBond: 1n, minCommitWindow: 0, validUntil: 1_234 }));
+  const changes = { seats: { taken: 3, declined: 2 } };
+  const url = await serve(stop.signal, 10n ** 14n, undefined, { changes, reader: { authorization } });
+  await fetch(`${url}/metrics`);
+  const text = await (await fetch(`${url}/metrics`)).text();
+  assert.match(text, /^quorate_gas_balance_coins\S+ 0\.0001$/m);
+  assert.match(text, /^quorate_gas_needed_coins\S+ 0\.0006$/m);
+  assert.match(text, /^quorate_authorization_end_timestamp_seconds\S+ 1234$/m);
+  assert.match(text, /^quorate_agent_seats_total\{decision="declined"\} 2$/m);
+  assert.deepEqual(text.match(/^quorate_ready\S+ 0$/gm), ['quorate_ready{check="gas"} 0']);
+  assert.equal(authorization.mock.callCount(), 1);
+});

@@ -1,7 +1,7 @@
 import { formatGasMoney, quorateErrorIn } from "@quorate/chain";
 import { type Workers, watchWorkers } from "@quorate/cluster";
 import type { Address, Clock, Logger } from "@quorate/core";
-import { createMetrics, startHealthServer } from "@quorate/service";
+import { createFundGauges, createMetrics, type FundGauges, startHealthServer } from "@quorate/service";
 import type { RelayClient } from "@quorate/wire";
 import type { Agent } from "./agent.ts";
 import type { ChainReader } from "./chain-reader.ts";
@@ -53,6 +53,7 @@ export async function serveHealth(
     () => agent.status(),
     () => clock.now(),
   );
+  const funds = createFundGauges(metrics, account);
   const server = await startHealthServer({
     ...health,
     metrics,
@@ -94,6 +95,7 @@ export async function serveHealth(
       gas: async () => {
         const [balance, price] = await naming(Promise.all([reader.gasBalance(account), reader.gasPrice()]));
         const needed = gasMoneyFor(policy, 1, 0, price);
+        funds.gas(balance, needed);
         const detail = `${account} has ${money(balance)}, and a job needs ${money(needed)}`;
         return { ok: balance >= needed, detail };
       },
@@ -102,7 +104,7 @@ export async function serveHealth(
         const now = agent.status().head?.timestamp ?? 0;
         const tokens = Object.keys(policy.tokens) as Address[];
         const problems = await naming(
-          Promise.all(tokens.map((token) => bondProblem(reader, { token, provider, account, now }))),
+          Promise.all(tokens.map((token) => bondProblem(reader, funds, { token, provider, account, now }))),
         );
         // One token is enough, and what is locked in jobs comes back.
         const isFine = problems.includes(undefined) || committing + revealing + settleable > 0;
@@ -133,6 +135,7 @@ function naming<T>(reading: Promise<T>): Promise<T> {
 /** Why no bond in a token can be locked with the agent's signature; undefined when one can. */
 async function bondProblem(
   reader: ChainReader,
+  funds: FundGauges,
   {
     token,
     provider,
@@ -146,6 +149,8 @@ async function bondProblem(
     isOwnKey ? 0n : (reader.reserve?.(provider, account, token) ?? 0n),
     isOwnKey ? undefined : reader.authorization(provider, account, token),
   ]);
+  funds.bonds(token, free - reserve);
+  if (authorization !== undefined) funds.authorization(token, authorization.validUntil);
   if (authorization !== undefined && authorization.validUntil <= now)
     return `${provider} has not authorized ${account} for ${token}`;
   return free > reserve ? undefined : `${provider} has no available balance of ${token} for bonds`;

@@ -5,8 +5,10 @@ import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quor
 import { createProver } from "@quorate/proofs/node";
 import {
   type CheckResult,
+  createFundGauges,
   createMetrics,
   createOutbox,
+  type FundGauges,
   type KeyAccount,
   loadKeystore,
   startHealthServer,
@@ -173,7 +175,7 @@ async function lead(
             metrics,
             logger,
             info: { name: "quorate-domain" },
-            ready: readyChecks(config, domain, reader, account, clock),
+            ready: readyChecks(config, domain, reader, account, clock, createFundGauges(metrics, account.address)),
           });
     if (health !== undefined) closers.push(() => health.close());
     logger.info("domain_ready", { url: server.url });
@@ -247,6 +249,7 @@ function readyChecks(
   reader: ChainReader,
   { address }: KeyAccount,
   clock: Clock,
+  funds: FundGauges,
 ): Record<string, () => CheckResult | Promise<CheckResult>> {
   const isProvider = isAddressEqual(address, provider);
   return {
@@ -282,6 +285,7 @@ function readyChecks(
       if (isProvider) return { ok: true, detail: "the provider's own key" };
       for (const { token, bond, window, dataset, circuit } of offers) {
         const { maxBond, minWindow, validUntil } = await reader.authorization(provider, address, token);
+        funds.authorization(token, validUntil);
         const problem =
           validUntil <= clock.now() / 1000
             ? "has ended, or was never given"
@@ -295,10 +299,25 @@ function readyChecks(
       }
       return { ok: true, detail: "covers every offer" };
     },
+    bond: async () => {
+      const { asked, proven } = domain.status().questions;
+      // One offer is enough, and what is locked in questions comes back.
+      let ok = offers.length === 0 || asked + proven > 0;
+      for (const token of new Set(offers.map((offer) => offer.token))) {
+        const [free, reserve] = await Promise.all([
+          reader.free(token, provider),
+          isProvider ? 0n : reader.reserve(provider, address, token),
+        ]);
+        funds.bonds(token, free - reserve);
+        ok ||= offers.some((offer) => offer.token === token && offer.bond <= free - reserve);
+      }
+      return { ok, detail: ok ? "bonds can be locked" : `${provider} has too little available balance for a bond` };
+    },
     gas: async () => {
       const [balance, price] = await Promise.all([reader.gasBalance(address), reader.gasPrice()]);
       const { quoted, asked, proven, expiring } = domain.status().questions;
       const needed = gasFor(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei);
+      funds.gas(balance, needed);
       const money = (wei: bigint): string => formatGasMoney(chainId, wei);
       const detail = `${money(balance)}, and the open questions and one more need ${money(needed)}`;
       return { ok: balance >= needed, detail };

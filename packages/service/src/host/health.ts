@@ -17,7 +17,8 @@ export type HealthOptions = {
   readonly port: number;
   /** Named checks of `/ready`: chain reachable, relay reachable, gas left. One that throws or takes 5 s has failed. */
   readonly ready: Readonly<Record<string, () => CheckResult | Promise<CheckResult>>>;
-  readonly metrics?: Pick<Metrics, "text" | "contentType">;
+  /** With `gauge`, they also tell what the checks found. */
+  readonly metrics?: Pick<Metrics, "text" | "contentType"> & Partial<Pick<Metrics, "gauge">>;
   /** Shown by `/health`: name and version. */
   readonly info?: Readonly<Record<string, string>>;
   readonly logger?: Logger;
@@ -30,6 +31,8 @@ export type HealthServer = { readonly url: string; close(): Promise<void> };
 const checkTimeoutMs = 5000;
 /** How long what the checks found is told to others who ask, milliseconds: each asks a node. */
 const keptMs = 2000;
+/** The same for metrics, which are collected day and night: that mustn't use up a node's free plan. */
+const keptForMetricsMs = 120_000;
 /** Whoever watches a service needs a few. */
 const limits = { connections: 64, connectionsPerSource: 16 };
 
@@ -46,6 +49,7 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   const startedAt = clock.now();
   const isLoopback = /^(127\.|::1$|localhost$)/.test(host);
   let found: { readonly at: number; readonly checks: Promise<Record<string, CheckResult>> } | undefined;
+  const passed = options.metrics?.gauge?.("ready", "Whether a check of /ready passes", ["check"]);
   const stopped = new AbortController();
 
   async function check(name: string, run: () => CheckResult | Promise<CheckResult>): Promise<[string, CheckResult]> {
@@ -57,9 +61,9 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
     }
   }
 
-  function findings(): Promise<Record<string, CheckResult>> {
+  function findings(oldestMs: number): Promise<Record<string, CheckResult>> {
     const now = clock.now();
-    if (found === undefined || Math.abs(now - found.at) >= keptMs) {
+    if (found === undefined || Math.abs(now - found.at) >= oldestMs) {
       const checks = Promise.all(Object.entries(options.ready).map(([name, run]) => check(name, run)));
       found = { at: now, checks: checks.then((results) => Object.fromEntries(results)) };
     }
@@ -77,12 +81,15 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
       case "/health":
         return send(200, { ok: true, uptimeMs: clock.now() - startedAt, ...options.info });
       case "/ready": {
-        const checks = await findings();
+        const checks = await findings(keptMs);
         const ok = Object.values(checks).every((result) => result.ok);
         return send(ok ? 200 : 503, { ok, checks });
       }
       case "/metrics": {
         if (options.metrics === undefined) return send(404, { error: "NOT_FOUND" });
+        if (passed !== undefined)
+          for (const [check, { ok }] of Object.entries(await findings(keptForMetricsMs)))
+            passed.set({ check }, Number(ok));
         const text = await options.metrics.text();
         response.writeHead(200, { "content-type": options.metrics.contentType, "cache-control": "no-store" });
         response.end(request.method === "HEAD" ? undefined : text);

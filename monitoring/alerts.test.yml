@@ -1,0 +1,32 @@
+# promtool test rules alerts.test.yml
+rule_files: [alerts.yml]
+tests:
+  - name: every alert fires for a server in trouble, and none for one that is well
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorate-provider",instance="well"}', values: 1x30 }
+      - { series: 'up{job="quorate-provider",instance="ill"}', values: 1x10 0x19 }
+      - { series: 'up{job="other",instance="well"}', values: 0x30 }
+      - { series: 'quorate_ready{check="chain",instance="well"}', values: 1x27 0 0 0 }
+      - { series: 'quorate_ready{check="chain",instance="ill"}', values: 0x30 }
+      - { series: 'quorate_gas_balance_coins{instance="well"}', values: 3x30 }
+      - { series: 'quorate_gas_needed_coins{instance="well"}', values: 1x30 }
+      - { series: 'quorate_gas_balance_coins{instance="ill"}', values: 1.9x30 }
+      - { series: 'quorate_gas_needed_coins{instance="ill"}', values: 1x30 }
+      - { series: 'quorate_authorization_end_timestamp_seconds{instance="well"}', values: 1300000x30 }
+      - { series: 'quorate_authorization_end_timestamp_seconds{instance="well",token="unused"}', values: 0x30 }
+      - { series: 'quorate_authorization_end_timestamp_seconds{instance="ill"}', values: 1200000x30 }
+      - { series: 'quorate_agent_seats_total{decision="taken",instance="well"}', values: 0+1x30 }
+      - { series: 'quorate_agent_seats_total{decision="declined",instance="well"}', values: 4x10 0x19 }
+      - { series: 'quorate_agent_seats_total{decision="declined",instance="ill"}', values: 0x10 1x19 }
+      - { series: 'quorate_domain_questions{phase="proven",instance="well"}', values: 2x30 }
+      - { series: 'quorate_domain_questions{phase="answered",instance="well"}', values: 0+1x30 }
+      - { series: 'quorate_domain_questions{phase="proven",instance="ill"}', values: 2x30 }
+      - { series: 'quorate_domain_questions{phase="answered",instance="ill"}', values: 5x30 }
+      - { series: 'quorate_relay_requests_total{status="404",instance="well"}', values: 0+9x30 }
+      - { series: 'quorate_relay_requests_total{status="507",instance="ill"}', values: 0+1x30 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{instance="ill"}', value: 7 }

@@ -1,0 +1,65 @@
+# Alert rules for Prometheus. After a change: promtool test rules alerts.test.yml
+groups:
+  - name: quorate
+    rules:
+      - alert: QuorateDown
+        expr: up{job=~"quorate.*"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} doesn't answer"
+          description: "Start it again. Jobs and questions under way cost their bonds if they miss a deadline."
+
+      - alert: QuorateNotReady
+        expr: quorate_ready == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} fails its check of {{ $labels.check }}"
+          description: "Its page /ready says why."
+
+      - alert: QuorateGasLow
+        expr: quorate_gas_balance_coins < 2 * quorate_gas_needed_coins
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is running out of gas money"
+          description: "Run its setup command again, or send gas money to {{ $labels.account }}. With --gas you choose how much it has."
+
+      - alert: QuorateAuthorizationEnding
+        expr: quorate_authorization_end_timestamp_seconds > 0 and quorate_authorization_end_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} may sign for less than 14 more days"
+          description: "Run its setup command again, which renews the authorization."
+
+      - alert: QuorateSeatsDeclined
+        expr: increase(quorate_agent_seats_total{decision="declined"}[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} was chosen for a job and declined it"
+          description: "Look for panel_judged in its log, or run quorate provider explain JOB."
+
+      - alert: QuorateAnswersStuck
+        expr: quorate_domain_questions{phase=~"asked|proven"} > 0 unless on (instance) delta(quorate_domain_questions{phase="answered"}[5m]) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has open questions and answers none"
+          description: "Look at its log for the prover and for transactions. Each question that expires costs its bond."
+
+      - alert: QuorateRelayFailing
+        expr: sum by (job, instance) (rate(quorate_relay_requests_total{status=~"5.."}[10m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps turning requests away"
+          description: "It's full, busy or broken. Look at its log, its disk and its limits."

@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../../../scripts/lib/workspace.ts";
+
+/**
+ * Checks that a server has every metric that the dashboard and the alerts expect of its kind.
+ *
+ * @param url - Where it serves `/metrics`.
+ * @param kind - As the names of its own metrics have it. Those of no kind belong to the two that sign.
+ * @returns Its metrics.
+ */
+export async function assertMonitored(url: string, kind: "agent" | "domain" | "relay"): Promise<string> {
+  const metrics = await (await fetch(`${url}/metrics`)).text();
+  for (const file of ["alerts.yml", "dashboard.json"]) {
+    const text = readFileSync(join(root, "monitoring", file), "utf8");
+    for (const [name, of] of text.matchAll(/quorate_(agent|domain|relay)?\w+/g)) {
+      if (of === kind) assert.ok(metrics.includes(`${name} `), `${file} reads ${name}`);
+      if (of === undefined && kind !== "relay") assert.match(metrics, new RegExp(`^${name}\\b`, "m"));
+    }
+  }
+  return metrics;
+}
