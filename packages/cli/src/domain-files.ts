@@ -91,7 +91,7 @@ export function readDomainSettings(home: string): DomainSettings {
   if (settings !== undefined) return settings;
   throw new FatalError(
     "CONFIG_NO_DOMAIN",
-    `There's no data provider in ${home} yet. Make one: quorate domain init DEFINITION --name NAME.`,
+    `There's no data provider in ${home} yet. Make one with quorate domain setup.`,
   );
 }
 

@@ -3,31 +3,46 @@ import type { Command } from "commander";
 import { isAddressEqual } from "viem";
 import { addNetwork, type NetworkOptions } from "./commands/network.ts";
 import { rememberKey } from "./config.ts";
-import { type Context, createContext } from "./context.ts";
+import { type Context, createContext, queryMarketOf } from "./context.ts";
 import { given } from "./given.ts";
 import { keyAddress, keyFile, keyNames } from "./key-files.ts";
 import { askTerminal } from "./passphrase.ts";
+import { requireMarket } from "./setup-checks.ts";
 
 /** Options that answer what a guided command would ask: the network, and whether money may move. */
 export type GuidedOptions = Pick<NetworkOptions, "rpc" | "market" | "queryMarket" | "token" | "relay"> & {
   readonly deposit?: string;
   readonly gas?: string;
+  readonly healthPort?: string;
   readonly yes?: boolean;
 };
 
+/** What is being set up. Each needs other parts of a network. */
+type Role = "provider" | "domain" | "relay";
+
 /**
- * Adds the options that all guided commands have.
+ * Adds the options that name a network.
+ *
+ * @param command - Gets them.
+ */
+export function withNetwork(command: Command): Command {
+  return command
+    .option("--rpc <url...>", "nodes of the chain, if the network is new")
+    .option("--market <address>", "job market, if the chain has no known one");
+}
+
+/**
+ * Adds the options of guided commands that move money.
  *
  * @param command - Gets them.
  */
 export function withGuide(command: Command): Command {
-  return command
-    .option("--rpc <url...>", "nodes of the chain, if the network is new")
-    .option("--market <address>", "job market, if the chain has no known one")
+  return withNetwork(command)
     .option("--token <address>", "token that you're paid in")
     .option("--relay <url...>", "relays")
     .option("--deposit <amount>", "money for bonds that you'll have in the market (default: by your rules)")
     .option("--gas <amount>", "gas money that your server will have (default: enough for 10 jobs)")
+    .option("--health-port <port>", "port of /health, /ready and /metrics on 127.0.0.1")
     .option("-y, --yes", "pay without asking first");
 }
 
@@ -61,34 +76,60 @@ export async function ask(
 /**
  * Begins a guided command: adds the network and makes the organization's key, unless they are there.
  *
- * @param context - Of the command.
+ * @param typed - Context of the command.
  * @param options - As typed.
  * @param owner - Account of the organization, once it was set up.
- * @param key - What its key is called unless somebody says otherwise.
+ * @param role - What is being set up.
  * @returns What the command goes on with: it works on that network, and signs with that key.
  */
 export async function begin(
-  context: Context,
+  typed: Context,
   options: GuidedOptions,
   owner: Address | undefined,
-  key: string,
+  role: Role,
 ): Promise<Context> {
+  const context = await onNetwork(typed, options, role);
   const { home, output, signal } = context;
-  const network = await networkFor(context, options);
   const names = keyNames(home);
   const known = owner === undefined ? undefined : names.find((name) => isAddressEqual(keyAddress(home, name), owner));
   const account =
     context.options.account ??
     known ??
     context.config.account ??
-    (names.length > 0 ? undefined : await ask(context, "Name for your key", "--account", key));
-  const chosen = createContext({ ...context.options, network, ...given({ account }) }, output, signal);
+    (names.length > 0 ? undefined : await ask(context, "Name for your key", "--account", "provider"));
+  const chosen = createContext({ ...context.options, ...given({ account }) }, output, signal);
   if (account !== undefined && owner === undefined && !names.includes(account)) {
     const address = await chosen.createKey(account);
     rememberKey(chosen, account);
     output.step(`made your key ${account}: ${address}. Back up ${keyFile(home, account)} and its passphrase`);
   }
   return chosen;
+}
+
+/**
+ * Adds the network unless it's there, asks for what it lacks, and looks whether its market exists.
+ *
+ * @param typed - Context of the command.
+ * @param options - As typed.
+ * @param role - What is being set up.
+ * @returns A context that works on that network.
+ */
+export async function onNetwork(typed: Context, options: GuidedOptions, role: Role): Promise<Context> {
+  const name = await networkFor(typed, options);
+  const current = (): Context => createContext({ ...typed.options, network: name }, typed.output, typed.signal);
+  const { market, queryMarket, token, relays } = current().network().network;
+  if (role !== "domain") await requireMarket(current(), market, "--market");
+  const add = (answer: NetworkOptions): Promise<unknown> => addNetwork(current(), name, answer);
+  if (role === "domain") {
+    if (queryMarket === undefined)
+      await add({ queryMarket: await ask(typed, "Address of the market for questions", "--query-market") });
+    await requireMarket(current(), queryMarketOf(current()), "--query-market");
+  }
+  if (role !== "relay" && token === undefined)
+    await add({ token: await ask(typed, "Address of the token that you're paid in", "--token") });
+  if (role === "provider" && relays.length === 0)
+    await add({ relay: wordsOf(await ask(typed, "Addresses of relays", "--relay")) });
+  return current();
 }
 
 /** Name of the network, once it is there. */
@@ -103,18 +144,13 @@ async function networkFor(context: Context, options: GuidedOptions): Promise<str
     return name;
   }
   const chosen = typed ?? (await ask(context, "Name for the network, for example base or local", "--network", "main"));
-  const words = async (question: string, option: string): Promise<string[] | undefined> => {
-    const answer = await ask(context, question, option, "");
-    return answer === "" ? undefined : answer.split(/[\s,]+/);
-  };
-  await addNetwork(context, chosen, {
-    rpc: rpc ?? [await ask(context, "Address of a node of the chain", "--rpc")],
-    ...given({
-      market: market ?? (await words("Address of the job market, if the chain has no known one", "--market"))?.[0],
-      token: token ?? (await words("Address of the token that you're paid in", "--token"))?.[0],
-      relay: relay ?? (await words("Addresses of relays", "--relay")),
-      queryMarket,
-    }),
-  });
+  const nodes = rpc ?? wordsOf(await ask(context, "Addresses of the chain's nodes, one or more", "--rpc"));
+  const address =
+    market ?? (await ask(context, "Address of the job market, if the chain has no known one", "--market", ""));
+  await addNetwork(context, chosen, { ...said, rpc: nodes, ...given({ market: address || undefined }) });
   return chosen;
+}
+
+function wordsOf(answer: string): readonly string[] {
+  return answer.split(/[\s,]+/).filter((word) => word !== "");
 }

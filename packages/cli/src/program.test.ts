@@ -79,6 +79,7 @@ test("the commands are those of the guide", () => {
     ...["new", "import", "list", "use", "show", "deposit", "withdraw", "claim"].map((name) => `account ${name}`),
     ...["show", "accept", "allow", "deny", "forget"].map((name) => `trust ${name}`),
     ...["add", "use", "list"].map((name) => `network ${name}`),
+    "relay setup",
     "relay start",
     "relay install",
     ...["start", "install", "use", "list"].map((name) => `worker ${name}`),

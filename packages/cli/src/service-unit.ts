@@ -53,6 +53,9 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
     "TimeoutStopSec=60",
     // A program that takes too much memory ends alone.
     "OOMPolicy=continue",
+    // The journal rotates the log, and deletes its oldest part when it takes too much of the disk.
+    "StandardOutput=journal",
+    "SyslogIdentifier=%N",
     "UMask=0077",
     // What programs are kept apart by needs namespaces and mounts of its own, and their engine compiles code: those stay allowed.
     "NoNewPrivileges=yes",

@@ -74,6 +74,8 @@ export type Needs = {
   readonly gas: Level;
   /** What the server may sign; absent where that was seen to. */
   readonly limits?: Limits;
+  /** What the caller sends afterwards, in words. The organization agrees to that too, and needs gas for it. */
+  readonly also?: readonly string[];
 };
 
 /** What an agent may sign, and for how long from now on. */
@@ -102,13 +104,23 @@ export function nextLimits(
 ): Limits | undefined {
   const { maxBondPerSeat, minCommitWindow, validUntil } = found;
   if (validUntil === 0) return limits;
-  if (maxBondPerSeat === 0n && validUntil <= now) {
+  if (isRevoked(found, now)) {
     throw new FatalError(
       "AGENT_REVOKED",
       `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again: quorate provider agent add. Otherwise make another one: quorate provider init --force --name NAME --agent-key NEW`,
     );
   }
   return validUntil < now + RENEWED_S ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS } : undefined;
+}
+
+/**
+ * Tells whether an authorization was taken back, rather than never given or run out.
+ *
+ * @param found - What the chain has.
+ * @param now - Unix s.
+ */
+export function isRevoked({ maxBondPerSeat, validUntil }: GetAuthorizationReturnType, now: number): boolean {
+  return maxBondPerSeat === 0n && validUntil > 0 && validUntil <= now;
 }
 
 /** What is missing on chain; zero or absent where there is enough. */
@@ -128,7 +140,7 @@ type Lacks = {
  * @param needs - What it needs.
  */
 async function lacksOf(client: MarketClient, provider: Address, needs: Needs): Promise<Lacks> {
-  const { agent, token, limits } = needs;
+  const { agent, token, limits, also = [] } = needs;
   const [bond, gas, found, { timestamp }, { wallet }, ether, price] = await Promise.all([
     missingBond(client, provider, needs),
     missingGas(client, needs),
@@ -139,7 +151,7 @@ async function lacksOf(client: MarketClient, provider: Address, needs: Needs): P
     client.public.getGasPrice(),
   ]);
   const authorization = limits && nextLimits(agent, found, Number(timestamp), limits);
-  const isEnough = bond === 0n && gas === 0n && authorization === undefined;
+  const isEnough = bond === 0n && gas === 0n && authorization === undefined && also.length === 0;
   const etherNeeded = isEnough ? 0n : gas + OWN_GAS * price;
   return { bond, gas, authorization, own: { tokens: above(bond, wallet), ether: above(etherNeeded, ether) } };
 }
@@ -177,15 +189,16 @@ export async function supply(
   options: { readonly yes?: boolean },
 ): Promise<void> {
   const { output, signal } = context;
-  const { agent, token } = needs;
+  const { agent, token, also = [] } = needs;
   const { chainId } = market.reader;
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const { bond, gas, authorization, own } = await lacksOf(market.reader, provider, needs);
-  if (bond === 0n && gas === 0n && authorization === undefined) return;
+  if (bond === 0n && gas === 0n && authorization === undefined && also.length === 0) return;
   const steps = new Intl.ListFormat("en").format([
     ...(bond === 0n ? [] : [`pay in ${token.format(bond)} for bonds`]),
     ...(authorization === undefined ? [] : [`let the agent ${agent} sign for you`]),
     ...(gas === 0n ? [] : [`send the agent ${money(gas)} for gas`]),
+    ...also,
   ]);
   const missing = [
     ...(own.tokens === 0n ? [] : [token.format(own.tokens)]),

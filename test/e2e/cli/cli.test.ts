@@ -13,6 +13,7 @@ import { type Address, encodeFunctionData, erc20Abi, type Hex, parseEther, parse
 import { privateKeyToAddress } from "viem/accounts";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { freePorts } from "../support/free-ports.ts";
+import { assertMonitored } from "../support/monitoring.ts";
 import { fails, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
 
 const PROGRAM = `export default function ({ files, args }) {
@@ -516,6 +517,7 @@ test("the agent runs once a folder, answers about requests, and takes the cheape
   assert.deepEqual([own?.role, own?.price, own?.paid], ["seat", "50000000", "50000000"]);
   const later = await ok(["provider", "status"], provider);
   assert.equal((later.account as { free: string }).free, "1050000000");
+  assert.match(await assertMonitored(up.healthUrl, "agent"), /^quorate_agent_seats_total\{decision="taken"\} 1$/m);
 });
 
 test("a provider asks what its policy says of a request, and what became of a job", async () => {
@@ -580,6 +582,7 @@ test("a relay runs for the network's market until it is asked to end, one a fold
   const { url } = JSON.parse(line) as { url: string };
   const info = (await (await fetch(`${url}/v1/info`)).json()) as { markets: { market: string }[] };
   assert.equal(info.markets[0]?.market.toLowerCase(), market.deployment.market.toLowerCase());
+  await assertMonitored(url, "relay");
   const second = ["relay", "start", "--port", "0", "--data", join(folder, "relay")];
   await fails(second, { code: "ALREADY_RUNNING", exit: 3 }, user);
   const taken = ["relay", "start", "--port", new URL(url).port, "--data", join(folder, "relay 2")];

@@ -17,6 +17,8 @@ export type CliOptions = {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: string | Uint8Array;
   readonly cwd?: string;
+  /** Another `quorate` than that of this checkout. */
+  readonly program?: string;
 };
 
 /** How a command ended. */
@@ -33,9 +35,12 @@ export type Running = {
 };
 
 /** Starts a command and does not wait for it. */
-export function startCommand(args: readonly string[], { home, env = {}, stdin = "", cwd }: CliOptions = {}): Running {
+export function startCommand(
+  args: readonly string[],
+  { home, env = {}, stdin = "", cwd, program }: CliOptions = {},
+): Running {
   const all = home === undefined ? args : ["--home", home, ...args];
-  const child = spawn(process.execPath, [binary, ...all], {
+  const child = spawn(program ?? process.execPath, program === undefined ? [binary, ...all] : all, {
     env: { PATH: process.env.PATH, ...env },
     stdio: ["pipe", "pipe", "pipe"],
     ...(cwd === undefined ? {} : { cwd }),

@@ -19,6 +19,7 @@ import { createDomainClient } from "@quorate/wire";
 import { type Abi, type Address, parseEther } from "viem";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
 import { fails, ok, type Running, startCommand } from "../cli/quorate.ts";
+import { assertMonitored } from "../support/monitoring.ts";
 
 const HEX32 = /^0x[0-9a-f]{64}$/;
 /** Base units of the token, 6 decimals. */
@@ -163,7 +164,7 @@ test("a provider makes its state, registers its data set, imports records and gi
     return [free, await chain.public.getBalance({ address: made.agent as Address })];
   };
   assert.deepEqual(await balances(), [50_000_000n, parseEther("2")]);
-  await ok([...setup, "--yes"], provider);
+  await ok(["domain", "setup", "--deposit", "50", "--gas", "2", "--health-port", "0"], provider);
   assert.deepEqual(await balances(), [50_000_000n, parseEther("2")], "what is paid is not paid again");
 
   // An operator tunes the settings: nobody in this test wants to wait a minute for a publication.
@@ -180,9 +181,26 @@ test("a provider makes its state, registers its data set, imports records and gi
   agent = startCommand(["domain", "start", "--json"], provider);
   await agent.says(/"ready":true.*\n/);
   url = (JSON.parse(agent.stdout()) as { url: string }).url;
+  await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
   const enrol = ["subject", "enrol", code as string, ...PAPERS, "--url", url];
   const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
   assert.equal(enrolled.provider, provider.address);
+});
+
+test("a new data provider without any money agrees first, and is then set up by one command", async () => {
+  const fresh = { ...provider, home: join(folder, "fresh provider") };
+  for (const name of ["mine.json", "domain-agent.json"])
+    await createKeystore(join(fresh.home, "keys"), {
+      passphrase: fresh.env.QUORATE_PASSPHRASE,
+      name,
+      scrypt: { N: 1_024 },
+    });
+  writeFileSync(join(fresh.home, "config.json"), readFileSync(join(provider.home, "config.json")));
+  const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
+  const setup = ["domain", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier];
+  await fails(setup, { code: "USAGE_CONFIRM", exit: 2 }, fresh);
+  const made = await ok(["domain", "setup", "--yes"], fresh);
+  assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
 });
 
 test("the subject sees its record once it is published, and writes its card", async () => {

@@ -1,12 +1,13 @@
 import { join, resolve } from "node:path";
-import { FatalError, untilAborted } from "@quorate/core";
+import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { given } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
-import { parseFile } from "../json-file.ts";
+import { readRelaySettings } from "../relay-files.ts";
 import { parseWhole } from "../units.ts";
+import { setupCommand } from "./relay-setup.ts";
 
 type RelayOptions = {
   readonly host?: string;
@@ -17,6 +18,7 @@ type RelayOptions = {
 
 /** `quorate relay`: a mailbox and block store that anybody may run. */
 export function relayCommand(command: Command): void {
+  setupCommand(command);
   withSettings(command.command("start"))
     .description("run a relay for your market until Ctrl-C")
     .action(
@@ -24,7 +26,7 @@ export function relayCommand(command: Command): void {
         const { home, output, signal } = context;
         // Loaded when needed: other commands need no HTTP server.
         const { parseRelayConfig, startRelay } = await import("@quorate/relay");
-        const settings: Record<string, unknown> = options.config === undefined ? {} : readSettings(options.config);
+        const settings = readRelaySettings(home, options.config);
         if (settings.markets === undefined) {
           const { network } = context.network();
           settings.markets = [{ chainId: network.chainId, market: network.market }];
@@ -45,9 +47,7 @@ export function relayCommand(command: Command): void {
     action((context, options: RelayOptions & InstallOptions) => {
       const { host, port, data, config } = options;
       const folder = resolve(
-        data ??
-          (config === undefined ? undefined : (readSettings(config).dataDir as string | undefined)) ??
-          join(context.home, "relay"),
+        data ?? (readRelaySettings(context.home, config).dataDir as string | undefined) ?? join(context.home, "relay"),
       );
       const settings = given({ host, port, data: folder, config: config && resolve(config) });
       const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
@@ -61,17 +61,5 @@ function withSettings(command: Command): Command {
     .option("--host <address>", "address to listen on")
     .option("--port <number>", "port, or 0 for any free one")
     .option("--data <folder>", "folder for its data (default: relay, beside your keys)")
-    .option("--config <file>", "settings as JSON. Options on the command line override them");
-}
-
-function readSettings(file: string): Record<string, unknown> {
-  try {
-    const value: unknown = parseFile(file);
-    if (typeof value !== "object" || value === null || Array.isArray(value))
-      throw new SyntaxError("It has no settings in braces");
-    return value as Record<string, unknown>;
-  } catch (error) {
-    const why = error instanceof SyntaxError ? error.message : "Check the path";
-    throw new FatalError("CONFIG_INVALID", `${file} cannot be read as settings. ${why}.`, { cause: error });
-  }
+    .option("--config <file>", "settings as JSON (default: those of setup). Options override them");
 }

@@ -1,13 +1,15 @@
 import type { Policy } from "@quorate/agent";
-import { type Address, isQuorateError, RetryableError } from "@quorate/core";
+import { type Address, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
 import { loadPolicyFile } from "@quorate/service";
 import type { Context } from "../context.ts";
 import { ask, begin, type GuidedOptions } from "../guided.ts";
 import { keyAddress } from "../key-files.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
+import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, levelOf, supply } from "../supply.ts";
 import { chooseToken, readToken } from "../token.ts";
+import { parseWhole } from "../units.ts";
 import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
 import { makeProvider } from "./init.ts";
@@ -39,6 +41,11 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     const name = options.name ?? (await ask(context, "Name that customers see", "--name"));
     const price = options.price ?? (await ask(context, `Your price for a job, in ${symbol}`, "--price", "1"));
     await makeProvider(context, { name, price, agentKey: "agent", healthPort: "0" });
+  }
+  if (options.healthPort !== undefined) {
+    const known = readProvider(home);
+    const port = parseWhole(options.healthPort, "--health-port", 0, 65_535);
+    writeProvider(home, { ...known, health: { ...known.health, port } });
   }
   const settings = readProvider(home);
   const { provider, agentKey, isolation } = settings;
@@ -85,18 +92,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     },
     options,
   );
-  if (problems.length > 0) {
-    throw new RetryableError(
-      "SETUP_INCOMPLETE",
-      `Your provider can't take jobs yet. ${problems.join(". ")}. Then run this command again.`,
-    );
-  }
+  requireNoProblem("Your provider can't take jobs yet", problems);
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
     `It takes up to ${token.format(most)} of bond for a job, also beside providers that you don't know. Change what it takes, and for how much: ${policyFile(home)}`,
     isRunning
-      ? `It's running. To see how it does: ${typed.next("provider status")}`
+      ? `It's running, and takes changed settings at its next start. To see how it does: ${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);
 }
@@ -104,11 +106,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
 /** What keeps a provider from jobs that no money mends. */
 async function problemsOf(
   context: Context,
-  { panel }: Policy,
+  { panel, finality }: Policy,
   sandbox: Promise<void> | undefined,
 ): Promise<readonly string[]> {
   const relays = context.relays();
-  const [states, unusable] = await Promise.all([
+  const [nodes, clock, states, unusable] = await Promise.all([
+    nodeProblems(context, finality.endpoints),
+    clockProblems(context),
     relays.status({ signal: context.signal }),
     sandbox?.then(
       () => undefined,
@@ -118,13 +122,12 @@ async function problemsOf(
       },
     ),
   ]);
-  const behindS = relays.clockBehindS?.() ?? 0;
-  const minutes = Math.round(Math.abs(behindS) / 60);
   const isAlone = panel.unknown === "no-veto" && panel.known.length === 0;
   return [
     ...(unusable === undefined ? [] : [unusable]),
     ...(states.some(({ info }) => info !== undefined) ? [] : [`No relay answers at ${relays.urls.join(", ")}`]),
-    ...(behindS === 0 ? [] : [`Set the clock: it's ${minutes} minutes ${behindS > 0 ? "behind" : "ahead"}`]),
+    ...nodes,
+    ...clock,
     ...(isAlone
       ? [
           `Your policy declines every job, because it knows no other provider. List some under panel.known in ${policyFile(context.home)}, or set panel.unknown to "accept"`,

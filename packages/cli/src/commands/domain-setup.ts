@@ -1,0 +1,439 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { FatalError } from "@quorate/core";
+import type { DatasetDefinition } from "@quorate/proofs";
+import {
+  authorizeAgent,
+  getAgentReserve,
+  getAuthorization,
+  type MarketClient,
+  readDataset,
+  registerDataset,
+  setAgentReserve,
+  setPublisher,
+} from "@quorate/sdk";
+import { encodeProfile } from "@quorate/wire";
+import type { Command } from "commander";
+import { type Address, type Hex, isAddressEqual, keccak256, zeroAddress } from "viem";
+import { action } from "../action.ts";
+import { chooseProver, type ProverSettings } from "../choose-prover.ts";
+import type { Context } from "../context.ts";
+import { loadDomain } from "../domain-access.ts";
+import {
+  type DomainSettings,
+  domainConfigOf,
+  domainData,
+  domainFolder,
+  findDomainSettings,
+  type OfferSettings,
+  readDomainSettings,
+  writeDomainSettings,
+} from "../domain-files.ts";
+import { ask, begin, type GuidedOptions, withGuide } from "../guided.ts";
+import { readJsonFile } from "../json-file.ts";
+import { keyAddress, keyNames } from "../key-files.ts";
+import { loadQueries, verifiersOf } from "../queries.ts";
+import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
+import { gasLevelOf, isRevoked, levelOf, supply } from "../supply.ts";
+import { chooseToken, type Token } from "../token.ts";
+import { parseAddress, parseDuration, parseWhole } from "../units.ts";
+import { writeWhole } from "../write-whole.ts";
+
+/** How long the provider's signed name is good, seconds; `domain init` signs it anew. */
+const PROFILE_S = 180 * 86_400;
+
+/** Gas that the server sets aside for an answer, at twice today's price. */
+const ANSWER_GAS = 720_000n;
+
+type InitOptions = {
+  readonly name: string;
+  readonly verifier?: readonly string[];
+  readonly price?: string;
+  readonly bond?: string;
+  readonly window?: string;
+  readonly grace: string;
+  readonly agentKey?: string;
+  readonly valid: string;
+  readonly reserve?: string;
+  readonly host?: string;
+  readonly port?: string;
+  readonly healthPort?: string;
+  readonly prover?: string;
+};
+
+/** Options of `domain init` that are kept once they were chosen: said again, they count; left out, they stay. */
+const defaults = {
+  price: "1",
+  bond: "1",
+  window: "1h",
+  agentKey: "domain-agent",
+  host: "127.0.0.1",
+  port: "7500",
+} as const;
+
+type SetupOptions = Omit<InitOptions, "name"> & GuidedOptions & { readonly name?: string };
+
+/** `quorate domain setup` and `init`: what a data provider needs before its first record. */
+export function setupCommands(command: Command): void {
+  withGuide(withDomainOptions(command.command("setup [definition]")))
+    .description("become a data provider, step by step. Run it again to see what's missing")
+    .option("--name <text>", "name that people see")
+    .option("--query-market <address>", "market for questions, if the chain has no known one")
+    .action(action(setup));
+  withDomainOptions(command.command("init <definition>"))
+    .description("describe your data, and make your server's key")
+    .requiredOption("--name <text>", "name that people see")
+    .action(action(init));
+}
+
+function withDomainOptions(command: Command): Command {
+  return command
+    .option("--verifier <circuit=address...>", "contracts that check the proofs, by kind of question")
+    .option("--price <amount>", "price of an answer (default: 1, or no change)")
+    .option("--bond <amount>", "what you lose if you don't answer in time (default: 1, or no change)")
+    .option("--window <duration>", "time to answer (default: 1h, or no change)")
+    .option("--grace <duration>", "how long people may still ask about older data. You can't change this later", "1h")
+    .option("--agent-key <name>", "name of the server's key (default: domain-agent)")
+    .option("--valid <duration>", "how long the server may sign for you", "90d")
+    .option("--reserve <amount>", "part of your balance the server can never use (default: no change)")
+    .option("--prover <path>", "rapidsnark's prover, which is faster, or built-in (default: no change)")
+    .option(
+      "--host <address>",
+      "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or no change)",
+    )
+    .option("--port <number>", "port; 0 takes a free one (default: 7500, or no change)");
+}
+
+async function init(context: Context, file: string, options: InitOptions): Promise<void> {
+  const { files, chores } = await makeDomain(context, file, options);
+  const made = { ...files, transactions: await send(context, chores) };
+  context.output.result(made, [
+    `Domain provider ${made.provider}, agent ${made.agent}.`,
+    `Data set ${made.dataset}, registered on chain.`,
+    `Read and adapt the settings: ${made.settings}`,
+    `Next: ${context.next("domain setup")}. It pays in money for bonds, and sends the agent gas money.`,
+  ]);
+}
+
+/** From nothing to where questions can be answered, but for the records. */
+async function setup(typed: Context, named: string | undefined, options: SetupOptions): Promise<void> {
+  const { home, output } = typed;
+  const known = findDomainSettings(home);
+  const kept = existsSync(keptDefinition(home)) ? keptDefinition(home) : undefined;
+  const file =
+    named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate domain setup FILE"));
+  const definition = await readDefinition(file);
+  const context = await begin(typed, options, known?.provider, "domain");
+  const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
+  const verifier = await askVerifiers(context, definition, options.verifier ?? [], known?.offers ?? []);
+  const { symbol } = await chooseToken(context, undefined);
+  const price =
+    known === undefined
+      ? {
+          price:
+            options.price ?? (await ask(context, `Your price for an answer, in ${symbol}`, "--price", defaults.price)),
+        }
+      : {};
+  const { files, chores } = await makeDomain(context, file, { ...options, name, verifier, ...price });
+  const { provider, agent, dataset } = files;
+  (await loadDomain()).parseDomainConfig(domainConfigOf(context));
+  const problems = (await Promise.all([nodeProblems(context), clockProblems(context)])).flat();
+  for (const problem of problems) output.warn(`${problem}.`);
+  const token = await chooseToken(context, undefined);
+  const reader = await context.queryReader();
+  const offers = readDomainSettings(context.home).offers.filter((offer) =>
+    isAddressEqual(offer.token as Address, token.address),
+  );
+  const bond = offers.reduce((most, offer) => (BigInt(offer.bond) > most ? BigInt(offer.bond) : most), 0n);
+  const found = await getAuthorization(reader, { provider, agent, token: token.address });
+  if (isRevoked(found, Number((await reader.public.getBlock()).timestamp))) {
+    throw new FatalError(
+      "AGENT_REVOKED",
+      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again with quorate domain init.`,
+    );
+  }
+  const gasPrice = await reader.public.getGasPrice();
+  await supply(
+    context,
+    { reader, signer: () => context.querySigner() },
+    provider,
+    {
+      agent,
+      token,
+      bond: levelOf(options.deposit, "--deposit", token, [1n, bond * 10n]),
+      gas: gasLevelOf(reader.chainId, options.gas, ANSWER_GAS * gasPrice),
+      also: chores.map(({ words }) => words),
+    },
+    options,
+  );
+  const transactions = await send(context, chores);
+  requireNoProblem("Your data provider can't answer yet", problems);
+  output.result({ ...files, transactions }, [
+    `${name} (${provider}) can answer questions about data set ${dataset}, once it has records.`,
+    `Its settings, which count from its next start: ${files.settings}`,
+    `Next: ${typed.next("domain import SOURCE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
+  ]);
+}
+
+/** The definition that was set up last, so that nobody has to find it again. */
+function keptDefinition(home: string): string {
+  return join(domainFolder(home), "last-definition.json");
+}
+
+async function readDefinition(file: string): Promise<DatasetDefinition> {
+  const { proofs } = await loadQueries();
+  return readJsonFile(file, "definition of a data set", proofs.parseDatasetDefinition);
+}
+
+/** A verifier for each kind of question: the one that was named, else the one in use, else a person is asked. */
+async function askVerifiers(
+  context: Context,
+  definition: DatasetDefinition,
+  named: readonly string[],
+  offers: readonly OfferSettings[],
+): Promise<readonly string[]> {
+  const all = [...named];
+  for (const [circuit, isNeeded] of Object.entries(circuitsOf(definition))) {
+    if (!isNeeded || named.some((text) => text.startsWith(`${circuit}=`))) continue;
+    const address =
+      offers.findLast((offer) => offer.circuit === circuit)?.verifier ??
+      (await ask(context, `Address of the contract that verifies ${circuit}`, `--verifier ${circuit}=ADDRESS`));
+    all.push(`${circuit}=${address.replace(`${circuit}=`, "")}`);
+  }
+  return all;
+}
+
+/** A transaction that is still to be sent. */
+type Chore = { readonly words: string; send(): Promise<{ readonly hash: Hex }> };
+
+function send(context: Context, chores: readonly Chore[]): Promise<readonly Hex[]> {
+  return context.sending(async () => {
+    const hashes: Hex[] = [];
+    for (const chore of chores) {
+      context.output.progress(`waiting for the chain to ${chore.words}`);
+      hashes.push((await chore.send()).hash);
+    }
+    return hashes;
+  });
+}
+
+type DomainFiles = {
+  readonly provider: Address;
+  readonly agent: Address;
+  readonly dataset: Hex;
+  /** Path of the settings. */
+  readonly settings: string;
+};
+
+/** Writes all files of a data provider, and says what the chain lacks. Stopped at any moment, it can be run again. */
+async function makeDomain(
+  context: Context,
+  file: string,
+  options: InitOptions,
+): Promise<{ readonly files: DomainFiles; readonly chores: readonly Chore[] }> {
+  const { home, output, signal } = context;
+  const { initDomain, signDomainProfile } = await loadDomain();
+  const definition = await readDefinition(file);
+  const token = await chooseToken(context, undefined);
+  const lifetime = parseDuration(options.valid, "--valid");
+  const grace = parseDuration(options.grace, "--grace");
+  const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
+  const given = offersOf(options, definition, token);
+  const known = findDomainSettings(home);
+  const client = await context.querySigner();
+  const provider = client.account.address;
+  if (known !== undefined && !isAddressEqual(known.provider, provider)) {
+    throw new FatalError(
+      "USAGE_WRONG_KEY",
+      `The domain provider of ${home} is ${known.provider}, the chosen key is ${provider}. Name the provider's key with --account.`,
+    );
+  }
+  for (const { circuit, verifier } of given) await requireVerifier(context, client, circuit, verifier as Address);
+  const prover = await chooseProver(context, known?.prover as ProverSettings | undefined, options.prover);
+
+  const agentKey = known?.agentKey ?? options.agentKey ?? defaults.agentKey;
+  if (options.agentKey !== undefined && options.agentKey !== agentKey) {
+    throw new FatalError(
+      "USAGE_WRONG_KEY",
+      `The agent's key is ${agentKey}: it opens the state, which no other one does. Leave out --agent-key.`,
+    );
+  }
+  if (!keyNames(home).includes(agentKey)) {
+    await context.createKey(agentKey);
+    output.step(`made the agent's key ${agentKey}`);
+  }
+  const agent = keyAddress(home, agentKey);
+  const { chainId, market } = client;
+  const { dataset, definitionHash } = await initDomain({
+    dataDir: domainData(home),
+    account: await context.account(agentKey),
+    chainId,
+    market,
+    provider,
+    definition,
+  });
+  const offers = offersWith(known?.offers ?? [], dataset, given, options);
+  const named = { name: options.name, agent, lifetimeS: PROFILE_S };
+  const profile = await signDomainProfile(named, client.account, { chainId, market });
+  const settings: DomainSettings = {
+    ...known,
+    listen: listenOf(known?.listen, options),
+    health: healthOf(known?.health, options),
+    prover,
+    version: 1,
+    provider,
+    agentKey,
+    name: options.name,
+    profile: encodeProfile(profile),
+    offers,
+  };
+  const settingsFile = writeDomainSettings(home, settings);
+  writeWhole(keptDefinition(home), `${JSON.stringify(definition, null, 2)}\n`);
+
+  const chores: Chore[] = [];
+  const registered = await readDataset(client, { dataset });
+  if (isAddressEqual(registered.provider, zeroAddress)) {
+    const what = { definition: definitionHash, grace, publisher: agent, signal };
+    chores.push({ words: "register your data set", send: () => registerDataset(client, what) });
+  } else if (!isAddressEqual(registered.publisher, agent)) {
+    const what = { dataset, publisher: agent, signal };
+    chores.push({ words: "let the agent publish your data set", send: () => setPublisher(client, what) });
+  }
+  const signing = await authorize(client, agent, token, settings.offers, lifetime, reserve, signal);
+  if (signing !== undefined) chores.push(signing);
+  return { files: { provider, agent, dataset, settings: settingsFile }, chores };
+}
+
+/** What lets the agent sign quotes with the bonds that are offered, unless it may already. */
+async function authorize(
+  client: MarketClient & { readonly account: { readonly address: Address } },
+  agent: Address,
+  token: Token,
+  offers: readonly OfferSettings[],
+  lifetime: number,
+  reserve: bigint | undefined,
+  signal: AbortSignal,
+): Promise<Chore | undefined> {
+  const mine = offers.filter((offer) => isAddressEqual(offer.token as Address, token.address));
+  const maxBondPerSeat = mine.reduce((most, { bond }) => (BigInt(bond) > most ? BigInt(bond) : most), 0n);
+  const minCommitWindow = Math.min(...mine.map(({ window }) => window), 2 ** 32 - 1);
+  const { timestamp } = await client.public.getBlock();
+  const now = Number(timestamp);
+  const found = await getAuthorization(client, { provider: client.account.address, agent, token: token.address });
+  const isEnough =
+    found.validUntil >= now + lifetime / 2 &&
+    found.maxBondPerSeat >= maxBondPerSeat &&
+    found.minCommitWindow <= minCommitWindow;
+  if (isEnough || mine.length === 0) {
+    const which = { provider: client.account.address, agent, token: token.address };
+    if (reserve === undefined || (await getAgentReserve(client, which)) === reserve) return undefined;
+    return {
+      words: `keep ${token.format(reserve)} in reserve`,
+      send: () => setAgentReserve(client, { agent, token: token.address, reserve, signal }),
+    };
+  }
+  const what = {
+    agent,
+    token: token.address,
+    maxBondPerSeat,
+    minCommitWindow,
+    validUntil: now + lifetime,
+    ...(reserve === undefined ? {} : { reserve }),
+    signal,
+  };
+  return { words: `let the agent ${agent} sign for you`, send: () => authorizeAgent(client, what) };
+}
+
+function healthOf(known: unknown, { healthPort }: InitOptions): unknown {
+  if (healthPort === undefined) return known;
+  return {
+    host: defaults.host,
+    ...(known as object | undefined),
+    port: parseWhole(healthPort, "--health-port", 0, 65_535),
+  };
+}
+
+/** Where the agent listens: as it did, but for what was said now. */
+function listenOf(known: unknown, { host, port }: InitOptions): { readonly host: string; readonly port: number } {
+  const before = { host: defaults.host, port: Number(defaults.port), ...(known as object | undefined) };
+  return {
+    ...before,
+    ...(host === undefined ? {} : { host }),
+    ...(port === undefined ? {} : { port: parseWhole(port, "--port", 0, 65_535) }),
+  };
+}
+
+/** All offers with those of a data set: what is offered already changes by what was said now, and may be edited in the file. */
+function offersWith(
+  known: readonly OfferSettings[],
+  dataset: Hex,
+  given: readonly Omit<OfferSettings, "dataset">[],
+  { price, bond, window }: InitOptions,
+): readonly OfferSettings[] {
+  if (!known.some((offer) => offer.dataset === dataset))
+    return [...known, ...given.map((offer) => ({ dataset, ...offer }))];
+  return known.map((offer) => {
+    const now = given.find(({ circuit }) => circuit === offer.circuit);
+    if (offer.dataset !== dataset || now === undefined) return offer;
+    return {
+      ...offer,
+      verifier: now.verifier,
+      ...(price === undefined ? {} : { price: now.price }),
+      ...(bond === undefined ? {} : { bond: now.bond }),
+      ...(window === undefined ? {} : { window: now.window }),
+    };
+  });
+}
+
+/** Whether a definition needs each circuit. */
+function circuitsOf({ attributes, scorecards }: DatasetDefinition): Readonly<Record<string, boolean>> {
+  return { "sealed-answer": attributes.length > 0, scorecard: scorecards.length > 0 };
+}
+
+/** One price for each circuit that the definition needs and a verifier is named for. */
+function offersOf(options: InitOptions, definition: DatasetDefinition, token: Token): Omit<OfferSettings, "dataset">[] {
+  const price = token.parse(options.price ?? defaults.price, "--price").toString();
+  const bond = token.parse(options.bond ?? defaults.bond, "--bond").toString();
+  const window = parseDuration(options.window ?? defaults.window, "--window");
+  const needed = circuitsOf(definition);
+  const named = (options.verifier ?? []).map((text) => {
+    const at = text.indexOf("=");
+    const circuit = text.slice(0, Math.max(at, 0));
+    if (needed[circuit] === undefined) {
+      throw new FatalError(
+        "USAGE_VERIFIER",
+        `--verifier ${text} names no circuit. Write sealed-answer=0x… or scorecard=0x….`,
+      );
+    }
+    return { circuit, verifier: parseAddress(text.slice(at + 1), "--verifier") };
+  });
+  const missing = Object.keys(needed).find(
+    (circuit) => needed[circuit] === true && !named.some((verifier) => verifier.circuit === circuit),
+  );
+  if (missing !== undefined) {
+    throw new FatalError(
+      "USAGE_VERIFIER",
+      `The definition needs a verifier of ${missing}: --verifier ${missing}=0x…. Its address is where the network's contracts are listed.`,
+    );
+  }
+  return named
+    .filter(({ circuit }) => needed[circuit] === true)
+    .map(({ circuit, verifier }) => ({ circuit, verifier, token: token.address, price, bond, window }));
+}
+
+/** Askers take known verifiers only: an offer with another one would sell nothing. */
+async function requireVerifier(
+  context: Context,
+  client: MarketClient,
+  circuit: string,
+  verifier: Address,
+): Promise<void> {
+  const code = await client.public.getCode({ address: verifier });
+  const known = await verifiersOf(context.network().network);
+  const found = keccak256(code ?? "0x");
+  if (known[circuit as keyof typeof known].some((hash) => hash === found)) return;
+  throw new FatalError(
+    "VERIFIER_UNKNOWN",
+    `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,
+  );
+}

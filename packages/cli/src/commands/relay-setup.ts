@@ -1,0 +1,96 @@
+import { statfsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { isQuorateError } from "@quorate/core";
+import type { RelayConfig } from "@quorate/relay";
+import type { Command } from "commander";
+import { action } from "../action.ts";
+import type { Context } from "../context.ts";
+import { given } from "../given.ts";
+import { ask, type GuidedOptions, onNetwork, withNetwork } from "../guided.ts";
+import { readRelaySettings, relaySettingsFile } from "../relay-files.ts";
+import { clockProblems, requireNoProblem } from "../setup-checks.ts";
+import { parseWhole } from "../units.ts";
+import { writeWhole } from "../write-whole.ts";
+
+type SetupOptions = Pick<GuidedOptions, "rpc" | "market"> & {
+  readonly host?: string;
+  readonly port?: string;
+  readonly data?: string;
+  readonly proxies?: string;
+};
+
+/** `quorate relay setup`: from nothing to a relay that starts without an option. */
+export function setupCommand(command: Command): void {
+  withNetwork(command.command("setup"))
+    .description("set up a relay, step by step. Run it again to see what's missing")
+    .option("--host <address>", "address to listen on (default: 127.0.0.1, or no change)")
+    .option("--port <number>", "port to listen on (default: 7400, or no change)")
+    .option("--proxies <number>", "proxies in front of it, such as one for TLS (default: 0, or no change)")
+    .option("--data <folder>", "folder for its data (default: relay, beside your keys)")
+    .action(action(setup));
+}
+
+async function setup(typed: Context, options: SetupOptions): Promise<void> {
+  const { home, output } = typed;
+  const context = await onNetwork(typed, options, "relay");
+  const { name, network } = context.network();
+  const known = readRelaySettings(home, undefined);
+  const number = async (
+    said: string | undefined,
+    kept: unknown,
+    question: string,
+    option: string,
+    usual: string,
+    most: number,
+  ) =>
+    said === undefined && kept !== undefined
+      ? kept
+      : parseWhole(said ?? (await ask(context, question, option, usual)), option, 0, most);
+  const settings = {
+    ...known,
+    ...given({ host: options.host, dataDir: options.data && resolve(options.data) }),
+    port: await number(options.port, known.port, "Port to listen on", "--port", "7400", 65_535),
+    trustProxy: await number(
+      options.proxies,
+      known.trustProxy,
+      "Proxies in front of it, such as one for TLS",
+      "--proxies",
+      "0",
+      8,
+    ),
+  };
+  const { parseRelayConfig } = await import("@quorate/relay");
+  const markets = [{ chainId: network.chainId, market: network.market }];
+  const config = parseRelayConfig({ markets, dataDir: join(home, "relay"), ...settings });
+  const url = await tryRelay(config);
+  const file = relaySettingsFile(home);
+  writeWhole(file, `${JSON.stringify(settings, null, 2)}\n`);
+  const { bavail, bsize } = statfsSync(config.dataDir);
+  const [free, most] = [bavail * bsize, config.limits.blockBytes + config.limits.messageBytes];
+  const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+  if (free < most)
+    output.warn(
+      `The relay may keep ${size(most)}, and its disk has ${size(free)} free. Make room, or lower limits.blockBytes in ${file}.`,
+    );
+  requireNoProblem("Your relay can't take messages yet", await clockProblems(context));
+  output.result({ settings: file, url, running: url === undefined }, [
+    `Your relay can take messages for the network ${name}${url === undefined ? "" : ` at ${url}`}. It needs no key and no money.`,
+    `Its settings: ${file}`,
+    url === undefined
+      ? "It's running. Changes count from its next start."
+      : `Next: ${typed.next("relay start")}, or ${typed.next("relay install")} to keep it running`,
+  ]);
+}
+
+/** Starts the relay for a moment, which shows that it gets its folder and its port. Gives its URL, or nothing if it runs already. */
+async function tryRelay(config: RelayConfig): Promise<string | undefined> {
+  const { startRelay } = await import("@quorate/relay");
+  try {
+    const relay = await startRelay(config);
+    await relay.close();
+    return relay.url;
+  } catch (error) {
+    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,98 @@
+// What every set-up looks at, whatever it sets up.
+import { viemBlockSource } from "@quorate/chain";
+import { type Address, FatalError, RetryableError } from "@quorate/core";
+import { endpointName } from "@quorate/service";
+import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
+import { isLocal } from "./config.ts";
+import type { Context } from "./context.ts";
+
+/** Longest wait for one node or relay, milliseconds. */
+const PATIENCE_MS = 15_000;
+
+/**
+ * Stops before anything is signed for a market that isn't there.
+ *
+ * @param context - Of the command.
+ * @param market - As the network names it.
+ * @param option - That corrects it.
+ * @throws FatalError `USAGE_NETWORK`; RetryableError `NODE_UNREACHABLE`
+ */
+export async function requireMarket(context: Context, market: Address, option: string): Promise<void> {
+  const node = await context.publicClient();
+  if ((await node.getCode({ address: market })) !== undefined) return;
+  throw new FatalError(
+    "USAGE_NETWORK",
+    `There's no market at ${market} on chain ${context.network().network.chainId}. Nothing was sent. Run this command again with the right address after ${option}.`,
+  );
+}
+
+/**
+ * Asks each node. One that is away is only a warning while enough others answer.
+ *
+ * @param context - Of the command.
+ * @param needed - Nodes that have to answer.
+ * @returns What keeps a server from working, in sentences without a full stop.
+ */
+export async function nodeProblems(context: Context, needed = 1): Promise<readonly string[]> {
+  const { rpc, rpcLimits: limits, chainId } = context.network().network;
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(PATIENCE_MS)]);
+  const served = await Promise.all(
+    rpc.map((url) =>
+      viemBlockSource(url, { limits })
+        .chainId(signal)
+        .catch(() => undefined),
+    ),
+  );
+  context.signal.throwIfAborted();
+  const problems: string[] = [];
+  for (const [n, name] of rpc.map(endpointName).entries()) {
+    if (served[n] === undefined) context.output.warn(`The node ${name} doesn't answer.`);
+    else if (served[n] !== chainId)
+      problems.push(`The node ${name} serves chain ${served[n]}, not ${chainId}. Name your nodes again with --rpc`);
+  }
+  const good = served.filter((id) => id === chainId).length;
+  if (good < needed)
+    problems.push(`You have ${good} of the ${needed} working nodes that you need. Name more with --rpc`);
+  return problems;
+}
+
+/**
+ * Compares this machine's clock with those of the relays, or else with the newest block.
+ *
+ * @param context - Of the command.
+ * @returns As {@link nodeProblems}.
+ */
+export async function clockProblems(context: Context): Promise<readonly string[]> {
+  const { network } = context.network();
+  const off = (behindS: number): string =>
+    `${Math.round(Math.abs(behindS) / 60)} minutes ${behindS > 0 ? "behind" : "ahead"}`;
+  if (network.relays.length > 0) {
+    const relays = context.relays();
+    await relays.status({ signal: context.signal });
+    const behindS = relays.clockBehindS?.();
+    if (behindS !== undefined) return [`Set the clock: it's ${off(behindS)}`];
+  }
+  // A local chain has whatever time a test gave it.
+  if (isLocal(network)) return [];
+  const { timestamp } = await (await context.publicClient()).getBlock();
+  const behindS = Number(timestamp) - Date.now() / 1_000;
+  if (Math.abs(behindS) <= MAX_CLOCK_SKEW_S) return [];
+  if (behindS > 0) return [`Set the clock: it's ${off(behindS)}`];
+  // Some chains make a block only when somebody sends something.
+  context.output.warn(
+    `Your clock is ${off(behindS)} of the newest block. Check the clock, and whether your node is up to date.`,
+  );
+  return [];
+}
+
+/**
+ * Ends a set-up that has done what it can, if something is left for its operator.
+ *
+ * @param what - What can't be done yet, as a sentence without a full stop.
+ * @param problems - Why.
+ * @throws RetryableError `SETUP_INCOMPLETE`
+ */
+export function requireNoProblem(what: string, problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  throw new RetryableError("SETUP_INCOMPLETE", `${what}. ${problems.join(". ")}. Then run this command again.`);
+}
