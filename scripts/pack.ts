@@ -222,10 +222,14 @@ Node ${engines?.node}. Licence: ${license}.
 }
 
 if (isMain(import.meta.url)) {
-  const usage = `usage: npm run build -- [--out <folder>] [package…]
+  const usage = `usage: npm run build -- [--out <folder>] [--deb] [package…]
 
-Packs the command line (quorate) and the packages that programs import (all, or those named) as tarballs, into dist/ unless told.`;
-  const { out, positionals } = readOptions(usage, { out: { type: "string", default: join(root, "dist") } });
-  for (const { name, tarball, bytes } of await packPackages(out, positionals.length > 0 ? positionals : undefined))
+Packs the command line (quorate) and the packages that programs import (all, or those named) as tarballs, into dist/ unless told. --deb adds a Debian package of the command line.`;
+  const options = { out: { type: "string", default: join(root, "dist") }, deb: { type: "boolean" } } as const;
+  const { out, deb, positionals } = readOptions(usage, options);
+  for (const { name, tarball, bytes } of await packPackages(out, positionals.length > 0 ? positionals : undefined)) {
     console.log(`${name.padEnd(20)} ${(bytes / 1024).toFixed(1).padStart(8)} KiB  ${relative(process.cwd(), tarball)}`);
+    if (deb && name === COMMAND)
+      process.exitCode = spawnSync(join(root, "packaging/build-deb.sh"), [tarball], { stdio: "inherit" }).status ?? 1;
+  }
 }
