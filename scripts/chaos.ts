@@ -19,6 +19,7 @@ const USAGE = `usage: npm run chaos [-- options]
        npm run chaos -- idle [--json]                       what agents without work take of free plans, in ten minutes
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
+       npm run chaos -- upgrade --from <quorate>            an earlier version is replaced while jobs are under way
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)
@@ -45,7 +46,7 @@ const IDLE_MINUTES = 8;
 const flag = { type: "boolean" } as const;
 const text = { type: "string" } as const;
 const options = readOptions(USAGE, {
-  ...{ seed: text, jobs: text, only: text, port: { ...text, default: "38545" } },
+  ...{ seed: text, jobs: text, only: text, from: text, port: { ...text, default: "38545" } },
   ...{ full: flag, list: flag, json: flag },
 });
 const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
@@ -65,7 +66,9 @@ else if (options.positionals[0] === "cluster") {
   const standby = await (await import("../test/chaos/cluster/standby.ts")).tryStandby(options.only?.split(","));
   console.log(JSON.stringify({ standby }));
   process.exitCode = Object.values(standby).includes(false) ? 1 : 0;
-} else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
+} else if (options.positionals[0] === "upgrade")
+  console.log(JSON.stringify({ upgrade: await (await import("../test/chaos/upgrade.ts")).tryUpgrade(options.from) }));
+else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
 else {
   const chosen = options.only?.split(",").map((name) => {
     const found = faults.find((fault) => fault.name === name);
