@@ -38,4 +38,5 @@ export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
 export { nodeTransport } from "./sources/node-transport.ts";
 export { type Refusal, refusalOf } from "./sources/refusal.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
+export { type KnownToken, tokensOf } from "./tokens.ts";
 export type * from "./types.ts";

@@ -360,4 +360,10 @@ export const tokenErrors: Readonly<Record<string, ContractErrorRow>> = {
     advice: "Name another account.",
     retry: false,
   },
+  Error: {
+    code: "TOKEN_REFUSED",
+    reason: "The token refused",
+    advice: "Its issuer may have paused it, or blocked an account. No tokens were moved.",
+    retry: false,
+  },
 };

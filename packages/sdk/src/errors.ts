@@ -161,7 +161,7 @@ export function decodeContractError(
   }
   const row = contractErrors[name] ??
     queryContractErrors[name] ??
-    tokenErrors[name] ?? {
+    tokenErrors[name === "Error" ? tokenErrorIn(String(args[0])) : name] ?? {
       code: "CONTRACT_ERROR_UNKNOWN",
       reason: `The contract refused the call with ${name}`,
       advice: "Update the package: this version has no advice for it.",
@@ -169,6 +169,12 @@ export function decodeContractError(
     };
   const named = Object.fromEntries(args.map((value, index) => [inputs[index]?.name || `argument${index}`, value]));
   return new ContractRefused(row, name, named, options);
+}
+
+/** The markets never refuse in words. Tokens older than ERC-6093 do, such as USDC and DAI. */
+function tokenErrorIn(words: string): string {
+  if (/allowance/i.test(words)) return "ERC20InsufficientAllowance";
+  return /balance/i.test(words) ? "ERC20InsufficientBalance" : "Error";
 }
 
 /**

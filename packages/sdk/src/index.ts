@@ -11,6 +11,7 @@ export * from "./actions/claimQuarantine.ts";
 export * from "./actions/commitJob.ts";
 export * from "./actions/commitJobBySig.ts";
 export * from "./actions/declineSeat.ts";
+export * from "./actions/deployContract.ts";
 export {
   type DepositErrorType,
   type DepositParameters,
@@ -18,6 +19,7 @@ export {
   deposit,
   encodeDeposit,
 } from "./actions/deposit.ts";
+export * from "./actions/depositTokens.ts";
 export * from "./actions/depositWithPermit.ts";
 export * from "./actions/emptyAccount.ts";
 export * from "./actions/expire.ts";

@@ -1,4 +1,3 @@
-import { isQuorateError } from "@quorate/core";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { walletSilent } from "../internal/finishSent.ts";
@@ -6,8 +5,8 @@ import { approvalFor } from "../internal/payAndSend.ts";
 import { read } from "../internal/read.ts";
 import { awaitBatch, batchFailed, canBatchCalls, newBatchId, sendBatch } from "../internal/sendBatch.ts";
 import { accountOf, sendCall } from "../internal/sendCall.ts";
-import { deposit, encodeDeposit, requireTokens } from "./deposit.ts";
-import { depositWithPermit } from "./depositWithPermit.ts";
+import { encodeDeposit, requireTokens } from "./deposit.ts";
+import { depositTokens } from "./depositTokens.ts";
 import { getAccount } from "./getAccount.ts";
 import type { WriteErrorCode, WriteOptions } from "./types.ts";
 
@@ -58,13 +57,5 @@ export async function fundAccount(client: MarketClient, parameters: FundAccountP
     }
   }
   for (const call of transfers) await sendCall(client, call, options);
-  if (missing === 0n) return;
-  const payment = { account, token, amount: missing, ...options };
-  try {
-    await depositWithPermit(client, payment);
-  } catch (error) {
-    if (!isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
-    for (const approve of await approvalFor(client, token, missing)) await sendCall(client, approve, options);
-    await deposit(client, payment);
-  }
+  if (missing > 0n) await depositTokens(client, { account, token, amount: missing, ...options });
 }

@@ -43,11 +43,15 @@ export type SignPermitErrorType = { readonly code: "PERMIT_UNSUPPORTED" | "WALLE
 
 const permitAbi = parseAbi([
   "function DOMAIN_SEPARATOR() view returns (bytes32)",
+  "function PERMIT_TYPEHASH() view returns (bytes32)",
   "function version() view returns (string)",
   "function eip712Domain() view returns (bytes1 fields, string name, string version, uint256 chainId, address verifyingContract, bytes32 salt, uint256[] extensions)",
 ]);
 
 const HOUR_S = 3600n;
+
+/** Hash of the type `Permit` of ERC-2612. */
+const PERMIT_TYPEHASH = "0x6e71edae12b1b97f4d1f60370fef10105fa2faae0126114a169c64845d6126c9";
 
 /**
  * Signs an ERC-2612 permit for the market.
@@ -58,7 +62,7 @@ const HOUR_S = 3600n;
  * @param client Market client with a wallet.
  * @param parameters Token, value, deadline.
  * @returns The permit.
- * @throws PERMIT_UNSUPPORTED when the token has no permits or the account is a contract: approve and `deposit` instead.
+ * @throws PERMIT_UNSUPPORTED when the token has no such permits or the account is a contract. `depositTokens` pays in any case.
  */
 export async function signPermit(
   client: MarketClient,
@@ -78,6 +82,11 @@ export async function signPermit(
   }
   // A contract account signs by ERC-1271, which ERC-2612 does not accept.
   if (await isContractAccount(node, account.address)) throw unsupported();
+  // DAI's permit is of another kind. It allows any amount for good, and the market can't pass it on: an approval costs no more.
+  const kind = await node
+    .readContract({ address: token, abi: permitAbi, functionName: "PERMIT_TYPEHASH" })
+    .catch(() => PERMIT_TYPEHASH);
+  if (kind !== PERMIT_TYPEHASH) throw unsupported();
   const candidates = await domainsOfToken(client, token);
   const domain = candidates.find((candidate) => domainSeparator({ domain: candidate }) === separator);
   if (domain === undefined) throw unsupported();

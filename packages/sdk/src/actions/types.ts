@@ -9,6 +9,9 @@ export type EncodedCall = {
   readonly value: bigint;
 };
 
+/** What a transaction carries: without a receiver, its data makes a contract. */
+export type CallOrCreation = Omit<EncodedCall, "to"> & { readonly to: Address | undefined };
+
 /** A transaction after signing and before its broadcast. */
 export type SignedTransaction = {
   readonly hash: Hex;

@@ -1,6 +1,6 @@
 import { pause, RetryableError } from "@quorate/core";
 import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
-import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
 import { findReceipt } from "./findReceipt.ts";
@@ -21,7 +21,7 @@ const LOOKS = 5;
 /** What {@link awaitMined} needs beside the transaction. */
 export type AwaitMinedOptions = WriteOptions & {
   /** Names the cause when it reverted. */
-  readonly call?: EncodedCall | undefined;
+  readonly call?: CallOrCreation | undefined;
   /** The account's turn, when the caller has it. */
   readonly turn?: Turn | undefined;
 };

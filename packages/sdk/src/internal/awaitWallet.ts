@@ -1,6 +1,6 @@
 import { pause, RetryableError } from "@quorate/core";
 import type { Address, Hex, TransactionReceipt } from "viem";
-import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./awaitMined.ts";
 import { findReceipt } from "./findReceipt.ts";
@@ -35,7 +35,7 @@ export type NumberOptions = {
 export async function awaitWallet(
   client: MarketClient,
   sent: WalletTransaction,
-  options: WriteOptions & NumberOptions & { readonly call?: EncodedCall } = {},
+  options: WriteOptions & NumberOptions & { readonly call?: CallOrCreation } = {},
 ): Promise<WriteResult> {
   const done = new AbortController();
   const signal = options.signal === undefined ? done.signal : AbortSignal.any([options.signal, done.signal]);
@@ -108,7 +108,7 @@ export function replacedInWallet(hash: Hex, details: Readonly<Record<string, str
 export async function awaitReceipt(
   client: MarketClient,
   hash: Hex,
-  options: WriteOptions & { readonly call?: EncodedCall; readonly from?: Address } = {},
+  options: WriteOptions & { readonly call?: CallOrCreation; readonly from?: Address } = {},
 ): Promise<WriteResult> {
   let replaced: string | undefined;
   let receipt: TransactionReceipt;

@@ -11,7 +11,7 @@ import { encodeMulticall } from "./encodeMulticall.ts";
 import { finishBatch, walletSilent } from "./finishSent.ts";
 import { read } from "./read.ts";
 import { batchFailed, canBatchCalls, newBatchId, sendBatch } from "./sendBatch.ts";
-import { accountOf, type LaunchedCall, launchCall, type SendOptions } from "./sendCall.ts";
+import { accountOf, type LaunchedCall, launchCall, type SendOptions, simulateCall } from "./sendCall.ts";
 import { append, type JournaledSender, numbers, writeOptions } from "./sendJournal.ts";
 import { withPermit } from "./sendWithPermit.ts";
 import type { Turn } from "./turn.ts";
@@ -174,7 +174,7 @@ async function freeOf(client: MarketClient, turn: Turn, token: Address, account:
 }
 
 /**
- * The call that lets the market take an amount, unless it may already.
+ * The calls that let the market take an amount, unless it may already.
  *
  * @param client Market client with a wallet.
  * @param token Token.
@@ -190,7 +190,14 @@ export async function approvalFor(
   const allowance = await read(
     client.public.readContract({ address: token, abi: erc20Abi, functionName: "allowance", args }),
   );
-  return allowance < amount ? [encodeApproveToken({ market, token, amount })] : [];
+  if (allowance >= amount) return [];
+  const approve = encodeApproveToken({ market, token, amount });
+  if (allowance === 0n) return [approve];
+  // USDT changes an allowance only by way of zero.
+  return await simulateCall(client, approve, args[0]).then(
+    () => [approve],
+    () => [encodeApproveToken({ market, token, amount: 0n }), approve],
+  );
 }
 
 /** Calls as one, with one prompt; undefined when the wallet cannot after all. The id is durable before the wallet is asked. */

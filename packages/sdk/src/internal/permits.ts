@@ -1,8 +1,12 @@
 import { FatalError } from "@quorate/core";
-import { type Address, parseAbi } from "viem";
+import { type Address, encodeFunctionData, type Hex, parseAbi } from "viem";
 import type { MarketClient } from "../client.ts";
+import { accountOf } from "./sendCall.ts";
 
-const noncesAbi = parseAbi(["function nonces(address owner) view returns (uint256)"]);
+const abi = parseAbi([
+  "function nonces(address owner) view returns (uint256)",
+  "function permit(address owner, address spender, uint256 value, uint256 deadline, uint8 v, bytes32 r, bytes32 s)",
+]);
 
 /**
  * A token that takes no permit of an account.
@@ -14,7 +18,7 @@ const noncesAbi = parseAbi(["function nonces(address owner) view returns (uint25
 export function permitUnsupported(token: Address, owner: Address, cause?: unknown): FatalError {
   return new FatalError(
     "PERMIT_UNSUPPORTED",
-    `Token ${token} takes no permit of ${owner}. Approve the market with \`approveToken\`, then use \`deposit\`.`,
+    `Token ${token} takes no permit of ${owner}. Pay in with \`depositTokens\`, which approves the market first.`,
     { cause },
   );
 }
@@ -27,5 +31,24 @@ export function permitUnsupported(token: Address, owner: Address, cause?: unknow
  * @param owner The account.
  */
 export function readPermitNonce(client: MarketClient, token: Address, owner: Address): Promise<bigint> {
-  return client.public.readContract({ address: token, abi: noncesAbi, functionName: "nonces", args: [owner] });
+  return client.public.readContract({ address: token, abi, functionName: "nonces", args: [owner] });
+}
+
+/**
+ * Whether a token would take a permit. The market never says: it goes on to the transfer.
+ *
+ * @param client Market client with the wallet that signed.
+ * @param wanted Token and amount.
+ * @param permit The signature.
+ */
+export function takesPermit(
+  client: MarketClient,
+  { token, value }: { readonly token: Address; readonly value: bigint },
+  { deadline, v, r, s }: { readonly deadline: bigint; readonly v: number; readonly r: Hex; readonly s: Hex },
+): Promise<boolean> {
+  const args = [accountOf(client).address, client.market, value, deadline, v, r, s] as const;
+  return client.public.call({ to: token, data: encodeFunctionData({ abi, functionName: "permit", args }) }).then(
+    () => true,
+    () => false,
+  );
 }

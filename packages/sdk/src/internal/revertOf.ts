@@ -1,6 +1,6 @@
 import { FatalError, type QuorateError } from "@quorate/core";
 import type { Address, TransactionReceipt } from "viem";
-import type { EncodedCall } from "../actions/types.ts";
+import type { CallOrCreation } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { revertDataOf, toContractError } from "../errors.ts";
 
@@ -15,7 +15,7 @@ import { revertDataOf, toContractError } from "../errors.ts";
 export async function revertOf(
   client: MarketClient,
   receipt: TransactionReceipt,
-  call: EncodedCall | undefined,
+  call: CallOrCreation | undefined,
   from: Address | undefined,
 ): Promise<QuorateError> {
   const hash = receipt.transactionHash;

@@ -10,7 +10,7 @@ import {
   UserRejectedRequestError,
   type WalletClient,
 } from "viem";
-import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { revertDataOf, toContractError } from "../errors.ts";
 import { awaitMined } from "./awaitMined.ts";
@@ -55,7 +55,7 @@ export function accountOf(client: MarketClient): Account {
  * @param from - sender
  * @throws the contract's refusal, decoded; NODE_UNREACHABLE when the node gave no answer
  */
-export async function simulateCall(client: MarketClient, call: EncodedCall, from: Address): Promise<Hex> {
+export async function simulateCall(client: MarketClient, call: CallOrCreation, from: Address): Promise<Hex> {
   try {
     const { data } = await client.public.call({ account: from, to: call.to, data: call.data, value: call.value });
     return data ?? "0x";
@@ -78,7 +78,7 @@ export async function simulateCall(client: MarketClient, call: EncodedCall, from
  */
 export async function sendCall(
   client: MarketClient,
-  call: EncodedCall,
+  call: CallOrCreation,
   options: SendOptions = {},
 ): Promise<WriteResult> {
   return await (await launchCall(client, call, options)).mined();
@@ -99,7 +99,7 @@ export type LaunchedCall = {
  */
 export async function launchCall(
   client: MarketClient,
-  call: EncodedCall,
+  call: CallOrCreation,
   options: SendOptions = {},
 ): Promise<LaunchedCall> {
   const account = accountOf(client);
@@ -107,7 +107,8 @@ export async function launchCall(
   signal?.throwIfAborted();
   await requireChain(client);
   // But for a note to oneself, and for ether, which anybody takes.
-  if (call.data !== "0x" && !isAddressEqual(call.to, account.address)) await requireContract(client, call.to);
+  if (call.to !== undefined && call.data !== "0x" && !isAddressEqual(call.to, account.address))
+    await requireContract(client, call.to);
   await simulateCall(client, call, account.address);
   signal?.throwIfAborted();
   const { spends: _spends, turn: _turn, ...waiting } = options;
@@ -160,7 +161,7 @@ async function requireContract({ public: node, chainId }: MarketClient, address:
 async function sendSigned(
   client: MarketClient,
   turn: Turn,
-  call: EncodedCall,
+  call: CallOrCreation,
   account: LocalAccount,
   options: SendOptions,
 ): Promise<{ readonly outgoing: Outgoing; readonly hash: Hex }> {
@@ -203,7 +204,7 @@ async function sendSigned(
   return { outgoing, hash };
 }
 
-async function sendThroughWallet(client: MarketClient, call: EncodedCall, account: Account): Promise<Hex> {
+async function sendThroughWallet(client: MarketClient, call: CallOrCreation, account: Account): Promise<Hex> {
   await requireWalletChain(client);
   const wallet = client.wallet as WalletClient;
   try {

@@ -4,9 +4,12 @@ import { type Permit, signPermit } from "../actions/signPermit.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { drain, inCountingTurn } from "./countingTurn.ts";
-import { permitUnsupported, readPermitNonce } from "./permits.ts";
+import { permitUnsupported, readPermitNonce, takesPermit } from "./permits.ts";
 import { read } from "./read.ts";
 import { accountOf, launchCall, type SendOptions, sendCall } from "./sendCall.ts";
+
+/** How tokens refuse a transfer when they don't name the allowance. */
+const UNEXPLAINED: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
 
 /** What a permit is for. */
 export type Permitted = {
@@ -59,7 +62,10 @@ export async function withPermit<T>(
   try {
     return await send(permit);
   } catch (error) {
-    if (!isQuorateError(error, "TOKEN_ALLOWANCE_TOO_LOW")) throw error;
+    const isRefused =
+      isQuorateError(error, "TOKEN_ALLOWANCE_TOO_LOW") ||
+      (UNEXPLAINED.some((code) => isQuorateError(error, code)) && !(await takesPermit(client, wanted, permit)));
+    if (!isRefused) throw error;
     const { address } = accountOf(client);
     if ((await read(readPermitNonce(client, token, address))) !== permit.nonce) throw error;
     throw permitUnsupported(token, address, error);

@@ -19,5 +19,7 @@ test("a question is asked under the cheapest offer in the token that the provide
   );
   assert.equal(offerFor(dataset, "sealed-answer"), dataset.offers[3]);
   assert.equal(offerFor(dataset, "scorecard"), dataset.offers[0]);
+  assert.equal(offerFor(dataset, "sealed-answer", shells), dataset.offers[2]);
+  assert.equal(offerFor(dataset, "scorecard", shells), undefined);
   assert.equal(offerFor(datasetWith(), "scorecard"), undefined);
 });

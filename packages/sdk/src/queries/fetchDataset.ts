@@ -71,11 +71,16 @@ export async function fetchDataset(
  *
  * @param dataset From {@link fetchDataset}.
  * @param circuit Of the statement.
+ * @param token Only offers in this token count.
  * @returns Undefined when the provider answers no such statement.
  */
-export function offerFor({ offers }: FetchedDataset, circuit: Circuit): DomainOffer | undefined {
+export function offerFor(
+  { offers }: FetchedDataset,
+  circuit: Circuit,
+  token?: DomainOffer["token"],
+): DomainOffer | undefined {
   return offers
-    .filter((offer) => offer.circuit === circuit)
+    .filter((offer) => offer.circuit === circuit && isAddressEqual(offer.token, token ?? offer.token))
     .reduce<DomainOffer | undefined>(
       (best, offer) =>
         best === undefined || (isAddressEqual(offer.token, best.token) && offer.price < best.price) ? offer : best,

@@ -49,6 +49,8 @@ export type PrepareQueryParameters = {
   readonly person?: bigint | undefined;
   /** Of the subject for this provider, from its card. */
   readonly subjectKey: SubjectKey;
+  /** Token to pay in; unless you name one, the provider chooses. */
+  readonly token?: DomainOffer["token"] | undefined;
   /** Highest price, base units of the token of `offerFor`. */
   readonly maxPrice?: bigint | undefined;
   /** What the asker calls itself; shown to the subject, checked by nobody. */
@@ -97,7 +99,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   requireOffered(statement, definition);
   checkStatement(statement, { now: unixSeconds(clock), history: definition.history });
   const encoded = encodeStatement(statement);
-  const offer = requireOffer(listed, encoded.circuit, parameters.maxPrice);
+  const offer = requireOffer(listed, encoded.circuit, parameters);
   await requireVerifier(context, offer, context.verifiers[encoded.circuit]);
   parameters.signal?.throwIfAborted();
 
@@ -208,12 +210,16 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
   );
 }
 
-function requireOffer(listed: FetchedDataset, circuit: Circuit, maxPrice: bigint | undefined): DomainOffer {
-  const offer = offerFor(listed, circuit);
+function requireOffer(
+  listed: FetchedDataset,
+  circuit: Circuit,
+  { maxPrice, token }: Pick<PrepareQueryParameters, "maxPrice" | "token">,
+): DomainOffer {
+  const offer = offerFor(listed, circuit, token);
   if (offer === undefined) {
     throw new FatalError(
       "STATEMENT_NOT_OFFERED",
-      `The provider answers no statement of the circuit ${circuit} about dataset ${listed.dataset}.`,
+      `The provider answers no statement of the circuit ${circuit} about dataset ${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
     );
   }
   if (maxPrice !== undefined && offer.price > maxPrice) {

@@ -84,11 +84,12 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   if (doubt !== undefined) against.push(doubt);
   if (denied !== undefined)
     against.push(`the provider is on the deny list${denied.reason ? `: ${denied.reason}` : ""}`);
-  if (policy.highestPrice !== undefined && offer.price > policy.highestPrice) {
-    against.push(`its price ${offer.price} is above the policy's highest price ${policy.highestPrice}`);
+  const { highestPrice, leastBond } = policy.tokens?.[facts.request.token.toLowerCase()] ?? policy;
+  if (highestPrice !== undefined && offer.price > highestPrice) {
+    against.push(`its price ${offer.price} is above the policy's highest price ${highestPrice}`);
   }
-  if (policy.leastBond !== undefined && facts.request.bond < policy.leastBond) {
-    against.push(`the request's bond ${facts.request.bond} is below the policy's least bond ${policy.leastBond}`);
+  if (leastBond !== undefined && facts.request.bond < leastBond) {
+    against.push(`the request's bond ${facts.request.bond} is below the policy's least bond ${leastBond}`);
   }
 
   if (trusted !== undefined) inFavour.push("the provider is on the allow list");

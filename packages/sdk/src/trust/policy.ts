@@ -50,6 +50,14 @@ export type ReplicationRule = {
   readonly mostSpares: number;
 };
 
+/** Limits for jobs in one token, base units of it. */
+export type TokenLimits = {
+  /** Least bond per place that makes an answer worth anything. */
+  readonly leastBond?: bigint | undefined;
+  /** Highest price per place. */
+  readonly highestPrice?: bigint | undefined;
+};
+
 /** Whom a requester trusts with its data and with a vote. Kept in a file. */
 export type TrustPolicy = {
   readonly version: 1;
@@ -63,6 +71,8 @@ export type TrustPolicy = {
   readonly leastBond?: bigint | undefined;
   /** Highest price per place, base units of the job's token. */
   readonly highestPrice?: bigint | undefined;
+  /** By the token's address, in lower case. A token that stands here has these limits alone, not the two above. */
+  readonly tokens?: Readonly<Record<string, TokenLimits>> | undefined;
   readonly replication: ReplicationRule;
 };
 
@@ -101,6 +111,12 @@ export const TrustPolicy: z.ZodType<TrustPolicy, unknown> = z
     onePlacePerOrganization: z.boolean().default(true),
     leastBond: amount.optional(),
     highestPrice: amount.optional(),
+    tokens: z
+      .record(
+        address.transform((token) => token.toLowerCase()),
+        z.strictObject({ leastBond: amount.optional(), highestPrice: amount.optional() }),
+      )
+      .optional(),
     replication: replicationSchema.prefault({}),
   })
   .refine((policy) => policy.replication.leastSeats <= policy.replication.mostSeats, {

@@ -422,3 +422,15 @@ test("a plan is always a panel that the market opens, and better history never p
     { numRuns: 60 },
   );
 });
+
+test("limits of one token hold for that token alone", () => {
+  const [six, eighteen, other] = [`0x${"Ab".repeat(20)}`, `0x${"cd".repeat(20)}`, `0x${"ef".repeat(20)}`] as const;
+  const tokens = {
+    [`0x${"AB".repeat(20)}`]: { highestPrice: "5000000" },
+    [eighteen]: { highestPrice: "5000000000000000000" },
+  };
+  const policy = policyOf({ accept: "anyone", tokens });
+  const takes = (token: `0x${string}`): boolean =>
+    judgeOffer(policy, buildSignedOffer({ price: 10n ** 18n }), factsOf({ request: buildRequest({ token }) })).accepted;
+  assert.deepEqual([six, eighteen, other].map(takes), [false, true, true]);
+});

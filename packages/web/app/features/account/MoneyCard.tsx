@@ -1,5 +1,5 @@
-import { isQuorateError, readAmount, type Typed } from "@quorate/core";
-import { approveToken, deposit, depositWithPermit, type MarketClient, withdraw } from "@quorate/sdk";
+import { readAmount, type Typed } from "@quorate/core";
+import { depositTokens, type MarketClient, withdraw } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import type { Address, Hex } from "viem";
 import { fundFromFaucet } from "../../connection/burner.ts";
@@ -209,17 +209,17 @@ function problemOf(
 }
 
 async function pay(client: MarketClient, token: Address, amount: bigint, say: (step: string) => void): Promise<Hex> {
-  say("Waiting for your wallet: first a signature that lets the market take this amount, then the transaction");
-  try {
-    const { hash } = await depositWithPermit(client, { token, amount });
-    return hash;
-  } catch (error) {
-    if (!isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
-  }
-  say("Waiting for your wallet: this token needs two transactions, first the approval");
-  await approveToken(client, { token, amount });
-  say("Waiting for your wallet: the deposit itself");
-  const { hash } = await deposit(client, { token, amount });
+  const { hash } = await depositTokens(client, {
+    token,
+    amount,
+    onStep(step) {
+      if (step === "permit")
+        say("Waiting for your wallet: first a signature that lets the market take this amount, then the transaction");
+      else if (step === "approve")
+        say("Waiting for your wallet: this token needs two transactions, first the approval");
+      else say("Waiting for your wallet: the deposit itself");
+    },
+  });
   return hash;
 }
 
