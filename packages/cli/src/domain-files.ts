@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { chainOf } from "@quorate/chain";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import type { Context } from "./context.ts";
@@ -130,6 +131,9 @@ export function domainConfigOf(context: Context): Readonly<Record<string, unknow
     fromBlock: network.fromBlock,
     rpcUrls: network.rpc,
     ...(network.rpcLimits === undefined ? {} : { rpcLimits: network.rpcLimits }),
+    gas: {
+      maxFeePerGasWei: String(Math.floor((network.maxFeeGwei ?? chainOf(network.chainId)?.maxFeeGwei ?? 200) * 1e9)),
+    },
     finality: { confirmations: network.confirmations },
     workers: readWorkers(context.home),
     ...settings,

@@ -1,4 +1,12 @@
-import { type Batch, type BlockSource, createFollower, type Follower, sleep } from "@quorate/chain";
+import {
+  type Batch,
+  type BlockSource,
+  type ChainProfile,
+  createFollower,
+  type Follower,
+  type FollowerOptions,
+  sleep,
+} from "@quorate/chain";
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { type Clock, type Hex, type Logger, Pulse, unixSeconds, untilAborted } from "@quorate/core";
 import { isCipherFirm } from "@quorate/proofs";
@@ -16,6 +24,7 @@ import type {
 } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./answerer.ts";
+import { type Attention, createAttention } from "./attention.ts";
 import { type ChainDataset, type ChainReader, isNobody } from "./chain-reader.ts";
 import { type ChainState, createChainState } from "./chain-state.ts";
 import type { DomainConfig } from "./config.ts";
@@ -35,7 +44,7 @@ const VERSION = "0.1.0";
 /** Pause between looks at open questions while nothing happens, milliseconds. */
 const IDLE_MS = 500;
 /** Pause between looks at what the chain says about the datasets, milliseconds. */
-const DATASETS_MS = 30_000;
+const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
 /** Pause between collections of what has expired, milliseconds. */
 const COLLECT_MS = 60_000;
 /** Lines of one sort that askers and subjects bring into the log in a minute. */
@@ -63,7 +72,11 @@ export type DomainPorts = {
     | "maxLockedBonds"
     | "fromBlock"
     | "finality"
-  > & { readonly pollIntervalMs: number };
+  > & {
+    readonly pollIntervalMs: number;
+    /** The chain's times; without them every block is read, at one pace. */
+    readonly chain?: ChainProfile | undefined;
+  };
   readonly identity: Identity;
   readonly state: State;
   /** The agent's key, or the provider's own. */
@@ -153,6 +166,7 @@ class DomainAgent implements Domain {
   readonly #desk: Desk;
   readonly #subjectDesk: SubjectDesk;
   readonly #answerer: Answerer;
+  readonly #attention: Attention | undefined;
   readonly #pulse = new Pulse();
   readonly #onChain = new Map<number, ChainDataset>();
   #codeHashes: ReadonlyMap<string, Hex> = new Map();
@@ -167,6 +181,7 @@ class DomainAgent implements Domain {
   constructor(ports: DomainPorts) {
     const { config, identity, state, signer, reader, outbox, prover, clock, logger, onStep } = ports;
     this.#ports = ports;
+    this.#attention = config.chain && createAttention(config.chain, clock, () => this.#hasWork());
     bindIdentity(state.db, identity);
     this.datasets = readDatasets(state.db);
     for (const { dataset } of config.offers) findDataset(this.datasets, dataset);
@@ -237,7 +252,8 @@ class DomainAgent implements Domain {
   /** A question is answered when it is final. How long that takes, the chain shows by the age of its newest final block. */
   #leastWindowS(): number {
     const { answer, finality } = this.#ports.config;
-    const finalityS = this.#chain.finalityS(finality.confirmations);
+    const finalityS =
+      this.#attention?.finalityS(finality.confirmations) ?? this.#chain.finalityS(finality.confirmations);
     return finalityS + Math.ceil(this.#slowestProofMs / 1_000) + answer.reserveS;
   }
 
@@ -374,6 +390,7 @@ class DomainAgent implements Domain {
       confirmations: config.finality.confirmations,
       ...(config.finality.agreement === undefined ? {} : { agreement: config.finality.agreement }),
       pollIntervalMs: config.pollIntervalMs,
+      ...this.#sparsely(snapshot === undefined),
       onBatch: (batch) => this.takeBatch(batch),
       clock,
       logger,
@@ -382,7 +399,7 @@ class DomainAgent implements Domain {
     const tasks = [
       this.#follower.run(signal),
       outbox.run(signal),
-      this.#every(DATASETS_MS, () => this.refresh(), signal),
+      this.#every(config.chain === undefined ? DATASETS_MS.local : DATASETS_MS.real, () => this.refresh(), signal),
       this.#every(COLLECT_MS, () => this.collect(), signal),
       this.#every(Math.max(1_000, config.publish.everyS * 1_000), () => this.publishDue(), signal),
       this.#work(signal),
@@ -397,10 +414,29 @@ class DomainAgent implements Domain {
     }
   }
 
+  #sparsely(isNew: boolean): Pick<FollowerOptions<unknown>, "sparse" | "isCalm" | "readFrom"> {
+    if (this.#attention === undefined) return {};
+    const { isCalm, joining } = this.#attention;
+    // Roots may have been published before the first start. Nobody can have asked anything.
+    const made = this.datasets.flatMap(({ id }) => this.#publications.last(id)?.madeAt ?? []);
+    const sinceMs = 1_000 * Math.min(unixSeconds(this.#ports.clock), ...made);
+    return { sparse: true, isCalm, ...(isNew ? { readFrom: joining(sinceMs) } : {}) };
+  }
+
+  /** A quote that stands, an open question, a transaction, or a root that the final chain doesn't have yet. */
+  #hasWork(): boolean {
+    if (!this.#isCaughtUp || this.#questions.openCount() > 0 || this.#ports.outbox.pending().length > 0) return true;
+    return this.datasets.some(({ id }) => {
+      const last = this.#publications.last(id);
+      return last !== undefined && last.publishedAt === undefined;
+    });
+  }
+
   async #work(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       let changed = false;
       try {
+        if (this.#attention?.isStirred()) this.#follower?.wake();
         changed = await this.step(signal);
         if (this.#ports.config.publish.everyS === 0) this.publishDue();
       } catch (error) {

@@ -109,8 +109,8 @@ async function lead(
     }
     const clients = clientsOf(settings);
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
-    const { pollIntervalMs } = await rhythmOf(chainId, sources, settings.pollIntervalMs, inner);
-    const config = { ...settings, pollIntervalMs };
+    const { chain, pollIntervalMs } = await rhythmOf(chainId, sources, settings.pollIntervalMs, inner);
+    const config = { ...settings, chain, pollIntervalMs };
     const reader = createChainReader(clients, { chainId, market });
     let onCaughtUp = (): void => {};
     const caughtUp = new Promise<void>((resolve) => {

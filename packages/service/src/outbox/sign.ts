@@ -1,5 +1,5 @@
 import { type Fees, isEnough, planFees } from "@quorate/chain";
-import { type Hex, hexToBigInt, keccak256 } from "viem";
+import { formatGwei, type Hex, hexToBigInt, keccak256 } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { Pass } from "./look.ts";
 import { plainGas } from "./simulate.ts";
@@ -90,7 +90,7 @@ async function feesOf(
   if (fees === undefined)
     context.waitFor(item, {
       code: "FEE_CAP_REACHED",
-      message: `The base fee is ${baseFee} wei; nothing more can be signed below the cap of ${maxFeeCap}. Raise maxFeeCap or wait.`,
+      message: `Gas costs ${formatGwei(baseFee)} gwei before the tip, and your limit of ${formatGwei(maxFeeCap)} gwei leaves no room to offer more. Wait until it's cheaper, or raise gas.maxFeePerGasWei and restart.`,
     });
   return fees;
 }
