@@ -3,10 +3,12 @@ import { createHash, randomBytes } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { zKey } from "snarkjs";
+import { type Hex, keccak256 } from "viem";
 import { compileCircuit, endWorkers, exportVerifier, sha256, versionOf } from "../scripts/circuits/compile.ts";
 import { type Instance, mainOf, readConfig } from "../scripts/circuits/config.ts";
 import { verifierSource } from "../scripts/circuits/verifier.ts";
 import { isMain, prettyJson, readOptions } from "../scripts/lib/check.ts";
+import { compile } from "../scripts/verify/solidity.ts";
 
 const USAGE = `usage: node circuits/ceremony.ts contribute <folder> --name <you> [--phase1 <file> --hash <blake2b>] [--own-randomness <file>]
        node circuits/ceremony.ts check <folder>
@@ -21,7 +23,17 @@ close       adds the public value that was announced, checks everything, and wri
 export type Contribution = { readonly name: string; readonly hash: string; readonly beacon?: string };
 
 const FIRST_PHASE = "phase1.ptau";
+const TRANSCRIPT = "transcript.json";
 const BEACON_EXPONENT = 20;
+/** As for the markets. */
+const OPTIMIZER = { enabled: true, runs: 100 };
+
+/** The transcript is written last. */
+const isClosed = (folder: string): boolean => existsSync(join(folder, "final", TRANSCRIPT));
+
+function requireOpen(folder: string): void {
+  if (isClosed(folder)) throw new Error(`The ceremony in ${folder} is closed. Its keys may be in use, so they stay.`);
+}
 
 /** Keys of a circuit, oldest first. */
 const keysIn = (folder: string): readonly string[] =>
@@ -86,6 +98,7 @@ export async function contribute(
   name: string,
   own: Uint8Array = new Uint8Array(),
 ): Promise<ReadonlyMap<string, Contribution>> {
+  requireOpen(folder);
   const isNew = instances.every((instance) => keysIn(join(folder, instance.name)).length === 0);
   if (!isNew) await checkCeremony(folder, instances);
   const added = new Map<string, Contribution>();
@@ -110,42 +123,69 @@ export async function contribute(
 export const verifierOf = async (instance: Instance, zkey: string): Promise<string> =>
   verifierSource(await exportVerifier(zkey), instance, "circuits/ceremony.ts");
 
-/** Adds the announced value, and writes what is published. Returns the transcript. */
-export async function closeCeremony(folder: string, instances: readonly Instance[], beacon: string) {
-  await checkCeremony(folder, instances);
-  const final = join(folder, "final");
-  mkdirSync(final, { recursive: true });
-  const circuits: Record<string, unknown> = {};
+/** What is published beside the final keys, by file name. All of it follows from them and from this checkout. */
+async function publicationOf(folder: string, instances: readonly Instance[]) {
+  const all = new Map<string, string | Buffer>();
+  const circuits: Record<string, { readonly codeHash: Hex; readonly contributions: readonly Contribution[] }> = {};
   for (const instance of instances) {
     const { name, verifier } = instance;
-    const zkey = join(final, `${name}.zkey`);
-    rmSync(zkey, { force: true });
-    await zKey.beacon(keysIn(join(folder, name)).at(-1) as string, zkey, "beacon", beacon, BEACON_EXPONENT);
+    const zkey = join(folder, "final", `${name}.zkey`);
     const contributions = await contributionsTo(instance, join(folder, FIRST_PHASE), zkey);
-    const files = {
+    const source = await verifierOf(instance, zkey);
+    const contract = `${verifier}.sol:${verifier}`;
+    const built = compile([contract], new Map([[`${verifier}.sol`, source]]), OPTIMIZER).get(contract);
+    const { bytecode, deployedBytecode } = built as Readonly<Record<"bytecode" | "deployedBytecode", Hex>>;
+    const files = Object.entries({
       [`${name}.json`]: prettyJson({
         ...(await zKey.exportVerificationKey(zkey)),
         provingKeySha256: sha256(readFileSync(zkey)),
       }),
-      [`${verifier}.sol`]: await verifierOf(instance, zkey),
-    };
-    for (const [file, text] of Object.entries(files)) writeFileSync(join(final, file), text);
+      [`${verifier}.sol`]: source,
+      [`${name}.verifier.json`]: prettyJson({ bytecode, deployedBytecode }),
+    });
     const { r1cs, wasm } = await compileCircuit(mainOf(instance));
-    copyFileSync(wasm, join(final, `${name}.wasm`));
-    circuits[name] = {
+    for (const [file, text] of files) all.set(file, text);
+    all.set(`${name}.wasm`, readFileSync(wasm));
+    const hashes = {
       r1csSha256: sha256(readFileSync(r1cs)),
-      ...Object.fromEntries(Object.entries(files).map(([file, text]) => [`${file} SHA-256`, sha256(text)])),
-      contributions,
+      ...Object.fromEntries(files.map(([file, text]) => [`${file} SHA-256`, sha256(text)])),
     };
+    circuits[name] = { ...hashes, codeHash: keccak256(deployedBytecode), contributions };
   }
   const transcript = {
-    made: Object.fromEntries(["circom2", "circomlib", "snarkjs"].map((name) => [name, versionOf(name)])),
+    made: Object.fromEntries(["circom2", "circomlib", "snarkjs", "solc"].map((name) => [name, versionOf(name)])),
     phase1Blake2b: createHash("blake2b512")
       .update(readFileSync(join(folder, FIRST_PHASE)))
       .digest("hex"),
     circuits,
   };
-  writeFileSync(join(final, "transcript.json"), prettyJson(transcript));
+  return { transcript, files: all.set(TRANSCRIPT, prettyJson(transcript)) };
+}
+
+/** Adds the announced value, and writes what is published. Returns the transcript. */
+export async function closeCeremony(folder: string, instances: readonly Instance[], beacon: string) {
+  requireOpen(folder);
+  await checkCeremony(folder, instances);
+  const final = join(folder, "final");
+  mkdirSync(final, { recursive: true });
+  for (const { name } of instances) {
+    const zkey = join(final, `${name}.zkey`);
+    rmSync(zkey, { force: true });
+    await zKey.beacon(keysIn(join(folder, name)).at(-1) as string, zkey, "beacon", beacon, BEACON_EXPONENT);
+  }
+  const { transcript, files } = await publicationOf(folder, instances);
+  for (const [file, content] of files) writeFileSync(join(final, file), content);
+  return transcript;
+}
+
+/** Checks the final keys, and that whoever closed the ceremony published what follows from them. Returns the transcript. */
+export async function checkClosed(folder: string, instances: readonly Instance[]) {
+  const { transcript, files } = await publicationOf(folder, instances);
+  for (const [file, content] of files) {
+    const path = join(folder, "final", file);
+    if (!existsSync(path) || !readFileSync(path).equals(Buffer.from(content)))
+      throw new Error(`${path} isn't what follows from the ceremony's keys. Don't use this folder.`);
+  }
   return transcript;
 }
 
@@ -157,7 +197,13 @@ async function main(): Promise<void> {
   const { instances } = readConfig();
   const print = (title: string, contributions: readonly Contribution[]): void => {
     console.log(title);
-    for (const each of contributions) console.log(`  ${JSON.stringify(each.name)}  ${each.hash}`);
+    for (const each of contributions)
+      console.log(`  ${JSON.stringify(each.name)}  ${each.hash}${each.beacon ? `  value ${each.beacon}` : ""}`);
+  };
+  const printClosed = ({ circuits, phase1Blake2b }: Awaited<ReturnType<typeof checkClosed>>): void => {
+    console.log(`first phase, BLAKE2b hash ${phase1Blake2b}`);
+    for (const [circuit, { codeHash, contributions }] of Object.entries(circuits))
+      print(`${circuit}, code hash of its verifier ${codeHash}`, contributions);
   };
   if (command === "contribute" && folder !== undefined && name !== undefined) {
     if (phase1 !== undefined && hash !== undefined) beginCeremony(folder, phase1, hash);
@@ -165,11 +211,12 @@ async function main(): Promise<void> {
     for (const [circuit, contribution] of added) print(circuit, [contribution]);
     console.log(`Publish these hashes, signed. Then pass ${folder} on, and wipe this machine.`);
   } else if (command === "check" && folder !== undefined) {
-    for (const [circuit, contributions] of await checkCeremony(folder, instances)) print(circuit, contributions);
+    if (isClosed(folder)) printClosed(await checkClosed(folder, instances));
+    else for (const [circuit, contributions] of await checkCeremony(folder, instances)) print(circuit, contributions);
     console.log("Every key follows from this checkout. Compare the hashes with what each contributor published.");
   } else if (command === "close" && folder !== undefined && /^(0x)?([\da-f]{2})+$/i.test(beacon ?? "")) {
-    await closeCeremony(folder, instances, (beacon ?? "").replace(/^0x/i, ""));
-    console.log(`Publish ${join(folder, "final")} and the keys of all contributors.`);
+    printClosed(await closeCeremony(folder, instances, (beacon ?? "").replace(/^0x/i, "")));
+    console.log(`Publish all of ${folder}. To use its keys: quorate network deploy NAME --ceremony ${folder}`);
   } else {
     console.error(USAGE);
     process.exitCode = 64;

@@ -1,11 +1,12 @@
 // Three people who don't trust each other make the keys of a small circuit, and whoever comes later checks them.
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { parseVerificationKey } from "@quorate/receipt-check";
-import { beginCeremony, checkCeremony, closeCeremony, contribute, contributionsTo } from "../../circuits/ceremony.ts";
+import { keccak256 } from "viem";
+import { beginCeremony, checkCeremony, checkClosed, closeCeremony, contribute } from "../../circuits/ceremony.ts";
 import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
 import { type Instance, mainOf, readConfig } from "../../scripts/circuits/config.ts";
 import { root } from "../../scripts/lib/workspace.ts";
@@ -47,10 +48,10 @@ test("three contributors make keys that anybody can check, and no key that was c
   );
 
   const beacon = "c0ffee".repeat(8);
-  await closeCeremony(folder, [small], beacon);
+  const { circuits } = await closeCeremony(folder, [small], beacon);
   const final = join(folder, "final");
   const read = (file: string): string => readFileSync(join(final, file), "utf8");
-  const contributions = await contributionsTo(small, phase1, join(final, "small.zkey"));
+  const contributions = circuits.small?.contributions ?? [];
   assert.deepEqual(
     contributions.map((each) => each.beacon),
     [undefined, undefined, undefined, beacon],
@@ -61,6 +62,15 @@ test("three contributors make keys that anybody can check, and no key that was c
   );
   assert.equal(parseVerificationKey(JSON.parse(read("small.json"))).signals.length, 5);
   assert.match(read("SmallVerifier.sol"), /contract SmallVerifier \{/);
+
+  await assert.rejects(contribute(folder, [small], "too late"), /is closed/);
+
+  // Whoever closed it publishes another contract. The key and the source before it pass.
+  const contract = JSON.parse(read("small.verifier.json"));
+  assert.equal(keccak256(contract.deployedBytecode), circuits.small?.codeHash);
+  writeFileSync(join(final, "small.verifier.json"), read("small.verifier.json").replace('"0x60', '"0x61'));
+  await assert.rejects(checkClosed(folder, [small]), /small\.verifier\.json isn't what follows/);
+  rmSync(final, { recursive: true });
 
   // Somebody passes on keys that they made alone.
   const { zkey } = await makeDevelopmentKeys(await compileCircuit(mainOf({ ...small, parameters: [5n] })), setup);
