@@ -23,7 +23,7 @@ const USAGE = `usage: npm run chaos [-- options]
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)
-  --full            five seeds one after the other
+  --full            five seeds one after the other; for nodes, jobs with every endpoint on every chain
   --only <name,…>   these kinds of fault alone; --list shows them
   --list            shows the kinds of fault
   --port <number>   port of the chain; the relays take the next two (default 38545)
@@ -93,7 +93,7 @@ else {
 /** Lets followers and first visits of the web app read simulated chains through endpoints as people have them. */
 async function tryNodes(): Promise<void> {
   const { endpoints } = await import("../test/chaos/nodes/endpoints.ts");
-  const { jobChains, tryJobs } = await import("../test/chaos/nodes/jobs.ts");
+  const { sampleOn, tryJobs } = await import("../test/chaos/nodes/jobs.ts");
   const { tryEndpoints } = await import("../test/chaos/nodes/trials.ts");
   const chosen = chains.filter(({ name }) => options.only?.split(",").includes(name) ?? true);
   const nodes = { endpoints: endpoints.length, chains: chosen.length, held: 0, failed: 0, blocksBehindMax: 0 };
@@ -109,10 +109,10 @@ async function tryNodes(): Promise<void> {
     const trials = await Promise.all(some.map((chain) => tryEndpoints(chain, endpoints)));
     count(trials.flat());
   }
-  for (const chain of chosen.filter(({ name }) => jobChains.includes(name))) {
+  for (const chain of chosen.filter((each) => options.full || sampleOn(each, endpoints).length > 0)) {
     const folder = join(mkdtempSync(join(tmpdir(), "quorate-nodes-")), "market");
     const where = { folder, port: Number(options.port), onStep: (step: string) => say(`  ${step}`) };
-    count(await tryJobs(chain, endpoints, where));
+    count(await tryJobs(chain, options.full ? endpoints : sampleOn(chain, endpoints), where));
   }
   console.log(options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed`);
   // Pages of the app keep the process.

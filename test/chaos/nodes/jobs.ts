@@ -1,18 +1,15 @@
 // Agents do whole jobs, each with an endpoint as people have them, on a local chain that passes for a real one.
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import type { ChainProfile } from "@quorate/chain";
 import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { runJob, type Wishes } from "../../../packages/devnet/src/testing/job.ts";
 import { startSite } from "../../../packages/devnet/src/testing/site.ts";
 import { withRulesOf } from "./chain-rules.ts";
 import { type Endpoint, rulesOn } from "./endpoints.ts";
+import { createLoss } from "./loss.ts";
 import { plans } from "./plans.ts";
 import type { Trial } from "./trials.ts";
-
-/** Chains that jobs run on: one with a floor for tips, one that charges for data. */
-export const jobChains: readonly string[] = ["polygon", "arbitrum"];
 
 /** Time after the start in which nothing is counted. */
 const SETTLE_MS = 90_000;
@@ -29,12 +26,18 @@ type Options = { readonly folder: string; readonly port: number; readonly onStep
 /** Starts a market whose parties reach the chain through nodes with limits. */
 async function startMarket(profile: ChainProfile, { folder, port, onStep }: Options) {
   const nodes = new Map<string, LimitedNode[]>();
+  const loss = createLoss();
+  // With the id of a real chain, everybody takes it for that.
+  const chain = `${folder}-chain.mjs`;
+  const anvil = new URL("../../../packages/devnet/src/testing/anvil-process.ts", import.meta.url);
+  writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
   const site = await startSite({
     ...{ folder, port, onStep, random: seededRandom(1).next },
-    chain: fileURLToPath(new URL(`${profile.name}-process.ts`, import.meta.url)),
+    chain,
     blockTimeMs: Math.max(250, profile.blockMs),
     front: async (who, rpc) => {
-      const node = await startLimitedNode({}, withRulesOf(rpc, profile));
+      const ask = withRulesOf(rpc, profile);
+      const node = await startLimitedNode({}, who === "requester" ? ask : loss.before(ask));
       nodes.set(who, [...(nodes.get(who) ?? []), node]);
       return node.url;
     },
@@ -42,15 +45,15 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
   const stop = async (): Promise<void> => {
     await site.stop();
     await Promise.all([...nodes.values()].flat().map((node) => node.close()));
-    rmSync(folder, { recursive: true, force: true });
+    for (const path of [folder, chain]) rmSync(path, { recursive: true, force: true });
   };
-  return { site, nodes, stop };
+  return { site, nodes, loss, stop };
 }
 
 /**
  * What agents without work take of free plans: the credits of some minutes, as a share of those of a day.
  *
- * @param profile - the chain, one of {@link jobChains}
+ * @param profile - the chain
  * @param minutes - how long it is counted
  * @param options - where, and who is told
  * @returns by plan, of the endpoint that was asked most; 0.5 is half of the plan
@@ -83,9 +86,9 @@ export async function measureIdle(
 }
 
 /**
- * Has jobs done, until each endpoint was that of an agent on a panel.
+ * Has jobs done, until each endpoint was that of an agent on a panel. In the last one the chain loses a call, which has to be cancelled.
  *
- * @param profile - the chain, one of {@link jobChains}
+ * @param profile - the chain
  * @param endpoints - what is tried
  * @param options - where, and who is told
  */
@@ -95,7 +98,7 @@ export async function tryJobs(
   options: Options,
 ): Promise<readonly Trial[]> {
   const { onStep } = options;
-  const { site, nodes, stop } = await startMarket(profile, options);
+  const { site, nodes, loss, stop } = await startMarket(profile, options);
   const trials: Trial[] = [];
   try {
     const left = [...endpoints];
@@ -109,6 +112,7 @@ export async function tryJobs(
         for (const [place, node] of (nodes.get(slug) ?? []).entries())
           node.change(needsSecond === true && place > 0 ? {} : rules);
       }
+      if (left.length === 0) loss.begin();
       const begun = performance.now();
       // Nobody else may take a seat.
       const others = site.organizations.slice(wishes.seats);
@@ -129,8 +133,26 @@ export async function tryJobs(
         })),
       );
     }
-    return trials;
+    const begun = performance.now();
+    await site.rpc("evm_increaseTime", 2 * (wishes.commitWindow ?? 0));
+    const problem = await loss.problem(site.market.client);
+    const seconds = Math.round((performance.now() - begun) / 1_000);
+    const expired = { chain: profile.name, endpoint: "a call that expires", behind: 0, seconds };
+    return [...trials, { ...expired, ...(problem === undefined ? {} : { problem }) }];
   } finally {
     await stop();
   }
+}
+
+/**
+ * Endpoints that jobs are done with on a chain: all where tips have a floor or data costs gas, and those of one job on each other chain
+ * with rules of its own. A job takes minutes.
+ *
+ * @param profile - the chain
+ * @param endpoints - what there is
+ */
+export function sampleOn({ name }: ChainProfile, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+  if (name === "polygon" || name === "arbitrum") return endpoints;
+  const index = ["base", "ethereum", "gnosis"].indexOf(name);
+  return index < 0 ? [] : endpoints.slice((index + 1) * wishes.seats, (index + 2) * wishes.seats);
 }

@@ -3,7 +3,7 @@ import "fake-indexeddb/auto";
 import { setTimeout as wait } from "node:timers/promises";
 import { type ChainProfile, createFollower, memoryStore, pollMsOf, viemBlockSource } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
-import { startLimitedNode } from "@quorate/testkit";
+import { type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
 import { type Endpoint, rulesOn } from "./endpoints.ts";
 import { type SimulatedChain, simulateChain } from "./simulated-chain.ts";
@@ -24,6 +24,8 @@ const CATCH_UP = 500;
 /** Time to catch up in, and to stay at the head. */
 const PATIENCE_MS = 90_000;
 const STAY_MS = 5_000;
+/** Time for the refusals by which a follower learns a rate that nobody told it. */
+const FIND_RATE_MS = 5_000;
 /** So far a follower may be behind, or one block where they are rarer. */
 const BEHIND_MS = 10_000;
 
@@ -57,7 +59,9 @@ async function tryEndpoint(
   let behind = 0;
   let problem: string | undefined;
   try {
-    behind = await follow(profile, chain, urls, rules.late ?? 0);
+    behind = await follow(profile, chain, urls, rules.late ?? 0, () =>
+      requirePace(rules, node.counts, performance.now() - begun),
+    );
     await visit(profile, chain, urls);
   } catch (error) {
     problem = (error as Error).message;
@@ -70,12 +74,22 @@ async function tryEndpoint(
 
 const failed = (message: string): QuorateError => new QuorateError("CHAOS_NODE", message);
 
+/** Catching up takes at most twice as long as the endpoint's rate needs for the calls that it answered, once that rate is found. */
+function requirePace({ perSecond, creditsPerSecond }: NodeRules, counts: LimitedNode["counts"], tookMs: number): void {
+  const rate = creditsPerSecond ?? perSecond;
+  if (rate === undefined) return;
+  const leastMs = (1_000 * (creditsPerSecond === undefined ? counts.calls : counts.credits)) / rate;
+  if (tookMs > FIND_RATE_MS + 2 * leastMs)
+    throw failed(`catching up took ${Math.round(tookMs)} ms, and the endpoint allows it in ${Math.round(leastMs)}`);
+}
+
 /** Follows, and returns how far behind it was at most. */
 async function follow(
   profile: ChainProfile,
   chain: SimulatedChain,
   urls: readonly string[],
   late: number,
+  onCaughtUp: () => void,
 ): Promise<number> {
   const fromBlock = chain.head() - CATCH_UP;
   const found: number[] = [];
@@ -102,6 +116,7 @@ async function follow(
       () =>
         `the follower is at ${follower.status().cursor?.number} of ${chain.head()}: ${follower.status().lastError?.message}`,
     );
+    onCaughtUp();
     let behind = 0;
     for (const until = performance.now() + STAY_MS; performance.now() < until; await wait(250))
       behind = Math.max(behind, chain.head() - (follower.status().cursor?.number ?? 0));

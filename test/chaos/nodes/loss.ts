@@ -1,0 +1,44 @@
+// A call that every node takes and no block ever has, whatever it offers: its sender's key is stuck until the call is cancelled.
+import { setTimeout as wait } from "node:timers/promises";
+import type { AskNode } from "@quorate/testkit";
+import { type Address, keccak256, type PublicClient, parseTransaction, recoverTransactionAddress } from "viem";
+
+/** Time for the cancellation once the call has expired. */
+const PATIENCE_MS = 180_000;
+
+/** Loses one call. */
+export type Loss = {
+  /** A node that takes part. */
+  before(ask: AskNode): AskNode;
+  /** The next call is the one. */
+  begin(): void;
+  /** Waits until a cancellation has used its number; says why not. */
+  problem(chain: PublicClient): Promise<string | undefined>;
+};
+
+/** Makes a {@link Loss}. */
+export function createLoss(): Loss {
+  let isBegun = false;
+  let lost: { readonly address: Address; readonly nonce: number } | undefined;
+  return {
+    before: (ask) => async (method, params) => {
+      if (!isBegun || method !== "eth_sendRawTransaction") return await ask(method, params);
+      const serializedTransaction = params[0] as `0x02${string}`;
+      const { nonce = 0, data } = parseTransaction(serializedTransaction);
+      const address = await recoverTransactionAddress({ serializedTransaction });
+      // Not one of an earlier job that is sent once more.
+      if (nonce >= Number(await ask("eth_getTransactionCount", [address, "pending"]))) lost ??= { address, nonce };
+      const isLost = data !== undefined && address === lost?.address && nonce === lost.nonce;
+      return isLost ? keccak256(serializedTransaction) : await ask(method, params);
+    },
+    begin() {
+      isBegun = true;
+    },
+    async problem(chain) {
+      if (lost === undefined) return "no agent sent a call";
+      for (const end = performance.now() + PATIENCE_MS; performance.now() < end; await wait(1_000))
+        if ((await chain.getTransactionCount({ address: lost.address })) > lost.nonce) return undefined;
+      return `the key ${lost.address} is stuck at its transaction ${lost.nonce}`;
+    },
+  };
+}
