@@ -29,6 +29,12 @@ export type Network = {
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
   /** Published verification keys of verifiers of a ceremony, as the file has them, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
+  /** Verifiers that data providers name unless told, by circuit. */
+  readonly verifierAddresses?: Readonly<Record<string, Address>> | undefined;
+  /** Transactions that deployed the markets: they show the code. */
+  readonly deployments?: { readonly market: Hex; readonly queryMarket?: Hex | undefined } | undefined;
+  /** Tokens that people use at this market, where there are several. */
+  readonly tokens?: readonly Address[] | undefined;
   /** Token that amounts mean when none is named. */
   readonly token?: Address | undefined;
   /** Block from which events are read: the block of the deployment. */
@@ -53,7 +59,10 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   queryMarket: addressSetting.optional(),
   verifiers: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), z.array(hashSetting)).optional(),
   verificationKeys: z.record(z.string().regex(/^[a-z0-9-]{1,66}$/), z.record(z.string(), z.unknown())).optional(),
+  verifierAddresses: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), addressSetting).optional(),
+  deployments: z.strictObject({ market: hashSetting, queryMarket: hashSetting.optional() }).optional(),
   token: addressSetting.optional(),
+  tokens: z.array(addressSetting).max(32).optional(),
   fromBlock: z.int().nonnegative().default(0),
   relays: z.array(urlSetting).default([]),
   confirmations: z.int().min(1).max(1_000).default(2),

@@ -75,8 +75,14 @@ export type Context = {
  * @param options - Of the command line.
  * @param output - Where it writes.
  * @param signal - Aborted when it is to stop.
+ * @param draft - A network that isn't in the settings yet.
  */
-export function createContext(options: GlobalOptions, output: Output, signal: AbortSignal): Context {
+export function createContext(
+  options: GlobalOptions,
+  output: Output,
+  signal: AbortSignal,
+  draft?: ReturnType<Context["network"]>,
+): Context {
   const home = homeFolder(options.home, process.env);
   const config = readConfig(home);
   const logger = output.json ? createLogger({ level: "warn", stream: process.stderr }) : tellWarnings(output);
@@ -91,7 +97,7 @@ export function createContext(options: GlobalOptions, output: Output, signal: Ab
     logger,
     signal,
     options,
-    network: () => chooseNetwork(config, options.network),
+    network: () => draft ?? chooseNetwork(config, options.network),
     publicClient() {
       publicClient ??= connect(context.network().network, output);
       return publicClient;

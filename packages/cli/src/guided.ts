@@ -1,11 +1,11 @@
 import { type Address, FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
-import { addNetwork, type NetworkOptions } from "./commands/network.ts";
 import { rememberKey } from "./config.ts";
 import { type Context, createContext, queryMarketOf } from "./context.ts";
 import { given } from "./given.ts";
 import { keyAddress, keyFile, keyNames } from "./key-files.ts";
+import { addNetwork, type NetworkOptions } from "./network/settings.ts";
 import { askTerminal } from "./passphrase.ts";
 import { requireMarket } from "./setup-checks.ts";
 

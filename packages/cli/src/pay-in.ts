@@ -1,5 +1,5 @@
-import { type Address, FatalError, type Hex, isQuorateError } from "@quorate/core";
-import { approveToken, deposit, depositWithPermit, type MarketClient, type WriteOptions } from "@quorate/sdk";
+import { type Address, FatalError } from "@quorate/core";
+import { depositTokens } from "@quorate/sdk";
 import type { Context, SigningClient } from "./context.ts";
 import { type Payment, payOnce } from "./pay-once.ts";
 import type { Token } from "./token.ts";
@@ -32,35 +32,10 @@ export function payIn(
   account: Address,
 ): Promise<Payment> {
   requireSome(amount);
-  return payOnce(context, client, ["deposit", token.address, account, String(amount)], (hooks) =>
-    depositTokens(client, token, amount, account, hooks),
+  return payOnce(
+    context,
+    client,
+    ["deposit", token.address, account, String(amount)],
+    async (hooks) => (await depositTokens(client, { token: token.address, amount, account, ...hooks })).hash,
   );
-}
-
-/**
- * Moves tokens from the wallet into the market: in one transaction where the token has permits, else after an approval of
- * exactly this amount.
- *
- * @param client - Market client that signs.
- * @param token - Token.
- * @param amount - Base units.
- * @param account - Account that is credited.
- * @param hooks - Signal that ends the wait; told of the deposit before it is sent.
- * @returns Hash of the deposit.
- */
-export async function depositTokens(
-  client: MarketClient,
-  token: Token,
-  amount: bigint,
-  account: Address,
-  hooks: Required<Pick<WriteOptions, "signal" | "onSigned">>,
-): Promise<Hex> {
-  const parameters = { token: token.address, amount, account, ...hooks };
-  try {
-    return (await depositWithPermit(client, parameters)).hash;
-  } catch (error) {
-    if (!isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
-  }
-  await approveToken(client, { token: token.address, amount, signal: hooks.signal });
-  return (await deposit(client, parameters)).hash;
 }

@@ -4,13 +4,12 @@ import * as z from "zod";
 import type { Context, SigningClient } from "./context.ts";
 
 const hex = z.templateLiteral(["0x", z.string()]);
-const paymentsSchema = z.record(
-  z.string(),
-  z.object({
-    signedAt: z.number(),
-    transactions: z.array(z.object({ hash: hex, raw: hex, nonce: z.int().min(0), from: hex })).min(1),
-  }),
-);
+/** What is noted of a transaction before it's sent: its versions under rising fees. */
+export const signedSchema: z.ZodType<{ signedAt: number; transactions: readonly SignedTransaction[] }> = z.object({
+  signedAt: z.number(),
+  transactions: z.array(z.object({ hash: hex, raw: hex, nonce: z.int().min(0), from: hex })).min(1),
+});
+const paymentsSchema = z.record(z.string(), signedSchema);
 
 /** Payments whose end no command has seen, by what was to be paid. */
 type Payments = Readonly<Record<string, { signedAt: number; transactions: readonly SignedTransaction[] }>>;

@@ -53,7 +53,7 @@ const groups: Readonly<Record<string, Group>> = {
   account: ["manage your keys and money", async () => (await import("./commands/account.ts")).accountCommand],
   trust: ["choose which providers may read your data", async () => (await import("./commands/trust.ts")).trustCommand],
   network: [
-    "choose the chain, market and relays to use",
+    "choose a chain and market, or deploy your own",
     async () => (await import("./commands/network.ts")).networkCommand,
   ],
   relay: ["pass messages between users and providers", async () => (await import("./commands/relay.ts")).relayCommand],
@@ -77,7 +77,7 @@ const groups: Readonly<Record<string, Group>> = {
 const light: ReadonlySet<string> = new Set([
   ...["new", "import", "list", "use", "show"].map((name) => `quorate account ${name}`),
   ...["show", "accept", "allow", "deny", "forget"].map((name) => `quorate trust ${name}`),
-  ...["add", "use", "list"].map((name) => `quorate network ${name}`),
+  ...["add", "use", "list", "export", "verify-bytecode"].map((name) => `quorate network ${name}`),
   ...["init", "build", "run", "inspect", "price"].map((name) => `quorate package ${name}`),
   ...[
     "job preview",

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { viemBlockSource } from "@quorate/chain";
+import { nodeTransport, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type Hex, systemClock, unixSeconds } from "@quorate/core";
 import {
   buildHistory,
@@ -12,7 +12,7 @@ import {
   readJobs,
 } from "@quorate/sdk";
 import { type FileKeyStore, fileKeyStore, type JobSummary } from "@quorate/sdk/node";
-import { createPublicClient, http, isAddressEqual } from "viem";
+import { createPublicClient, isAddressEqual } from "viem";
 import type { Context } from "./context.ts";
 import { matchId } from "./ids.ts";
 import { keyAddress, keyNames } from "./key-files.ts";
@@ -97,8 +97,8 @@ export async function stagesOnChain(context: Context, jobIds: readonly Hex[]): P
   const stages = new Map<Hex, StageOnChain>();
   if (jobIds.length === 0) return stages;
   try {
-    const { chainId, market, rpc } = context.network().network;
-    const transport = http(rpc[0], { timeout: LIST_PATIENCE_MS, retryCount: 0, batch: true });
+    const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
+    const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
     const client = { public: createPublicClient({ transport }), chainId, market };
     const found = await Promise.all(jobIds.map((jobId) => getJob(client, { jobId })));
     for (const [index, { phase }] of found.entries())

@@ -2,6 +2,7 @@ import { chainOf, formatGasMoney } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
 import {
   authorizeAgent,
+  depositTokens,
   type GetAuthorizationReturnType,
   getAuthorization,
   getFunds,
@@ -12,7 +13,6 @@ import { formatEther, zeroAddress } from "viem";
 import { isLocal } from "./config.ts";
 import type { Context, SigningClient } from "./context.ts";
 import { confirm, requireYes } from "./job/panel.ts";
-import { depositTokens } from "./pay-in.ts";
 import { payMissing } from "./pay-once.ts";
 import { makeToken, type Token } from "./token.ts";
 
@@ -230,7 +230,7 @@ export async function supply(
     client,
     ["bonds", token.address, provider],
     () => missingBond(client, provider, needs),
-    (amount, hooks) => depositTokens(client, token, amount, provider, hooks),
+    async (amount, hooks) => (await depositTokens(client, { token: token.address, amount, ...hooks })).hash,
   );
   if (paid > 0n) output.step(`paid in ${token.format(paid)} for bonds`);
   if (authorization !== undefined) {

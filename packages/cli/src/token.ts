@@ -1,3 +1,4 @@
+import { chainOf, tokensOf } from "@quorate/chain";
 import {
   type Address,
   FatalError,
@@ -8,10 +9,10 @@ import {
   writeNumber,
 } from "@quorate/core";
 import { getToken } from "@quorate/sdk";
-import { formatUnits } from "viem";
-import { isLocal } from "./config.ts";
+import { formatUnits, getAddress, isAddressEqual } from "viem";
+import { isLocal, type Network } from "./config.ts";
 import type { Context } from "./context.ts";
-import { tokenFile } from "./token-file.ts";
+import { type TokenUnit, tokenFile } from "./token-file.ts";
 import { parseAddress } from "./units.ts";
 
 /** A token as people speak of it. */
@@ -29,23 +30,66 @@ export type Token = {
  * The token that a command's amounts are in.
  *
  * @param context - Of the command.
- * @param option - `--token`; the network's token when absent.
+ * @param option - `--token`, a symbol or an address; the network's token when absent.
  * @throws FatalError `CONFIG_NO_TOKEN` when neither is there, `USAGE_ADDRESS`, `USAGE_TOKEN` when the address is no ERC-20 token.
  */
 export async function chooseToken(context: Context, option: string | undefined): Promise<Token> {
   const { name, network } = context.network();
-  const address = option === undefined ? network.token : parseAddress(option, "--token");
+  const address = option === undefined ? network.token : await findToken(context, option);
   if (address === undefined) {
     throw new FatalError(
       "CONFIG_NO_TOKEN",
-      `Network "${name}" has no default token. Name one with --token, or: quorate network add ${name} --token ADDRESS.`,
+      `Network "${name}" has no default token. Name one with --token, or: quorate network add ${name} --token ${tokensOf(network.chainId)[0]?.symbol ?? "ADDRESS"}.`,
     );
   }
   return readToken(context, address);
 }
 
 /**
- * How amounts of a token are written: as this state folder knows it, else as the chain says.
+ * All tokens that a network names, its default first.
+ *
+ * @param network - Settings.
+ */
+export function tokensOfNetwork({ token, tokens = [] }: Pick<Network, "token" | "tokens">): readonly Address[] {
+  return [...new Set([...(token === undefined ? [] : [token]), ...tokens].map((address) => getAddress(address)))];
+}
+
+const isCalled = (text: string) => (token: Pick<Token, "symbol">) =>
+  token.symbol.toLowerCase() === text.trim().toLowerCase();
+const isAddressLike = (text: string): boolean => /^\s*0x/i.test(text);
+
+/**
+ * The token that a person named.
+ *
+ * @param text - An address, or a symbol.
+ * @param chainId - Its well-known tokens come first: anybody can call a token USDC.
+ * @param others - Further tokens that a symbol may mean.
+ * @throws FatalError `USAGE_ADDRESS`
+ */
+export function parseToken(text: string, chainId: number, others: readonly Token[] = []): Address {
+  if (isAddressLike(text)) return parseAddress(text, "--token");
+  const known = tokensOf(chainId);
+  const [found, second] = (known.some(isCalled(text)) ? known : others).filter(isCalled(text));
+  if (found !== undefined && second === undefined) return found.address;
+  const symbols = [...new Set([...known, ...others].map(({ symbol }) => symbol))].join(", ");
+  throw new FatalError(
+    "USAGE_ADDRESS",
+    found === undefined
+      ? `--token "${text}" isn't a symbol that is known on ${chainOf(chainId)?.title ?? `chain ${chainId}`}. Use ${symbols && `${symbols} or `}the token's address.`
+      : `Several tokens call themselves ${found.symbol}. Use the address of the one you mean.`,
+  );
+}
+
+async function findToken(context: Context, text: string): Promise<Address> {
+  const { network } = context.network();
+  const isClear = isAddressLike(text) || tokensOf(network.chainId).some(isCalled(text));
+  const own = isClear ? [] : tokensOfNetwork(network);
+  const read = await Promise.all(own.map((address) => readToken(context, address).catch(() => [])));
+  return parseToken(text, network.chainId, read.flat());
+}
+
+/**
+ * How amounts of a token are written: as this version or this state folder knows it, else as the chain says.
  *
  * @param context - Of the command.
  * @param address - Token contract.
@@ -55,8 +99,16 @@ export async function readToken(context: Context, address: Address): Promise<Tok
   const { network } = context.network();
   // Local chains begin anew under the same number, with other tokens at the same places.
   const file = isLocal(network) ? undefined : tokenFile(context.home, network.chainId);
-  const known = file?.find(address);
-  if (known !== undefined) return sayingBack(context, makeToken(address, known.symbol, known.decimals));
+  const famous = tokensOf(network.chainId);
+  const itself = famous.find((token) => isAddressEqual(token.address, address));
+  const tokenOf = ({ symbol, decimals }: TokenUnit): Token => {
+    const namesake = itself === undefined ? famous.find(isCalled(symbol)) : undefined;
+    if (namesake !== undefined)
+      context.output.warn(`${address} calls itself ${symbol}, but the well-known one is ${namesake.address}.`);
+    return sayingBack(context, makeToken(address, symbol, decimals));
+  };
+  const known = itself ?? file?.find(address);
+  if (known !== undefined) return tokenOf(known);
   const client = await context.reader();
   try {
     const { symbol, decimals, confirmed } = await getToken(client, { token: address });
@@ -66,7 +118,7 @@ export async function readToken(context: Context, address: Address): Promise<Tok
       );
     }
     file?.keep(address, { symbol, decimals });
-    return sayingBack(context, makeToken(address, symbol, decimals));
+    return tokenOf({ symbol, decimals });
   } catch (error) {
     if (isQuorateError(error, "NODES_DISAGREE")) throw error;
     throw new FatalError(

@@ -10,7 +10,7 @@ import { type Context, newPassphrase } from "../context.ts";
 import { keyAddress, keyFile, keyFolder, keyNames, newKeyFile } from "../key-files.ts";
 import { payIn, requireSome } from "../pay-in.ts";
 import { payOnce, sayResumed } from "../pay-once.ts";
-import { chooseToken, type Token } from "../token.ts";
+import { chooseToken, readToken, type Token, tokensOfNetwork } from "../token.ts";
 import { parseAddress, parseWhole } from "../units.ts";
 
 /** `quorate account`: key files, balances, deposits, withdrawals. */
@@ -94,7 +94,7 @@ export function accountCommand(command: Command): void {
   command
     .command("show [address]")
     .description("show balances and track record, of your key or any address")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, address: string | undefined, options: { token?: string }) => {
         const owner = address === undefined ? context.address() : parseAddress(address, "The account");
@@ -109,7 +109,9 @@ export function accountCommand(command: Command): void {
             : getAccount({ ...client, market: queryMarket }, { token: token.address, account: owner }),
           getStanding(client, { provider: owner }),
         ]);
-        context.output.result({ address: owner, token: token.address, ether, ...funds, queries, standing }, [
+        const others = options.token === undefined ? await otherFunds(context, owner) : [];
+        const more = others.length === 0 ? {} : { otherTokens: others.map(({ amounts }) => amounts) };
+        context.output.result({ address: owner, token: token.address, ether, ...funds, queries, ...more, standing }, [
           `Address   ${owner}`,
           `Gas       ${formatGasMoney(client.chainId, ether)}`,
           `Wallet    ${token.format(funds.wallet)}`,
@@ -120,6 +122,7 @@ export function accountCommand(command: Command): void {
             : [
                 `Queries   ${token.format(queries.free)} free in the query market, ${token.format(queries.locked)} in bonds of open questions`,
               ]),
+          ...others.map(({ line }) => line),
           `Standing  ${standing.aligned} aligned, ${standing.faults} faults, ${standing.late} late, ${standing.reported} reports, ${standing.declined} declined` +
             (standing.onProbation
               ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 alignments`
@@ -132,7 +135,7 @@ export function accountCommand(command: Command): void {
     .command("deposit <amount>")
     .description("pay money into a market")
     .option("--market <name>", "jobs or queries. Each has its own balance", "jobs")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .option("--for <address>", "pay in for another account")
     .action(
       action(async (context, amount: string, options: { market: string; token?: string; for?: string }) => {
@@ -155,7 +158,7 @@ export function accountCommand(command: Command): void {
     .command("withdraw <amount>")
     .description("take money out of a market. Write all for everything available")
     .option("--market <name>", "jobs or queries. Each has its own balance", "jobs")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .option("--to <address>", "who gets it (default: your wallet)")
     .action(
       action(async (context, amount: string, options: { market: string; token?: string; to?: string }) => {
@@ -189,7 +192,7 @@ export function accountCommand(command: Command): void {
     .command("claim <number>")
     .description("get back bonds that were on hold, once the probation is over")
     .option("--provider <address>", "provider (default: your key)")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, number: string, options: { provider?: string; token?: string }) => {
         const probation = parseWhole(number, "The probation", 1, 2 ** 32 - 1);
@@ -243,4 +246,24 @@ async function readStandardInput(): Promise<string> {
     if (bytes > 1_024) break;
   }
   return Buffer.concat(chunks).toString("utf8");
+}
+
+/** What an account has of the network's tokens beside the default one. They are never added up. */
+async function otherFunds(context: Context, account: Address) {
+  const { network } = context.network();
+  const client = await context.reader();
+  const all = tokensOfNetwork(network)
+    .slice(1)
+    .map(async (token) => {
+      const { symbol, format } = await readToken(context, token);
+      const { wallet, free, locked } = await getFunds(client, { token, account });
+      const market = network.queryMarket;
+      const queries = market && (await getAccount({ ...client, market }, { token, account }));
+      const inQueries = queries === undefined ? 0n : queries.free + queries.locked;
+      return {
+        amounts: { token, wallet, free, locked, queries },
+        line: `${symbol.padEnd(9)} ${format(wallet)} in the wallet, ${format(free)} free, ${format(locked)} locked${inQueries === 0n ? "" : `, ${format(inQueries)} in the query market`}`,
+      };
+    });
+  return await Promise.all(all);
 }

@@ -48,7 +48,7 @@ export function devnetCommand(command: Command): void {
     .command("fund [address]")
     .description("get test dollars and gas money on the test market")
     .option("--amount <amount>", "test dollars", "1000")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, address: string | undefined, options: { amount: string; token?: string }) => {
         const account = address === undefined ? context.address() : parseAddress(address, "The account");

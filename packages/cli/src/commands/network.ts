@@ -1,26 +1,18 @@
-import { addresses } from "@quorate/abi";
-import { chainOf, nodeTransport, viemBlockSource } from "@quorate/chain";
-import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { createPublicClient } from "viem";
-import * as z from "zod";
 import { action } from "../action.ts";
-import { NETWORK_NAME, type Network, networkSchema, writeConfig } from "../config.ts";
+import { writeConfig } from "../config.ts";
 import type { Context } from "../context.ts";
 import { given } from "../given.ts";
-import { readJsonFile } from "../json-file.ts";
-import { loadQueries } from "../queries.ts";
-import { parseAddress } from "../units.ts";
+import type { DeployOptions } from "../network/deploy.ts";
+import { networkFileOf, requireUrls, webConfigOf } from "../network/file.ts";
+import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 
 /** `quorate network`: which chain, market and relays the commands work on. */
 export function networkCommand(command: Command): void {
-  command
-    .command("add <name>")
+  withChain(command.command("add <name>"))
     .description("add a network, or change its settings")
-    .option("--rpc <url...>", "nodes of the chain (JSON-RPC)")
-    .option("--rpc-batch <calls>", "most calls your nodes accept in one request (default: detected)")
-    .option("--rpc-rate <calls>", "most calls they accept per second (default: detected)")
-    .option("--rpc-blocks <blocks>", "most blocks they search for events at once (default: detected)")
+    .option("--file <file>", "network file from whoever deployed the market. Its contracts are checked")
     .option("--chain-id <id>", "chain id (default: what the first endpoint says)")
     .option("--market <address>", "address of the JobMarket (default: the known one of the chain)")
     .option("--query-market <address>", "address of the QueryMarket (default: the known one of the chain)")
@@ -32,15 +24,12 @@ export function networkCommand(command: Command): void {
       "--verification-key <circuit=file...>",
       "published keys of such verifiers, by circuit or code hash: proofs are checked against them",
     )
-    .option("--token <address>", "token for all amounts, unless you name another")
     .option("--relay <url...>", "relays")
     .option("--from-block <number>", "block of the deployment (default: detected)")
-    .option("--confirmations <number>", "blocks after which an event is acted on")
     .option(
       "--agreement <number>",
       "nodes that must say the same where money or your data is at stake (default: 2); 1 if the node is yours",
     )
-    .option("--max-fee <gwei>", "highest gas fee you'll sign (default: by the chain, 200 if it isn't known)")
     .action(
       action(async (context, name: string, options: NetworkOptions) => {
         const network = await addNetwork(context, name, options);
@@ -85,184 +74,81 @@ export function networkCommand(command: Command): void {
         );
       }),
     );
-}
 
-/** Options of `network add`. */
-export type NetworkOptions = {
-  readonly rpcBatch?: string;
-  readonly rpcRate?: string;
-  readonly rpcBlocks?: string;
-  readonly rpc?: readonly string[];
-  readonly chainId?: string;
-  readonly market?: string;
-  readonly queryMarket?: string;
-  readonly verifier?: readonly string[];
-  readonly verificationKey?: readonly string[];
-  readonly token?: string;
-  readonly relay?: readonly string[];
-  readonly fromBlock?: string;
-  readonly confirmations?: string;
-  readonly agreement?: string;
-  readonly maxFee?: string;
-};
-
-/**
- * Adds a network to the settings, or changes what is said of a known one.
- *
- * @param context - Of the command.
- * @param name - Of the network; that of a known chain brings its settings.
- * @param options - Of `network add`.
- * @returns The network as it is now.
- * @throws FatalError `USAGE_NETWORK`; RetryableError `NODE_UNREACHABLE`
- */
-export async function addNetwork(
-  { config, home, signal }: Pick<Context, "config" | "home" | "signal">,
-  name: string,
-  options: NetworkOptions,
-): Promise<Network> {
-  if (!NETWORK_NAME.test(name)) {
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
+  withChain(command.command("deploy [name]"))
+    .description("put a new market on a chain, and write the file that others join it with")
+    .option("--ceremony <folder>", "closed key ceremony, for questions (default: jobs only)")
+    .option("--relay <url...>", "where others will reach the relays")
+    .option("--start-relay <port>", "then run a relay on this machine until Ctrl-C")
+    .option("--public-rpc <url...>", PUBLIC_RPC)
+    .option("--out <file>", "network file to write (default: NAME.network.json)")
+    .option("-y, --yes", "pay without asking first")
+    .action(
+      action(async (context, name: string | undefined, options: DeployOptions) =>
+        (await import("../network/deploy.ts")).deploy(context, name, options),
+      ),
     );
-  }
-  const known = config.networks[name];
-  const [first] = options.rpc ?? known?.rpc ?? [];
-  const named = chainOf(name);
-  const rpcLimits = limitsOf(options, known?.rpcLimits);
-  const chainId =
-    options.chainId === undefined
-      ? (known?.chainId ?? (first === undefined ? named?.chainId : await askChainId(first, rpcLimits, signal)))
-      : wholeOf(options.chainId, "--chain-id");
-  if (named !== undefined && chainId !== named.chainId && known === undefined) {
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `${first ?? "The endpoint"} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. Name another endpoint, or call the network something else.`,
+
+  command
+    .command("export [name]")
+    .description("print the file that others join your network with")
+    .option("--public-rpc <url...>", PUBLIC_RPC)
+    .option("--web", "print the web app's config.json instead")
+    .action(
+      action(async (typed, name: string | undefined, options: { publicRpc?: string[]; web?: boolean }) => {
+        const context = await on(typed, name);
+        const { publicRpc, web } = options;
+        requireUrls(publicRpc, "--public-rpc");
+        const file = web ? await webConfigOf(context, publicRpc) : networkFileOf(context.network().network, publicRpc);
+        context.output.result(file, JSON.stringify(file, null, 2).split("\n"));
+      }),
     );
-  }
-  const profile = chainId === undefined ? undefined : chainOf(chainId);
-  const market = addressOf(options.market, "--market") ?? known?.market;
-  const deployed = chainId === undefined ? undefined : addresses[chainId];
-  const said = {
-    rpc: options.rpc,
-    chainId,
-    market: market ?? deployed?.jobMarket,
-    queryMarket: addressOf(options.queryMarket, "--query-market") ?? known?.queryMarket ?? deployed?.queryMarket,
-    verifiers: options.verifier === undefined ? undefined : verifiersOf(options.verifier),
-    verificationKeys: options.verificationKey === undefined ? undefined : await keysOf(options.verificationKey),
-    token: addressOf(options.token, "--token"),
-    relays: options.relay,
-    fromBlock:
-      wholeOf(options.fromBlock, "--from-block") ??
-      known?.fromBlock ??
-      deployed?.deployedAtBlock ??
-      (profile === undefined || first === undefined || market === undefined
-        ? undefined
-        : await findDeployment(first, rpcLimits, market)),
-    confirmations: wholeOf(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
-    agreement: wholeOf(options.agreement, "--agreement"),
-    rpcLimits,
-    maxFeeGwei: numberOf(options.maxFee, "--max-fee", "gwei"),
-  };
-  const merged = { ...known, ...given(said) };
-  const parsed = networkSchema.safeParse(merged);
-  if (!parsed.success) {
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `The network is not complete:\n${z.prettifyError(parsed.error)}\nGive these options.`,
+
+  command
+    .command("verify-bytecode [name]")
+    .description("check that the network's contracts are those of this version")
+    .option("--rpc <url...>", "nodes to ask (default: the network's)")
+    .action(
+      action(async (context, name: string | undefined, { rpc }: Pick<NetworkOptions, "rpc">) => {
+        const { doubtOf, verifyBytecode } = await import("../network/verify.ts");
+        requireUrls(rpc, "--rpc");
+        const network = { ...(await on(context, name)).network().network, ...given({ rpc }) };
+        const findings = await verifyBytecode(context, network);
+        const doubt = doubtOf(network, findings);
+        if (doubt !== undefined) throw new FatalError("BYTECODE_UNCHECKED", `${doubt}`);
+        const hashes = Object.entries(network.verifiers ?? {}).map(
+          ([circuit, all]) => `  ${circuit}  ${all.join(" ")}`,
+        );
+        context.output.result({ findings, verifiers: network.verifiers }, [
+          ...findings.map(
+            ({ contract, address, confirmedBy }) =>
+              `${address} is the ${contract}, confirmed by ${confirmedBy === 1 ? "1 node" : `${confirmedBy} nodes`}.`,
+          ),
+          ...(hashes.length === 0 ? [] : ["Compare the verifiers' code hashes with the ceremony's:", ...hashes]),
+        ]);
+      }),
     );
-  }
-  const networks = { ...config.networks, [name]: parsed.data };
-  writeConfig(home, { ...config, networks, network: config.network ?? name });
-  return parsed.data;
 }
 
-/** What was known of the endpoints, changed by what is said now. */
-function limitsOf(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
-  const said = {
-    batch: wholeOf(options.rpcBatch, "--rpc-batch"),
-    perSecond: numberOf(options.rpcRate, "--rpc-rate", ""),
-    logRange: wholeOf(options.rpcBlocks, "--rpc-blocks"),
-  };
-  const limits = { ...known, ...given(said) };
-  return Object.keys(limits).length === 0 ? undefined : limits;
+const PUBLIC_RPC = "nodes to name in the file. Anybody will see and use them (default: none)";
+
+/** The same command on the network that it names. */
+async function on(context: Context, network: string | undefined): Promise<Context> {
+  const { createContext } = await import("../context.ts");
+  return createContext({ ...context.options, ...given({ network }) }, context.output, context.signal);
 }
 
-/**
- * The block in which a contract was deployed, found by halves. A node that keeps no old state tells the oldest block that it can answer for;
- * nobody needs what is older to take part.
- */
-async function findDeployment(
-  url: string,
-  limits: NodeLimits | undefined,
-  market: Address,
-): Promise<number | undefined> {
-  const client = createPublicClient({ transport: nodeTransport(url, { limits }) });
-  const isThere = async (block: number): Promise<boolean> => {
-    const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
-    return code !== undefined && code !== "0x";
-  };
-  let after = 0;
-  let until = Number(await client.getBlockNumber());
-  if (!(await isThere(until))) return undefined;
-  while (after < until) {
-    const middle = Math.floor((after + until) / 2);
-    if (await isThere(middle)) until = middle;
-    else after = middle + 1;
-  }
-  return until;
-}
-
-function addressOf(text: string | undefined, what: string): Address | undefined {
-  return text === undefined ? undefined : parseAddress(text, what);
-}
-
-/** `circuit=file` → published keys, once they are read as such. */
-async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>> {
-  const { proofs } = await loadQueries();
-  const keys = texts.map((text): [string, unknown] => {
-    const at = text.indexOf("=");
-    return [text.slice(0, Math.max(at, 0)).toLowerCase(), readJsonFile(text.slice(at + 1), "verification key")];
-  });
-  const published = Object.fromEntries(keys);
-  proofs.parseVerificationKeys(published);
-  return published;
-}
-
-/** `circuit=0x…` → code hashes by circuit; the schema says what is wrong with a hash. */
-function verifiersOf(texts: readonly string[]): Record<string, string[]> {
-  const verifiers: Record<string, string[]> = {};
-  for (const text of texts) {
-    const at = text.indexOf("=");
-    const circuit = text.slice(0, Math.max(at, 0));
-    verifiers[circuit] = [...(verifiers[circuit] ?? []), text.slice(at + 1)];
-  }
-  return verifiers;
-}
-
-function wholeOf(text: string | undefined, what: string): number | undefined {
-  // Chain ids are often given in hexadecimal.
-  return text !== undefined && /^0x/i.test(text) ? Number(text) : numberOf(text, what, "");
-}
-
-function numberOf(text: string | undefined, what: string, unit: string): number | undefined {
-  if (text === undefined) return undefined;
-  const { value, problem } = readNumber(text, unit);
-  if (problem === undefined) return Number(value);
-  throw new FatalError("USAGE_NETWORK", `${what} can't be taken as a number: "${text}" ${problem}`);
-}
-
-async function askChainId(url: string, limits: NodeLimits | undefined, signal: AbortSignal): Promise<number> {
-  if (!/^https?:/i.test(url))
-    throw new FatalError("USAGE_NETWORK", `--rpc "${url}" isn't a node's address. It starts with http:// or https://.`);
-  try {
-    return await viemBlockSource(url, { limits }).chainId(signal);
-  } catch (error) {
-    signal.throwIfAborted();
-    throw new RetryableError(
-      "NODE_UNREACHABLE",
-      `${url} does not say which chain it serves. Check the URL and whether the node runs, or add --chain-id.`,
-      { cause: error },
+function withChain(command: Command): Command {
+  return command
+    .option("--rpc <url...>", "nodes of the chain (JSON-RPC)")
+    .option("--rpc-batch <calls>", "most calls your nodes accept in one request (default: detected)")
+    .option("--rpc-rate <calls>", "most calls they accept per second (default: detected)")
+    .option("--rpc-blocks <blocks>", "most blocks they search for events at once (default: detected)")
+    .option("--confirmations <number>", "blocks after which an event is acted on")
+    .option("--max-fee <gwei>", "highest gas fee you'll sign (default: by the chain, 200 if it isn't known)")
+    .option(
+      "--token <tokens>",
+      "symbols or addresses, such as USDC,DAI. Amounts are in the first unless you name another",
+      (more: string, before?: string) => (before === undefined ? more : `${before},${more}`),
     );
-  }
 }

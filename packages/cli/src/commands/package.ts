@@ -116,7 +116,7 @@ export function packageCommand(command: Command): void {
   command
     .command("price [path]")
     .description("show what each provider would charge")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, path: string = ".", { token }: { readonly token?: string }) => {
         const pkg = await packageOf(path, {}, context.home, true);

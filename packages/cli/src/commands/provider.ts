@@ -44,7 +44,7 @@ export function providerCommand(command: Command): void {
   command
     .command("deposit <amount>")
     .description("pay in money for bonds")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, amount: string, options: { token?: string }) => {
         const token = await chooseToken(context, options.token);
@@ -73,7 +73,7 @@ export function providerCommand(command: Command): void {
   command
     .command("status")
     .description("show health, balances and track record")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(action(status));
   command
     .command("earnings")
@@ -83,7 +83,7 @@ export function providerCommand(command: Command): void {
   command
     .command("list")
     .description("list providers with their limits and prices")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(action(list));
   command
     .command("explain <job>")

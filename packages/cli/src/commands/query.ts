@@ -15,7 +15,7 @@ import {
   withPapersOptions,
   withStatementOptions,
 } from "../statement-options.ts";
-import { readToken, type Token } from "../token.ts";
+import { chooseToken, readToken, type Token } from "../token.ts";
 import { formatDuration, parseDuration } from "../units.ts";
 import { verify } from "../verify-receipt.ts";
 import { writeWhole } from "../write-whole.ts";
@@ -25,6 +25,7 @@ type AskOptions = StatementOptions &
     readonly url?: string;
     readonly dataset?: string;
     readonly subject?: string;
+    readonly token?: string;
     readonly maxPrice?: string;
     readonly askerName?: string;
     readonly label?: string;
@@ -43,6 +44,7 @@ export function queryCommand(command: Command): void {
     .option("--url <url>", "web address of the data provider")
     .option("--dataset <id>", "dataset, if the provider has several")
     .option("--subject <file>", "card of the person, from quorate subject card")
+    .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--max-price <amount>", "maximum price")
     .option("--asker-name <text>", "your name, as the person sees it")
     .option("--label <text>", "your name for the question, only you see it")
@@ -157,7 +159,18 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   const statement = statementOf(options, dataset.definition, proofs, Math.floor(Date.now() / 1_000));
   output.step(`the question: whether ${proofs.describeStatement(statement)}`);
   const asker = await askerOf(context, { signs: true });
-  const offer = sdk.offerFor(dataset, proofs.encodeStatement(statement).circuit);
+  const { circuit } = proofs.encodeStatement(statement);
+  const own =
+    options.token === undefined ? context.network().network.token : (await chooseToken(context, options.token)).address;
+  const inOwn = sdk.offerFor(dataset, circuit, own);
+  const offer = inOwn ?? sdk.offerFor(dataset, circuit);
+  // A limit of 5 in dollars is none in a token that the provider chooses.
+  if (offer !== undefined && inOwn === undefined && (options.token ?? options.maxPrice) !== undefined) {
+    throw new FatalError(
+      "USAGE_TOKEN",
+      `The data provider doesn't take your token. An answer costs ${(await readToken(context, offer.token)).format(offer.price)}. You haven't paid. To pay in that, use --token ${offer.token}.`,
+    );
+  }
   const maxPrice =
     options.maxPrice === undefined || offer === undefined
       ? undefined
@@ -170,6 +183,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
     papers,
     subjectKey: card.subjectKey,
     cardPapers: card.papers,
+    token: offer?.token,
     maxPrice,
     askerName: options.askerName,
     label: options.label,

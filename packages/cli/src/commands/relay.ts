@@ -3,6 +3,7 @@ import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
+import type { Context } from "../context.ts";
 import { given } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { readRelaySettings } from "../relay-files.ts";
@@ -22,26 +23,9 @@ export function relayCommand(command: Command): void {
   withSettings(command.command("start"))
     .description("run a relay for your market until Ctrl-C")
     .action(
-      action(async (context, options: RelayOptions) => {
-        const { home, output, signal } = context;
-        // Loaded when needed: other commands need no HTTP server.
-        const { parseRelayConfig, startRelay } = await import("@quorate/relay");
-        const settings = readRelaySettings(home, options.config);
-        if (settings.markets === undefined) {
-          const { network } = context.network();
-          settings.markets = [{ chainId: network.chainId, market: network.market }];
-        }
-        settings.dataDir = resolve(options.data ?? (settings.dataDir as string | undefined) ?? join(home, "relay"));
-        if (options.host !== undefined) settings.host = options.host;
-        if (options.port !== undefined) settings.port = parseWhole(options.port, "--port", 0, 65_535);
-        const logger = createLogger({ level: "info", stream: process.stderr });
-        const relay = await startRelay({ ...parseRelayConfig(settings), logger });
-        output.result({ url: relay.url }, [`Relay at ${relay.url}. Ctrl-C ends it.`]);
-        if (!signal.aborted) {
-          await untilAborted(signal);
-        }
-        await relay.close();
-      }),
+      action((context, options: RelayOptions) =>
+        runRelay(context, options, (url) => context.output.result({ url }, [`Relay at ${url}. Ctrl-C ends it.`])),
+      ),
     );
   withSettings(installCommand(command)).action(
     action((context, options: RelayOptions & InstallOptions) => {
@@ -54,6 +38,39 @@ export function relayCommand(command: Command): void {
       return install(context, { name: "relay", options: words, folder }, options);
     }),
   );
+}
+
+/**
+ * Runs a relay until the command is stopped.
+ *
+ * @param context - Of the command.
+ * @param options - Of `relay start`.
+ * @param onReady - Told where it listens.
+ */
+export async function runRelay(
+  context: Context,
+  options: RelayOptions,
+  onReady: (url: string) => unknown,
+): Promise<void> {
+  const { home, signal } = context;
+  // Loaded when needed: other commands need no HTTP server.
+  const { parseRelayConfig, startRelay } = await import("@quorate/relay");
+  const settings = readRelaySettings(home, options.config);
+  if (settings.markets === undefined) {
+    const { network } = context.network();
+    settings.markets = [{ chainId: network.chainId, market: network.market }];
+  }
+  settings.dataDir = resolve(options.data ?? (settings.dataDir as string | undefined) ?? join(home, "relay"));
+  if (options.host !== undefined) settings.host = options.host;
+  if (options.port !== undefined) settings.port = parseWhole(options.port, "--port", 0, 65_535);
+  const logger = createLogger({ level: "info", stream: process.stderr });
+  const relay = await startRelay({ ...parseRelayConfig(settings), logger });
+  try {
+    await onReady(relay.url);
+    if (!signal.aborted) await untilAborted(signal);
+  } finally {
+    await relay.close();
+  }
 }
 
 function withSettings(command: Command): Command {

@@ -1,7 +1,15 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { addressSetting, encodePackage, FatalError, type Hex, type MarketDomain, type Package } from "@quorate/core";
+import {
+  type Address,
+  addressSetting,
+  encodePackage,
+  FatalError,
+  type Hex,
+  type MarketDomain,
+  type Package,
+} from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
 import { parseFile } from "../json-file.ts";
@@ -11,6 +19,8 @@ import { writeWhole } from "../write-whole.ts";
 export type MapState = MarketDomain & {
   /** Hash of program, data and tasks. */
   readonly work: string;
+  /** That its jobs are paid in. */
+  readonly token?: Address | undefined;
   readonly perJob: number;
   /** By their number. */
   readonly jobs: ReadonlyMap<number, Hex>;
@@ -22,6 +32,7 @@ const stateSchema = z.strictObject({
   work: z.string(),
   chainId: z.int().positive(),
   market: addressSetting,
+  token: addressSetting.optional(),
   perJob: z.int().positive(),
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
 });
@@ -50,6 +61,12 @@ export function readMap(folder: string, own: Omit<MapState, "perJob" | "jobs">):
     throw new FatalError(
       "USAGE_TASKS",
       `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. Name a new folder with --out.`,
+    );
+  }
+  if (state.token !== undefined && state.token.toLowerCase() !== own.token?.toLowerCase()) {
+    throw new FatalError(
+      "USAGE_TASKS",
+      `The jobs of ${folder} are paid in another token. Nothing was paid. Go on with --token ${state.token}.`,
     );
   }
   return { ...own, perJob, jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])) };

@@ -59,7 +59,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const lock = lockFolder(home, "maps", folder);
   try {
     const { chainId, market } = context.network().network;
-    const own = { chainId, market, work: hashWork(pkg, work) };
+    const own = { chainId, market, token: token.address, work: hashWork(pkg, work) };
     let state = readMap(folder, own);
     if (state === undefined) {
       await checkTerms(context, pkg, wishes, token, true);

@@ -53,7 +53,11 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const now = periodOf(every, Date.now());
   const lock = lockFolder(home, "series", folder);
   try {
-    const own = { program: nameOf(program), market: { chainId: network.chainId, market: network.market } };
+    const own = {
+      program: nameOf(program),
+      token: token.address,
+      market: { chainId: network.chainId, market: network.market },
+    };
     let series = { ...own, ...(readSeries(folder) ?? newSeries(program, options, every, now)) };
     const other = otherThan(series, { every, ...own });
     if (other !== undefined) {
@@ -218,13 +222,14 @@ async function publish(
 /** How a series differs from another one, in words. */
 function otherThan(
   series: Series,
-  { every, program, market }: Omit<Series, "title" | "from" | "runs">,
+  { every, program, market, token }: Omit<Series, "title" | "from" | "runs">,
 ): string | undefined {
   if (series.every !== every) return `one of each ${series.every}, not ${every}`;
   if (series.program !== program) return `of the program ${series.program}, not ${program}`;
   const { chainId, market: address } = series.market ?? {};
-  if (chainId === market?.chainId && address?.toLowerCase() === market?.market.toLowerCase()) return undefined;
-  return `of another market, ${address} on chain ${chainId}`;
+  if (chainId !== market?.chainId || address?.toLowerCase() !== market?.market.toLowerCase())
+    return `of another market, ${address} on chain ${chainId}`;
+  return series.token?.toLowerCase() === token?.toLowerCase() ? undefined : `paid in another token, ${series.token}`;
 }
 
 /** A ready program by its name in all versions, another one by that of its file. */

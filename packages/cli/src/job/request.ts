@@ -67,7 +67,7 @@ export function withPackageOptions(command: Command): Command {
 export function withRequestOptions(command: Command): Command {
   return command
     .requiredOption("--price <amount>", "maximum price per provider")
-    .option("--token <address>", "token to pay in (default: the network's)")
+    .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--bond <amount>", "money each provider can lose (default: the price)")
     .option("--carrier-fee <amount>", "fee for whoever submits the last step (default: 5% of the price)")
     .option("--seats <n>", "providers whose answers are compared", "3")

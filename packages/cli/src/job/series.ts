@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
+  type Address,
   addressSetting,
   FatalError,
   type Hex,
@@ -46,6 +47,8 @@ export type Series = {
   readonly program?: string | undefined;
   /** Where all its jobs are. */
   readonly market?: MarketDomain | undefined;
+  /** That its costs are in. */
+  readonly token?: Address | undefined;
   readonly runs: Readonly<Record<string, Run>>;
 };
 
@@ -57,6 +60,7 @@ const seriesSchema = z.strictObject({
   from: z.string().regex(/^\d{4}-\d\d(-\d\d)?$/),
   program: z.string().optional(),
   market: z.strictObject({ chainId: z.int().positive(), market: addressSetting }).optional(),
+  token: addressSetting.optional(),
   runs: z.record(
     z.string(),
     z.strictObject({

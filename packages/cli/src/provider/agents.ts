@@ -14,7 +14,7 @@ export function agentCommand(): Command {
   command
     .command("add [agent]")
     .description("let a server key sign for you")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .option("--max-bond <amount>", "highest bond for a job", "100")
     .option("--min-window <duration>", "shortest time for a job it may accept", "5m")
     .option("--valid <duration>", "for how long", "30d")
@@ -87,7 +87,7 @@ export function agentCommand(): Command {
   command
     .command("revoke [agent]")
     .description("stop a key from signing for you. What it signed no longer counts")
-    .option("--token <address>", "token (default: the network's)")
+    .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, agent: string | undefined, options: { token?: string }) => {
         const token = await chooseToken(context, options.token);

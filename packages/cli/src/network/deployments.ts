@@ -1,0 +1,77 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Address, addressSetting, FatalError, type Hex, hashSetting } from "@quorate/core";
+import { deployContract, finishTransaction, type SignedTransaction } from "@quorate/sdk";
+import { getAddress, keccak256 } from "viem";
+import * as z from "zod";
+import type { Context } from "../context.ts";
+import { readJsonFile } from "../json-file.ts";
+import { signedSchema } from "../pay-once.ts";
+import { writeWhole } from "../write-whole.ts";
+
+/** A contract on the chain. */
+export type Deployed = { readonly address: Address; readonly hash: Hex; readonly block: number };
+
+/** What was deployed for a network, or is on its way. */
+export type Deployments = {
+  /** What this creation code has made. */
+  find(data: Hex): Deployed | undefined;
+  /** Whether a transaction with it was ever signed. */
+  isBegun(data: Hex): boolean;
+  /** Deploys it once, however often and at whatever moment commands are stopped. */
+  deploy(title: string, data: Hex): Promise<Deployed>;
+};
+
+/** By the hash of the creation code. */
+const schema = z.record(
+  z.string(),
+  z.union([z.object({ address: addressSetting, hash: hashSetting, block: z.int() }), signedSchema]),
+);
+type Entry = z.infer<typeof schema>[string];
+
+/**
+ * The deployments of the chosen network, as the state folder keeps them.
+ *
+ * @param context - Of the command.
+ */
+export function deploymentsOf(context: Context): Deployments {
+  const { home, output, signal } = context;
+  const { name, network } = context.network();
+  const file = join(home, "deployments", `${name}-${network.chainId}.json`);
+  const read = (): Readonly<Record<string, Entry>> => {
+    const { data } = schema.safeParse(existsSync(file) ? readJsonFile(file, "record of a deployment") : {});
+    if (data !== undefined) return data;
+    throw new FatalError("CONFIG_INVALID", `${file} is damaged. Restore it, or deploy under another name.`);
+  };
+  const entryOf = (data: Hex): Entry | undefined => read()[keccak256(data)];
+  const keep = (data: Hex, entry: Entry): void =>
+    writeWhole(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
+  return {
+    find(data) {
+      const entry = entryOf(data);
+      return entry !== undefined && "address" in entry ? entry : undefined;
+    },
+    isBegun: (data) => entryOf(data) !== undefined,
+    deploy: (title, data) =>
+      context.sending(async () => {
+        const earlier = entryOf(data);
+        if (earlier !== undefined && "address" in earlier) return earlier;
+        const client = await context.signer();
+        let transactions = earlier?.transactions ?? [];
+        const onSigned = (signed: SignedTransaction): void => {
+          transactions = [...transactions.filter(({ nonce }) => nonce === signed.nonce), signed];
+          keep(data, { signedAt: Date.now(), transactions });
+        };
+        const options = { signal, onSigned, confirmations: network.confirmations };
+        output.progress(`deploying the ${title}`);
+        const { hash, receipt } =
+          (earlier && (await finishTransaction(client, { ...earlier, ...options }))) ??
+          (await deployContract(client, { data, ...options }));
+        const address = getAddress(receipt.contractAddress as Address);
+        const deployed = { address, hash, block: Number(receipt.blockNumber) };
+        keep(data, deployed);
+        output.step(`deployed the ${title} at ${address}`);
+        return deployed;
+      }),
+  };
+}

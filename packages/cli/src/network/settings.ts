@@ -1,0 +1,260 @@
+import { addresses } from "@quorate/abi";
+import { chainOf, isLocalChain, nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
+import { createPublicClient, isAddressEqual } from "viem";
+import * as z from "zod";
+import { NETWORK_NAME, type Network, networkSchema, writeConfig } from "../config.ts";
+import type { Context } from "../context.ts";
+import { given } from "../given.ts";
+import { readJsonFile } from "../json-file.ts";
+import { loadQueries } from "../queries.ts";
+import { parseToken, tokensOfNetwork } from "../token.ts";
+import { parseAddress } from "../units.ts";
+import { type NetworkFile, readNetworkFile, requireUrls } from "./file.ts";
+
+/** Options of `network add`. */
+export type NetworkOptions = {
+  readonly file?: string;
+  readonly rpcBatch?: string;
+  readonly rpcRate?: string;
+  readonly rpcBlocks?: string;
+  readonly rpc?: readonly string[];
+  readonly chainId?: string;
+  readonly market?: string;
+  readonly queryMarket?: string;
+  readonly verifier?: readonly string[];
+  readonly verificationKey?: readonly string[];
+  readonly token?: string;
+  readonly relay?: readonly string[];
+  readonly fromBlock?: string;
+  readonly confirmations?: string;
+  readonly agreement?: string;
+  readonly maxFee?: string;
+};
+
+/**
+ * Adds a network to the settings, or changes what is said of a known one.
+ *
+ * @param context - Of the command.
+ * @param name - Of the network; that of a known chain brings its settings.
+ * @param options - Of `network add`.
+ * @returns The network as it is now.
+ * @throws FatalError `USAGE_NETWORK`; RetryableError `NODE_UNREACHABLE`
+ */
+export async function addNetwork(
+  context: Pick<Context, "config" | "home" | "output" | "signal">,
+  name: string,
+  options: NetworkOptions,
+): Promise<Network> {
+  const network = await describeNetwork(context, name, options);
+  if (options.file !== undefined) {
+    const { doubtOf, verifyBytecode } = await import("./verify.ts");
+    const doubt = doubtOf(network, await verifyBytecode(context, network));
+    if (doubt === undefined) context.output.step("checked the bytecode of its contracts");
+    else context.output.warn(doubt);
+    if (options.rpc === undefined && !Object.hasOwn(context.config.networks, name))
+      context.output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
+  }
+  saveNetwork(context, name, network);
+  return network;
+}
+
+/**
+ * Keeps a network in the settings; the first one becomes the default.
+ *
+ * @param context - State folder and what its `config.json` says.
+ * @param name - Of the network.
+ * @param network - Settings.
+ */
+export function saveNetwork({ config, home }: Pick<Context, "config" | "home">, name: string, network: Network): void {
+  writeConfig(home, { ...config, networks: { ...config.networks, [name]: network }, network: config.network ?? name });
+}
+
+/**
+ * What {@link addNetwork} would keep.
+ *
+ * @param context - Of the command.
+ * @param name - Of the network.
+ * @param options - Of `network add`.
+ */
+export async function describeNetwork(
+  { config, signal }: Pick<Context, "config" | "signal">,
+  name: string,
+  options: NetworkOptions,
+): Promise<Network> {
+  if (!NETWORK_NAME.test(name)) {
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
+    );
+  }
+  requireUrls(options.relay, "--relay");
+  const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
+  const known: Partial<Network> | undefined =
+    options.file === undefined ? saved : withFile(name, saved, readNetworkFile(options.file));
+  const [first] = options.rpc ?? known?.rpc ?? [];
+  if (first === undefined)
+    throw new FatalError("USAGE_NETWORK", "The network needs a node of its chain. Name one with --rpc URL.");
+  const named = chainOf(name);
+  const rpcLimits = limitsOf(options, known?.rpcLimits);
+  const chainId =
+    options.chainId === undefined
+      ? (known?.chainId ?? (await askChainId(first, rpcLimits, signal)))
+      : (wholeOf(options.chainId, "--chain-id") as number);
+  if (named !== undefined && chainId !== named.chainId && saved === undefined) {
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `${options.file === undefined ? `${first} serves` : `${options.file} is for`} chain ${chainId}, and ${named.title} is chain ${named.chainId}. Name another endpoint, or call the network something else.`,
+    );
+  }
+  // Whoever names the id of a chain that isn't known may be offline.
+  const isMeasured = saved === undefined && options.chainId === undefined && !isLocalChain(chainId);
+  const profile = isMeasured
+    ? (await rhythmOf(chainId, [viemBlockSource(first, { limits: rpcLimits })], 0, signal)).chain
+    : chainOf(chainId);
+  const market = addressOf(options.market, "--market") ?? known?.market;
+  const deployed = addresses[chainId];
+  const said = {
+    rpc: options.rpc,
+    chainId,
+    market: market ?? deployed?.jobMarket,
+    queryMarket: addressOf(options.queryMarket, "--query-market") ?? known?.queryMarket ?? deployed?.queryMarket,
+    verifiers: options.verifier === undefined ? undefined : verifiersOf(options.verifier),
+    verificationKeys: options.verificationKey === undefined ? undefined : await keysOf(options.verificationKey),
+    ...(options.token === undefined ? {} : tokensFrom(options.token, chainId, known)),
+    relays: options.relay,
+    fromBlock:
+      wholeOf(options.fromBlock, "--from-block") ??
+      known?.fromBlock ??
+      deployed?.deployedAtBlock ??
+      (profile === undefined || market === undefined ? undefined : await findDeployment(first, rpcLimits, market)),
+    confirmations: wholeOf(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
+    agreement: wholeOf(options.agreement, "--agreement"),
+    rpcLimits,
+    maxFeeGwei: numberOf(options.maxFee, "--max-fee", "gwei"),
+  };
+  const merged = { ...known, ...given(said) };
+  const parsed = networkSchema.safeParse(merged);
+  if (!parsed.success) {
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `The network is not complete:\n${z.prettifyError(parsed.error)}\nGive these options.`,
+    );
+  }
+  return parsed.data;
+}
+
+/** A newer file may bring relays, tokens and questions. One's own nodes and default token stay, and so do the markets that hold one's money. */
+function withFile(name: string, saved: Network | undefined, file: NetworkFile): Partial<Network> {
+  if (saved === undefined) return file;
+  const differs = (field: "market" | "queryMarket"): boolean => {
+    const [own, other] = [saved[field], file[field]];
+    return own !== undefined && other !== undefined && !isAddressEqual(own, other);
+  };
+  if (saved.chainId !== file.chainId || differs("market") || differs("queryMarket")) {
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `Network "${name}" is another market than the file's. Nothing was changed. Add the file under another name.`,
+    );
+  }
+  const tokens = tokensOfNetwork({ tokens: [...tokensOfNetwork(saved), ...tokensOfNetwork(file)] });
+  return { ...saved, ...file, rpc: saved.rpc, token: tokens[0], tokens };
+}
+
+/** A list takes the place of the network's. One token becomes the default, and a list keeps its others. */
+function tokensFrom(text: string, chainId: number, known: Partial<Network> = {}): Pick<Network, "token" | "tokens"> {
+  const named = text.split(",").map((word) => parseToken(word, chainId));
+  const [token] = named;
+  const tokens = named.length > 1 ? named : known.tokens;
+  return { token, tokens: tokens && tokensOfNetwork({ token, tokens }) };
+}
+
+/** What was known of the endpoints, changed by what is said now. */
+function limitsOf(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
+  const said = {
+    batch: wholeOf(options.rpcBatch, "--rpc-batch"),
+    perSecond: numberOf(options.rpcRate, "--rpc-rate", ""),
+    logRange: wholeOf(options.rpcBlocks, "--rpc-blocks"),
+  };
+  const limits = { ...known, ...given(said) };
+  return Object.keys(limits).length === 0 ? undefined : limits;
+}
+
+/**
+ * The block in which a contract was deployed, found by halves. A node that keeps no old state tells the oldest block that it can answer for;
+ * nobody needs what is older to take part.
+ */
+async function findDeployment(
+  url: string,
+  limits: NodeLimits | undefined,
+  market: Address,
+): Promise<number | undefined> {
+  const client = createPublicClient({ transport: nodeTransport(url, { limits }) });
+  const isThere = async (block: number): Promise<boolean> => {
+    const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
+    return code !== undefined && code !== "0x";
+  };
+  let after = 0;
+  let until = Number(await client.getBlockNumber());
+  if (!(await isThere(until))) return undefined;
+  while (after < until) {
+    const middle = Math.floor((after + until) / 2);
+    if (await isThere(middle)) until = middle;
+    else after = middle + 1;
+  }
+  return until;
+}
+
+function addressOf(text: string | undefined, what: string): Address | undefined {
+  return text === undefined ? undefined : parseAddress(text, what);
+}
+
+/** `circuit=file` → published keys, once they are read as such. */
+async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>> {
+  const { proofs } = await loadQueries();
+  const keys = texts.map((text): [string, unknown] => {
+    const at = text.indexOf("=");
+    return [text.slice(0, Math.max(at, 0)).toLowerCase(), readJsonFile(text.slice(at + 1), "verification key")];
+  });
+  const published = Object.fromEntries(keys);
+  proofs.parseVerificationKeys(published);
+  return published;
+}
+
+/** `circuit=0x…` → code hashes by circuit; the schema says what is wrong with a hash. */
+function verifiersOf(texts: readonly string[]): Record<string, string[]> {
+  const verifiers: Record<string, string[]> = {};
+  for (const text of texts) {
+    const at = text.indexOf("=");
+    const circuit = text.slice(0, Math.max(at, 0));
+    verifiers[circuit] = [...(verifiers[circuit] ?? []), text.slice(at + 1)];
+  }
+  return verifiers;
+}
+
+function wholeOf(text: string | undefined, what: string): number | undefined {
+  // Chain ids are often given in hexadecimal.
+  return text !== undefined && /^0x/i.test(text) ? Number(text) : numberOf(text, what, "");
+}
+
+function numberOf(text: string | undefined, what: string, unit: string): number | undefined {
+  if (text === undefined) return undefined;
+  const { value, problem } = readNumber(text, unit);
+  if (problem === undefined) return Number(value);
+  throw new FatalError("USAGE_NETWORK", `${what} can't be taken as a number: "${text}" ${problem}`);
+}
+
+async function askChainId(url: string, limits: NodeLimits | undefined, signal: AbortSignal): Promise<number> {
+  if (!/^https?:/i.test(url))
+    throw new FatalError("USAGE_NETWORK", `--rpc "${url}" isn't a node's address. It starts with http:// or https://.`);
+  try {
+    return await viemBlockSource(url, { limits }).chainId(signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new RetryableError(
+      "NODE_UNREACHABLE",
+      `${url} does not say which chain it serves. Check the URL and whether the node runs, or add --chain-id.`,
+      { cause: error },
+    );
+  }
+}

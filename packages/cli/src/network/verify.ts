@@ -1,0 +1,154 @@
+import { jobMarketArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
+import { type Address, FatalError, type Hex, isQuorateError, pause } from "@quorate/core";
+import { endpointName } from "@quorate/service";
+import { BaseError, encodeDeployData, isAddressEqual, keccak256, type PublicClient } from "viem";
+import type { Network } from "../config.ts";
+import { type Context, connect } from "../context.ts";
+
+/** Shortest and longest window of a market, seconds: all that the contracts allow on a real chain. */
+const WINDOWS = [300, 604_800] as const;
+
+/** What deploys each contract of this version. */
+export const creations = {
+  market: (): Hex => encodeDeployData({ ...jobMarketArtifact, args: WINDOWS }),
+  poseidon: (): Hex => poseidon2Artifact.bytecode,
+  queryMarket: (poseidon: Address): Hex => encodeDeployData({ ...queryMarketArtifact, args: [...WINDOWS, poseidon] }),
+};
+
+/** What is known of a contract. */
+export type Finding = {
+  readonly contract: string;
+  readonly address: Address;
+  /** Nodes that confirm it; 0 where none can tell. */
+  readonly confirmedBy: number;
+};
+
+type Check = Omit<Finding, "confirmedBy"> & {
+  /** What is wrong with the code; false when all is well, undefined when nothing tells. */
+  judge(node: PublicClient, code: Hex): Promise<string | false | undefined>;
+};
+
+/** Looks for a contract: a node may be some blocks behind its deployment. */
+const LOOKS = 5;
+
+/**
+ * Asks each node whether the network's contracts are what they should be. A market has to be made by this version's constructor, which
+ * decides all of its code and storage. A verifier has to have a code hash that the network names.
+ *
+ * @param context - Of the command.
+ * @param network - Settings.
+ * @throws FatalError `BYTECODE_DIFFERS`, `CONTRACT_MISSING`, `CONFIG_WRONG_CHAIN`; RetryableError `NODE_UNREACHABLE` when no node answers.
+ */
+export async function verifyBytecode(
+  { output, signal }: Pick<Context, "output" | "signal">,
+  network: Network,
+): Promise<readonly Finding[]> {
+  output.progress("checking the contracts");
+  const nodes = await nodesOf(network, output);
+  const findings: Finding[] = [];
+  for (const { contract, address, judge } of checksOf(network)) {
+    const ask = async ([name, node]: [string, PublicClient]): Promise<"confirmed" | "missing" | "unknown"> => {
+      try {
+        const code = await node.getCode({ address });
+        if (code === undefined) return "missing";
+        const wrong = await judge(node, code);
+        if (typeof wrong !== "string") return wrong === false ? "confirmed" : "unknown";
+        throw new FatalError(
+          "BYTECODE_DIFFERS",
+          `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. Ask whoever deployed it which version of Quorate they used.`,
+          { docsPath: "guides/deploy.md#how-anybody-checks-what-is-deployed" },
+        );
+      } catch (error) {
+        // Pruned nodes forget old transactions.
+        if (error instanceof BaseError) return "unknown";
+        throw error;
+      }
+    };
+    for (let look = 1; ; look++) {
+      const said = await Promise.all([...nodes].map(ask));
+      if (said.includes("confirmed") || !said.includes("missing")) {
+        findings.push({ contract, address, confirmedBy: said.filter((word) => word === "confirmed").length });
+        break;
+      }
+      if (look === LOOKS) {
+        throw new FatalError(
+          "CONTRACT_MISSING",
+          `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to date. If it was deployed on a test chain that is gone, deploy again under another name.`,
+        );
+      }
+      await pause(1_000, signal);
+    }
+  }
+  return findings;
+}
+
+/**
+ * What is said of contracts that nobody could check.
+ *
+ * @param network - Settings.
+ * @param findings - Of {@link verifyBytecode}.
+ * @returns Undefined when all are confirmed.
+ */
+export function doubtOf({ deployments }: Network, findings: readonly Finding[]): string | undefined {
+  const open = findings.filter(({ confirmedBy }) => confirmedBy === 0).map(({ contract }) => `the ${contract}`);
+  if (open.length === 0) return undefined;
+  return `Couldn't check ${new Intl.ListFormat("en").format(open)}. ${
+    deployments === undefined
+      ? "That takes the network file that quorate network deploy wrote."
+      : "Your nodes don't show the deployment. Before you pay in, ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
+  }`;
+}
+
+/** Those that answer, by URL. */
+async function nodesOf(network: Network, output: Context["output"]): Promise<ReadonlyMap<string, PublicClient>> {
+  const nodes = new Map<string, PublicClient>();
+  for (const [index, url] of network.rpc.entries()) {
+    try {
+      nodes.set(url, await connect({ ...network, rpc: [url] }, output));
+    } catch (error) {
+      const isLastHope = nodes.size === 0 && index === network.rpc.length - 1;
+      if (isLastHope || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
+      output.warn(`${endpointName(url)} doesn't answer.`);
+    }
+  }
+  return nodes;
+}
+
+function checksOf({ market, queryMarket, deployments, verifiers, verifierAddresses = {} }: Network): readonly Check[] {
+  const made = (
+    contract: string,
+    address: Address,
+    hash: Hex | undefined,
+    isOurs: (input: Hex, node: PublicClient) => Promise<boolean>,
+  ): Check => ({
+    contract,
+    address,
+    async judge(node) {
+      if (hash === undefined) return undefined;
+      const { to, input } = await node.getTransaction({ hash });
+      const { status, contractAddress } = await node.getTransactionReceipt({ hash });
+      if (to || status !== "success" || !contractAddress || !isAddressEqual(contractAddress, address))
+        return `wasn't made by transaction ${hash}`;
+      return !(await isOurs(input, node)) && "has other code than this version deploys";
+    },
+  });
+  const isQueryMarket = async (input: Hex, node: PublicClient): Promise<boolean> => {
+    const poseidon: Address = `0x${input.slice(2).slice(-40).padStart(40, "0")}`;
+    return (
+      input === creations.queryMarket(poseidon) &&
+      (await node.getCode({ address: poseidon })) === poseidon2Artifact.deployedBytecode
+    );
+  };
+  return [
+    made("job market", market, deployments?.market, async (input) => input === creations.market()),
+    ...(queryMarket === undefined ? [] : [made("query market", queryMarket, deployments?.queryMarket, isQueryMarket)]),
+    ...Object.entries(verifierAddresses).map(
+      ([circuit, address]): Check => ({
+        contract: `verifier of ${circuit}`,
+        address,
+        judge: async (_, code) =>
+          verifiers?.[circuit]?.includes(keccak256(code)) !== true && "has another code hash than the network names",
+      }),
+    ),
+  ];
+}

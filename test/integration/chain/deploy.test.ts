@@ -1,0 +1,191 @@
+// One command puts a market on a chain with Polygon's rules, somebody joins by its file, and pays in the tokens that people hold.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { scorecardVerifierArtifact, sealedAnswerVerifierArtifact } from "@quorate/abi/artifacts";
+import { type ChainProfile, chainOf, tokensOf } from "@quorate/chain";
+import { approveToken, depositTokens, getAccount, type MarketClient, signPermit, withdraw } from "@quorate/sdk";
+import { assertCode, startLimitedNode, testAddress } from "@quorate/testkit";
+import {
+  type Address,
+  concat,
+  createWalletClient,
+  erc20Abi,
+  type Hex,
+  http,
+  keccak256,
+  size,
+  toFunctionSelector,
+  toHex,
+} from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { createOutput } from "../../../packages/cli/src/output.ts";
+import { run } from "../../../packages/cli/src/program.ts";
+import { parseSiteConfig } from "../../../packages/web/src/config.ts";
+import { withRulesOf } from "../../chaos/nodes/chain-rules.ts";
+import { fund, placeTokens } from "../../chaos/nodes/held-tokens.ts";
+import { devKeys, localChain, startAnvil } from "./anvil.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
+const anvil = await startAnvil("--chain-id", "137");
+await anvil.rpc("evm_setAutomine", true);
+const polygon = withRulesOf(anvil.url, chainOf("polygon") as ChainProfile);
+/** Runs once a transaction has reached the chain, before its sender hears of that. */
+let onBroadcast = (): void => {};
+const node = await startLimitedNode({ batch: 3, logRange: 10 }, async (method, params) => {
+  const answer = await polygon(method, params);
+  if (method === "eth_sendRawTransaction") onBroadcast();
+  return answer;
+});
+after(async () => {
+  await node.close();
+  await anvil.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+const impostor = { symbol: "USDC", decimals: 6, address: testAddress(0x7001) };
+const tokens = [...tokensOf(137), { symbol: "Mute", decimals: 2, address: testAddress(0x7000) }, impostor];
+const addressOf = (name: string): Address => tokens.find(({ symbol }) => symbol === name)?.address as Address;
+await placeTokens(anvil.url, tokens);
+
+const file = join(folder, "network.json");
+const passphrase = join(folder, "passphrase");
+writeFileSync(passphrase, "correct horse", { mode: 0o600 });
+const published = () => JSON.parse(readFileSync(file, "utf8"));
+const sentBy = (address: Address): Promise<number> => anvil.public.getTransactionCount({ address });
+
+/** The JSON that a command prints, with what it said on the way. */
+async function quorate(who: string, ...words: readonly string[]) {
+  const text = { out: "", said: "" };
+  const into = (name: keyof typeof text) => ({ write: (more: unknown) => (text[name] += String(more)) });
+  await run(["--home", join(folder, who), "--passphrase-file", passphrase, "--json", ...words], () =>
+    createOutput({ json: true, stdout: into("out"), stderr: into("said") }),
+  );
+  return { ...JSON.parse(text.out), said: text.said };
+}
+
+const deploy = (...more: readonly string[]) =>
+  quorate(
+    ...(["founder", "network", "deploy", "polygon", "--rpc", `${node.url}/secret`, "--confirmations", "1"] as const),
+    ...["--relay", node.url.replace(/\d+$/, "9"), "--out", file, ...more],
+  );
+
+/** Files as a ceremony leaves them, with the keys for development behind a loader that takes every chain. */
+function writeCeremony(final: string): void {
+  mkdirSync(final, { recursive: true });
+  const artifacts = { "sealed-answer": sealedAnswerVerifierArtifact, scorecard: scorecardVerifierArtifact };
+  const circuits = Object.entries(artifacts).map(([circuit, { deployedBytecode }]) => {
+    const bytecode = concat(["0x61", toHex(size(deployedBytecode), { size: 2 }), "0x80600a5f395ff3", deployedBytecode]);
+    const keys = JSON.parse(readFileSync(new URL(`../../../circuits/keys/${circuit}.json`, import.meta.url), "utf8"));
+    const files = {
+      [`${circuit}.json`]: keys.verificationKey,
+      [`${circuit}.verifier.json`]: { bytecode, deployedBytecode },
+    };
+    const hashes = Object.entries(files).map(([name, json]) => {
+      writeFileSync(join(final, name), JSON.stringify(json));
+      return [`${name} SHA-256`, createHash("sha256").update(JSON.stringify(json)).digest("hex")];
+    });
+    return [circuit, { ...Object.fromEntries(hashes), contributions: [{ name: "Fennel Farm" }] }];
+  });
+  writeFileSync(join(final, "transcript.json"), JSON.stringify({ circuits: Object.fromEntries(circuits) }));
+}
+
+let founder: Address;
+
+test("nothing is sent with a wrong token, a folder that is no ceremony, too little money, or without a yes", async () => {
+  assert.match(
+    (await deploy("--token", "EURC", "-y")).error.message,
+    /Use USDC, USDT, DAI, WETH or the token's address/,
+  );
+  assert.equal((await deploy("--token", testAddress(0x7777), "-y")).error.code, "USAGE_TOKEN");
+  assert.equal((await deploy("--ceremony", folder, "-y")).error.code, "USAGE_CEREMONY");
+  const { error } = await deploy("-y");
+  assert.match(error.message, /needs [\d.]+ POL more/);
+  founder = error.details.account;
+  // What it asks for is enough.
+  await anvil.test.setBalance({ address: founder, value: BigInt(error.details.wei) });
+  assert.equal((await deploy()).error.code, "USAGE_CONFIRM");
+  assert.deepEqual([await sentBy(founder), existsSync(file)], [0, false]);
+});
+
+test("a deployment that was stopped goes on, deploys each contract once, and keeps the node's URL to itself", async () => {
+  onBroadcast = () => process.listeners("SIGTERM").at(-1)?.("SIGTERM");
+  assert.equal((await deploy("-y")).error.code, "INTERRUPTED");
+  onBroadcast = () => {};
+  await fund(anvil.url, [], founder);
+  writeCeremony(join(folder, "ceremony", "final"));
+  const { findings, error } = await deploy("--ceremony", join(folder, "ceremony"), "-y");
+  assert.equal(error, undefined);
+  assert.deepEqual(
+    findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
+    [1, 1, 1, 1],
+  );
+  const first = published();
+  assert.deepEqual(first.verifiers.scorecard, [keccak256(scorecardVerifierArtifact.deployedBytecode)]);
+  assert.doesNotMatch(JSON.stringify(first), /secret/);
+  assert.equal((await deploy()).market, first.market);
+  assert.deepEqual([await sentBy(founder), published()], [5, first]);
+});
+
+test("others join by the file, which sets neither their trust nor their fees, and never other code", async () => {
+  const joinWith = (who: string, changes: object) => {
+    writeFileSync(join(folder, "changed.json"), JSON.stringify({ ...published(), ...changes }));
+    return quorate(who, "network", "add", "ours", "--file", join(folder, "changed.json"), "--rpc", node.url);
+  };
+  const { market, queryMarket, deployments } = published();
+  const joined = await joinWith("guest", { agreement: 1, maxFeeGwei: 1e9, confirmations: 1 });
+  assert.deepEqual(
+    [joined.market, joined.agreement, joined.maxFeeGwei, joined.confirmations],
+    [market, undefined, undefined, 5],
+  );
+  assert.equal((await joinWith("guest", { market: queryMarket })).error.code, "USAGE_NETWORK");
+  for (const changes of [
+    { market: queryMarket },
+    { market: queryMarket, deployments: { market: deployments.queryMarket } },
+    { queryMarket: market, deployments: { ...deployments, queryMarket: deployments.market } },
+    { verifierAddresses: { scorecard: market } },
+  ])
+    assert.equal((await joinWith("victim", changes)).error.code, "BYTECODE_DIFFERS");
+  assert.deepEqual((await quorate("victim", "network", "list")).networks, {});
+  assert.match((await joinWith("victim", { deployments: undefined, token: impostor.address })).said, /Couldn't check/);
+  assert.equal((await quorate("victim", "network", "verify-bytecode")).error.code, "BYTECODE_UNCHECKED");
+  assert.match((await quorate("victim", "account", "show", founder)).said, /calls itself USDC, but/);
+  assert.equal((await quorate("victim", "account", "show", founder, "--token", "usdc")).token, addressOf("USDC"));
+
+  const { said: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
+  assert.deepEqual(parseSiteConfig(site).networks[0]?.tokens, tokensOf(137));
+});
+
+test("each token is paid in and out with the approval that it knows, and no allowance stays", async () => {
+  const account = privateKeyToAccount(devKeys[1] as Hex);
+  const me = account.address;
+  const wallet = createWalletClient({ account, chain: { ...localChain, id: 137 }, transport: http(anvil.url) });
+  const client: MarketClient = { public: anvil.public, wallet, chainId: 137, market: published().market };
+  await fund(anvil.url, tokens, me);
+  await assertCode(signPermit(client, { token: addressOf("DAI"), value: 1n }), "PERMIT_UNSUPPORTED");
+  for (const [symbol, transactions] of Object.entries({ USDC: 1, DAI: 2, WETH: 2, Mute: 2, USDT: 3 })) {
+    const token = addressOf(symbol);
+    // Left by a payment that was given up.
+    await approveToken(client, { token, amount: 3n });
+    const before = await sentBy(me);
+    await assertCode(depositTokens(client, { token, amount: 10n ** 27n }), "TOKEN_BALANCE_TOO_LOW");
+    await depositTokens(client, { token, amount: 70n });
+    assert.equal((await sentBy(me)) - before, transactions, symbol);
+    const args = [me, client.market] as const;
+    assert.equal(
+      await anvil.public.readContract({ address: token, abi: erc20Abi, functionName: "allowance", args }),
+      0n,
+    );
+    await withdraw(client, { token, to: me, amount: 20n });
+    assert.equal((await getAccount(client, { token, account: me })).free, 50n, symbol);
+  }
+  const { free, otherTokens } = await quorate("guest", "account", "show", me);
+  assert.deepEqual([free, ...otherTokens.map((each: { free: string }) => each.free)], ["50", "50", "50", "50"]);
+
+  const hash = await wallet.sendTransaction({ to: addressOf("USDC"), data: toFunctionSelector("pause()") });
+  await anvil.public.waitForTransactionReceipt({ hash });
+  const paused = await assertCode(depositTokens(client, { token: addressOf("USDC"), amount: 1n }), "TOKEN_REFUSED");
+  assert.match(paused.message, /Pausable: paused/);
+});
