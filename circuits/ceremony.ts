@@ -133,7 +133,7 @@ async function publicationOf(folder: string, instances: readonly Instance[]) {
     const contributions = await contributionsTo(instance, join(folder, FIRST_PHASE), zkey);
     const source = await verifierOf(instance, zkey);
     const contract = `${verifier}.sol:${verifier}`;
-    const built = compile([contract], new Map([[`${verifier}.sol`, source]]), OPTIMIZER).get(contract);
+    const built = compile([contract], new Map([[`${verifier}.sol`, source]]), OPTIMIZER).get(contract)?.contract;
     const { bytecode, deployedBytecode } = built as Readonly<Record<"bytecode" | "deployedBytecode", Hex>>;
     const files = Object.entries({
       [`${name}.json`]: prettyJson({
