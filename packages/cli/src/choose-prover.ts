@@ -1,6 +1,9 @@
 import { resolve } from "node:path";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { isLocal } from "./config.ts";
 import type { Context } from "./context.ts";
+import { ask } from "./guided.ts";
+import { readCeremony } from "./network/ceremony.ts";
 
 /** Who proves for a data provider, as its settings have it. */
 export type ProverSettings = { readonly executable?: string; readonly artifactsDir?: string };
@@ -39,4 +42,37 @@ export async function chooseProver(
   } finally {
     await prover.close();
   }
+}
+
+/**
+ * Takes the proving keys of the ceremony that made the verifiers. With any others, each question would cost a bond.
+ *
+ * @param context - Of the command.
+ * @param known - What the settings say so far.
+ * @param said - `--ceremony`.
+ * @param codeHashes - Of the verifiers that are offered.
+ * @throws FatalError `USAGE_CEREMONY`, `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`
+ */
+export async function chooseKeys(
+  context: Context,
+  known: ProverSettings | undefined,
+  said: string | undefined,
+  codeHashes: readonly Hex[],
+): Promise<ProverSettings | undefined> {
+  // Local markets prove with the keys for development, and who names verifiers by hand sets the keys too.
+  if (said === undefined && context.network().network.verifierAddresses === undefined) {
+    if (known?.artifactsDir === undefined && !isLocal(context.network().network))
+      context.output.warn("Before you start, name the keys of your verifiers with --ceremony, or you'll lose bonds.");
+    return known;
+  }
+  const path = said ?? known?.artifactsDir ?? (await ask(context, "Folder of the market's key ceremony", "--ceremony"));
+  const { folder, verifiers } = await readCeremony(path);
+  if (!codeHashes.every((hash) => verifiers.some(({ codeHash }) => codeHash === hash))) {
+    throw new FatalError(
+      "USAGE_CEREMONY",
+      `The verifiers aren't from the ceremony in ${path}, so they'd refuse your proofs. Get the right folder from whoever deployed them, and name it with --ceremony.`,
+    );
+  }
+  await (await import("@quorate/proofs/node")).circuitArtifacts(folder);
+  return { ...known, artifactsDir: folder };
 }

@@ -38,7 +38,7 @@ export function withNetwork(command: Command): Command {
  */
 export function withGuide(command: Command): Command {
   return withNetwork(command)
-    .option("--token <address>", "token that you're paid in")
+    .option("--token <token>", "symbol or address of the token you're paid in. Run it again to add another")
     .option("--relay <url...>", "relays")
     .option("--deposit <amount>", "money for bonds that you'll have in the market (default: by your rules)")
     .option("--gas <amount>", "gas money that your server will have (default: enough for 10 jobs)")
@@ -88,7 +88,9 @@ export async function begin(
   owner: Address | undefined,
   role: Role,
 ): Promise<Context> {
-  const context = await onNetwork(typed, options, role);
+  // A further token doesn't change what amounts mean in other commands.
+  const { token: _token, ...others } = options;
+  const context = await onNetwork(typed, owner === undefined ? options : others, role);
   const { home, output, signal } = context;
   const names = keyNames(home);
   const known = owner === undefined ? undefined : names.find((name) => isAddressEqual(keyAddress(home, name), owner));

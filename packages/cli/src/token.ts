@@ -197,3 +197,12 @@ export function makeToken(address: Address, symbol: string, decimals: number): T
     format: (amount) => `${writeNumber(formatUnits(amount, decimals))} ${symbol}`,
   };
 }
+
+/**
+ * What a provider begins with unless it says otherwise, as a person would write it.
+ *
+ * @param token - Counts as worth about a dollar, unless it's ether.
+ */
+export function usualAmounts({ symbol }: Pick<Token, "symbol">): { readonly price: string; readonly maxBond: string } {
+  return symbol === "WETH" ? { price: "0.0003", maxBond: "0.03" } : { price: "1", maxBond: "100" };
+}

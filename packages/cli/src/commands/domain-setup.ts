@@ -16,7 +16,7 @@ import { encodeProfile } from "@quorate/wire";
 import type { Command } from "commander";
 import { type Address, type Hex, isAddressEqual, keccak256, zeroAddress } from "viem";
 import { action } from "../action.ts";
-import { chooseProver, type ProverSettings } from "../choose-prover.ts";
+import { chooseKeys, chooseProver, type ProverSettings } from "../choose-prover.ts";
 import type { Context } from "../context.ts";
 import { loadDomain } from "../domain-access.ts";
 import {
@@ -35,7 +35,7 @@ import { keyAddress, keyNames } from "../key-files.ts";
 import { loadQueries, verifiersOf } from "../queries.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, isRevoked, levelOf, supply } from "../supply.ts";
-import { chooseToken, type Token } from "../token.ts";
+import { chooseToken, type Token, usualAmounts } from "../token.ts";
 import { parseAddress, parseDuration, parseWhole } from "../units.ts";
 import { writeWhole } from "../write-whole.ts";
 
@@ -59,12 +59,12 @@ type InitOptions = {
   readonly port?: string;
   readonly healthPort?: string;
   readonly prover?: string;
+  readonly ceremony?: string;
+  readonly token?: string;
 };
 
 /** Options of `domain init` that are kept once they were chosen: said again, they count; left out, they stay. */
 const defaults = {
-  price: "1",
-  bond: "1",
   window: "1h",
   agentKey: "domain-agent",
   host: "127.0.0.1",
@@ -88,7 +88,11 @@ export function setupCommands(command: Command): void {
 
 function withDomainOptions(command: Command): Command {
   return command
-    .option("--verifier <circuit=address...>", "contracts that check the proofs, by kind of question")
+    .option(
+      "--verifier <circuit=address...>",
+      "contracts that check the proofs, by kind of question (default: the network's)",
+    )
+    .option("--ceremony <folder>", "the key ceremony that made them, on a real chain (default: no change)")
     .option("--price <amount>", "price of an answer (default: 1, or no change)")
     .option("--bond <amount>", "what you lose if you don't answer in time (default: 1, or no change)")
     .option("--window <duration>", "time to answer (default: 1h, or no change)")
@@ -105,7 +109,8 @@ function withDomainOptions(command: Command): Command {
 }
 
 async function init(context: Context, file: string, options: InitOptions): Promise<void> {
-  const { files, chores } = await makeDomain(context, file, options);
+  const listed = Object.entries(context.network().network.verifierAddresses ?? {}).map((each) => each.join("="));
+  const { files, chores } = await makeDomain(context, file, { verifier: listed, ...options });
   const made = { ...files, transactions: await send(context, chores) };
   context.output.result(made, [
     `Domain provider ${made.provider}, agent ${made.agent}.`,
@@ -125,13 +130,19 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   const definition = await readDefinition(file);
   const context = await begin(typed, options, known?.provider, "domain");
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
-  const verifier = await askVerifiers(context, definition, options.verifier ?? [], known?.offers ?? []);
-  const { symbol } = await chooseToken(context, undefined);
+  const verifier = await askVerifiers(
+    context,
+    definition,
+    options.verifier ?? [],
+    options.ceremony === undefined ? (known?.offers ?? []) : [],
+  );
+  const { symbol } = await chooseToken(context, options.token);
   const price =
     known === undefined
       ? {
           price:
-            options.price ?? (await ask(context, `Your price for an answer, in ${symbol}`, "--price", defaults.price)),
+            options.price ??
+            (await ask(context, `Your price for an answer, in ${symbol}`, "--price", usualAmounts({ symbol }).price)),
         }
       : {};
   const { files, chores } = await makeDomain(context, file, { ...options, name, verifier, ...price });
@@ -139,7 +150,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   (await loadDomain()).parseDomainConfig(domainConfigOf(context));
   const problems = (await Promise.all([nodeProblems(context), clockProblems(context)])).flat();
   for (const problem of problems) output.warn(`${problem}.`);
-  const token = await chooseToken(context, undefined);
+  const token = await chooseToken(context, options.token);
   const reader = await context.queryReader();
   const offers = readDomainSettings(context.home).offers.filter((offer) =>
     isAddressEqual(offer.token as Address, token.address),
@@ -185,7 +196,7 @@ async function readDefinition(file: string): Promise<DatasetDefinition> {
   return readJsonFile(file, "definition of a data set", proofs.parseDatasetDefinition);
 }
 
-/** A verifier for each kind of question: the one that was named, else the one in use, else a person is asked. */
+/** A verifier for each kind of question: the one that was named, else the one in use, else the network's, else a person is asked. */
 async function askVerifiers(
   context: Context,
   definition: DatasetDefinition,
@@ -197,6 +208,7 @@ async function askVerifiers(
     if (!isNeeded || named.some((text) => text.startsWith(`${circuit}=`))) continue;
     const address =
       offers.findLast((offer) => offer.circuit === circuit)?.verifier ??
+      context.network().network.verifierAddresses?.[circuit] ??
       (await ask(context, `Address of the contract that verifies ${circuit}`, `--verifier ${circuit}=ADDRESS`));
     all.push(`${circuit}=${address.replace(`${circuit}=`, "")}`);
   }
@@ -234,7 +246,7 @@ async function makeDomain(
   const { home, output, signal } = context;
   const { initDomain, signDomainProfile } = await loadDomain();
   const definition = await readDefinition(file);
-  const token = await chooseToken(context, undefined);
+  const token = await chooseToken(context, options.token);
   const lifetime = parseDuration(options.valid, "--valid");
   const grace = parseDuration(options.grace, "--grace");
   const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
@@ -248,8 +260,11 @@ async function makeDomain(
       `The domain provider of ${home} is ${known.provider}, the chosen key is ${provider}. Name the provider's key with --account.`,
     );
   }
-  for (const { circuit, verifier } of given) await requireVerifier(context, client, circuit, verifier as Address);
-  const prover = await chooseProver(context, known?.prover as ProverSettings | undefined, options.prover);
+  const codeHashes: Hex[] = [];
+  for (const { circuit, verifier } of given)
+    codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
+  const keys = await chooseKeys(context, known?.prover as ProverSettings | undefined, options.ceremony, codeHashes);
+  const prover = await chooseProver(context, keys, options.prover);
 
   const agentKey = known?.agentKey ?? options.agentKey ?? defaults.agentKey;
   if (options.agentKey !== undefined && options.agentKey !== agentKey) {
@@ -368,13 +383,18 @@ function offersWith(
   known: readonly OfferSettings[],
   dataset: Hex,
   given: readonly Omit<OfferSettings, "dataset">[],
-  { price, bond, window }: InitOptions,
+  { price, bond, window, token }: InitOptions,
 ): readonly OfferSettings[] {
-  if (!known.some((offer) => offer.dataset === dataset))
+  const isInToken = (offer: OfferSettings): boolean =>
+    given.some((now) => now.token.toLowerCase() === offer.token.toLowerCase());
+  const own = known.filter((offer) => offer.dataset === dataset);
+  if (own.length === 0 || (token !== undefined && !own.some(isInToken)))
     return [...known, ...given.map((offer) => ({ dataset, ...offer }))];
   return known.map((offer) => {
     const now = given.find(({ circuit }) => circuit === offer.circuit);
     if (offer.dataset !== dataset || now === undefined) return offer;
+    // Amounts were typed in one token.
+    if (!isInToken(offer)) return { ...offer, verifier: now.verifier };
     return {
       ...offer,
       verifier: now.verifier,
@@ -392,8 +412,8 @@ function circuitsOf({ attributes, scorecards }: DatasetDefinition): Readonly<Rec
 
 /** One price for each circuit that the definition needs and a verifier is named for. */
 function offersOf(options: InitOptions, definition: DatasetDefinition, token: Token): Omit<OfferSettings, "dataset">[] {
-  const price = token.parse(options.price ?? defaults.price, "--price").toString();
-  const bond = token.parse(options.bond ?? defaults.bond, "--bond").toString();
+  const price = token.parse(options.price ?? usualAmounts(token).price, "--price").toString();
+  const bond = token.parse(options.bond ?? usualAmounts(token).price, "--bond").toString();
   const window = parseDuration(options.window ?? defaults.window, "--window");
   const needed = circuitsOf(definition);
   const named = (options.verifier ?? []).map((text) => {
@@ -421,17 +441,17 @@ function offersOf(options: InitOptions, definition: DatasetDefinition, token: To
     .map(({ circuit, verifier }) => ({ circuit, verifier, token: token.address, price, bond, window }));
 }
 
-/** Askers take known verifiers only: an offer with another one would sell nothing. */
+/** Askers take known verifiers only: an offer with another one would sell nothing. Returns its code hash. */
 async function requireVerifier(
   context: Context,
   client: MarketClient,
   circuit: string,
   verifier: Address,
-): Promise<void> {
+): Promise<Hex> {
   const code = await client.public.getCode({ address: verifier });
   const known = await verifiersOf(context.network().network);
   const found = keccak256(code ?? "0x");
-  if (known[circuit as keyof typeof known].some((hash) => hash === found)) return;
+  if (known[circuit as keyof typeof known].some((hash) => hash === found)) return found;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
     `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,

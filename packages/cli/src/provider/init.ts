@@ -13,6 +13,7 @@ import { writeWhole } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
 import { fitToMachine, memoryProblem } from "./memory.ts";
 import { signedProfile } from "./profile.ts";
+import { firstTerms } from "./tokens.ts";
 
 type InitOptions = {
   readonly name: string;
@@ -129,12 +130,10 @@ function firstPolicy(
   options: Pick<InitOptions, "price" | "maxBond">,
   network: Pick<Network, "chainId" | "rpc" | "confirmations">,
 ): string {
-  const price = token.parse(options.price ?? "1", "--price");
-  const maxBond = token.parse(options.maxBond ?? "100", "--max-bond");
   const { depth = 12, maxFeeGwei = 200 } = chainOf(network.chainId) ?? {};
   const policy = {
     version: 1,
-    tokens: { [token.address]: { prices: { base: price.toString() }, bond: { least: "0", most: maxBond.toString() } } },
+    tokens: { [token.address]: firstTerms(token, options) },
     requesters: { mode: "any", allow: [], deny: [] },
     // Whoever is new knows nobody. What a panel of strangers can do to it is bounded by the bonds that it pays in.
     panel: { known: [], unknown: "accept", deny: [], require: [] },

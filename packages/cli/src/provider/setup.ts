@@ -8,13 +8,14 @@ import { keyAddress } from "../key-files.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, levelOf, supply } from "../supply.ts";
-import { chooseToken, readToken } from "../token.ts";
+import { chooseToken, readToken, type Token, usualAmounts } from "../token.ts";
 import { parseWhole } from "../units.ts";
 import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
 import { makeProvider } from "./init.ts";
 import { memoryProblem } from "./memory.ts";
 import { signedProfile, staleProfile } from "./profile.ts";
+import { takeToken } from "./tokens.ts";
 
 /** Options of `provider setup`. */
 export type SetupOptions = GuidedOptions & {
@@ -39,7 +40,9 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   if (isNew) {
     const { symbol } = await chooseToken(context, undefined);
     const name = options.name ?? (await ask(context, "Name that customers see", "--name"));
-    const price = options.price ?? (await ask(context, `Your price for a job, in ${symbol}`, "--price", "1"));
+    const price =
+      options.price ??
+      (await ask(context, `Your price for a job, in ${symbol}`, "--price", usualAmounts({ symbol }).price));
     await makeProvider(context, { name, price, agentKey: "agent", healthPort: "0" });
   }
   if (options.healthPort !== undefined) {
@@ -51,7 +54,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const { provider, agentKey, isolation } = settings;
   const agent = keyAddress(home, agentKey);
   const { gasMoneyOfDay, policySchema } = await loadAgent();
-  const policy = await loadPolicyFile(policyFile(home), policySchema);
+  const policy = await takeToken(context, await loadPolicyFile(policyFile(home), policySchema), isNew ? {} : options);
   const reader = await context.reader();
   const [problems, gasPrice] = await Promise.all([
     problemsOf(context, policy, isNew ? undefined : checkHost({ isolation })),
@@ -60,7 +63,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   for (const problem of [...problems, memoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
 
   const tokens = Object.keys(policy.tokens) as Address[];
-  const usual = context.network().network.token?.toLowerCase() as Address;
+  const usual = (await chooseToken(context, isNew ? undefined : options.token)).address.toLowerCase() as Address;
   const token = await readToken(context, tokens.includes(usual) ? usual : (tokens[0] as Address));
   const terms = policy.tokens[token.address.toLowerCase() as Address] as Policy["tokens"][Address];
   const { most } = terms.bond;
@@ -72,26 +75,40 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     writeProvider(home, { ...settings, profile: await signedProfile(context, words, agent, policy) });
     output.step("signed your profile anew: the agent shows it from its next start");
   }
-  await supply(
-    context,
-    {
-      reader,
-      async signer() {
-        requireProviderKey(context);
-        return await context.signer();
+  const supplyIn = (token: Token, most: bigint, bond: ReturnType<typeof levelOf>): Promise<void> =>
+    supply(
+      context,
+      {
+        reader,
+        async signer() {
+          requireProviderKey(context);
+          return await context.signer();
+        },
       },
-    },
-    provider,
-    {
-      agent,
-      token,
-      // What is there is there on purpose: only who has nothing gets the usual sum.
-      bond: levelOf(options.deposit, "--deposit", token, [1n, most * BigInt(policy.maxConcurrentJobs)]),
-      gas: gasLevelOf(reader.chainId, options.gas, gasMoneyOfDay(policy, 0n, gasPrice), policy.gas.reserveWei),
-      limits: { maxBondPerSeat: most, minCommitWindow: policy.windows.leastCommitSeconds, lifetimeS: AUTHORIZED_S },
-    },
-    options,
+      provider,
+      {
+        agent,
+        token,
+        bond,
+        gas: gasLevelOf(reader.chainId, options.gas, gasMoneyOfDay(policy, 0n, gasPrice), policy.gas.reserveWei),
+        limits: { maxBondPerSeat: most, minCommitWindow: policy.windows.leastCommitSeconds, lifetimeS: AUTHORIZED_S },
+      },
+      options,
+    );
+  // What is there is there on purpose: only who has nothing gets the usual sum.
+  await supplyIn(
+    token,
+    most,
+    levelOf(options.deposit, "--deposit", token, [1n, most * BigInt(policy.maxConcurrentJobs)]),
   );
+  // The agent's right to sign ends for each token. Money is paid in for the named one alone.
+  for (const [address, { bond }] of Object.entries(policy.tokens).filter(([, each]) => each !== terms)) {
+    const other = await readToken(context, address as Address);
+    await supplyIn(other, bond.most, { least: 0n, full: 0n }).catch((error: unknown) => {
+      if (!isQuorateError(error, "AGENT_REVOKED")) throw error;
+      output.warn(`You revoked the agent for ${other.symbol}, so it takes no jobs in that.`);
+    });
+  }
   requireNoProblem("Your provider can't take jobs yet", problems);
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [

@@ -55,6 +55,9 @@ export async function status(context: Context, options: { token?: string }): Pro
   const gasForDay =
     chain === undefined || policy === undefined ? undefined : gasMoneyOfDay(policy, gasOfDay, chain.gasPrice);
   const { lines, ...machines } = await readMachines(home, running !== undefined && running.healthUrl === undefined);
+  const others = Object.keys(policy?.tokens ?? {}).filter((address) => address !== token?.address.toLowerCase());
+  const asked = chain === undefined || options.token !== undefined ? [] : others;
+  const further = await answerOf(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
   output.result({ provider, agent, running, health, ...machines, ...facts, gasForDay, jobs, waiting }, [
     `Agent     ${stands}`,
     `Provider  ${provider}`,
@@ -66,6 +69,7 @@ export async function status(context: Context, options: { token?: string }): Pro
           `Chain     no answer from ${context.network().network.rpc.map(endpointName).join(", ")}: bonds, gas and limits are not known`,
         ]
       : tellChain(chain, agent, gasForDay)),
+    ...(further ?? []).map(tellToken),
   ]);
 }
 
@@ -127,4 +131,10 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
       : "Limits    the agent is not authorized: quorate provider setup",
     `Standing  ${standing.aligned} aligned, ${standing.faults} faults, ${standing.late} late${standing.onProbation ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 alignments` : ""}`,
   ];
+}
+
+/** A further token of the policy, in a line. */
+function tellToken({ token, account, authorization, now }: OnChain): string {
+  const lacks = authorization.validUntil <= now || account.locked + account.free === 0n;
+  return `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free${lacks ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`;
 }
