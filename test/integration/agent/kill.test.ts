@@ -48,7 +48,7 @@ class Victim implements AsyncDisposable {
     const database = url === undefined ? undefined : { url, failoverSeconds: 3 };
     return new Victim(
       market,
-      await Machines.start({ path: join(market.dir, name), key, config, database }),
+      await Machines.start({ path: join(market.dir, name), key, config, database, canBeCut: mishap === "cut" }),
       jobId,
       steps,
     );

@@ -16,7 +16,7 @@ const program = join(await currentPrograms(), "agent", "agent-process.js");
 export const mishaps = ["kill", "freeze", "cut"] as const;
 export type Mishap = (typeof mishaps)[number];
 
-type Machine = { readonly folder: string; readonly link?: TcpLink; child?: ChildProcess };
+type Machine = { readonly folder: string; readonly link?: TcpLink | undefined; child?: ChildProcess };
 type Settings = {
   /** Folders and the log begin with it. */
   readonly path: string;
@@ -24,6 +24,7 @@ type Settings = {
   readonly config: object;
   /** With it there are two agents, else one. */
   readonly database?: { readonly url: string; readonly failoverSeconds: number } | undefined;
+  readonly canBeCut?: boolean;
   readonly onLog?: (line: string) => void;
 };
 
@@ -38,9 +39,12 @@ export class Machines implements AsyncDisposable {
     if (database === undefined) return new Machines(settings, [{ folder: path }]);
     await moveToPostgres(agentHoldings(path), { url: database.url, name: path });
     const all = [`${path}-1`, `${path}-2`].map(async (folder) => {
-      const link = await startTcpLink([database.url]);
+      const link = settings.canBeCut ? await startTcpLink([database.url]) : undefined;
       cpSync(path, folder, { recursive: true });
-      writeFileSync(join(folder, "database.json"), JSON.stringify({ ...readLink(path), ...database, url: link.url }));
+      writeFileSync(
+        join(folder, "database.json"),
+        JSON.stringify({ ...readLink(path), ...database, url: (link ?? database).url }),
+      );
       return { folder, link };
     });
     return new Machines(settings, await Promise.all(all));

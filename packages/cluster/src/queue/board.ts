@@ -85,12 +85,12 @@ export class Board {
     return (await asked.catch((error: unknown) => Promise.reject(databaseError(this.#options.url, error)))).rows;
   }
 
-  /** Shows that this process is alive, and removes those that aren't. */
+  /** Shows that this process is alive, and removes those that aren't. An asker gets more time: all its tasks would start over. */
   async beat({ name, kinds, slots }: Offer): Promise<void> {
     await this.query(
       `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))
        ON CONFLICT (id) DO UPDATE SET kinds = excluded.kinds, slots = excluded.slots, until = excluded.until`,
-      ...[this.id, name, kinds, slots, this.leaseMs / 1_000],
+      ...[this.id, name, kinds, slots, (this.leaseMs * (slots === 0 ? 3 : 1)) / 1_000],
     );
     await this.query("DELETE FROM quorate_work.member WHERE until < now()");
     await this.#listen().catch(() => {});

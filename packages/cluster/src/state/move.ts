@@ -171,8 +171,8 @@ async function checkDestination({ session }: Member, link: Link, name: string): 
 /** Returns the number of rows. */
 function upload(db: StateDatabase, store: Store): number {
   const tables = new Tables(db);
-  store.session.query("BEGIN");
-  const position = writeCommit(store, readHead(store), tables.frame(), tables.rows(), true);
+  const all = { frame: tables.frame(), rows: tables.rows(), isWhole: true };
+  const position = writeCommit(store, readHead(store), all, () => store.session.query("BEGIN"));
   const [here, there] = [digestOf(tables.rows()), digestOf(readSince(store, undefined).rows)];
   if (here.sum !== there.sum) throw differs(db.path);
   store.session.query("COMMIT");

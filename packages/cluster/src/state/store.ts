@@ -1,9 +1,12 @@
-// PostgreSQL's side of a working copy. Whoever reads rows or writes has begun a transaction.
+// PostgreSQL's side of a working copy. Whoever reads rows has begun a transaction.
 import type { Session } from "./session.ts";
 import type { Frame, Position, Row } from "./tables.ts";
 
 /** A database file as PostgreSQL has it. */
 export type Store = { readonly session: Session; readonly id: number; readonly leader: string | undefined };
+
+/** What takes a database from one commit to a later one. */
+export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> };
 
 /** Wait for what takes as long as the store is large. */
 export const LONG_MS = 600_000;
@@ -22,10 +25,7 @@ export function readHead({ session, id }: Store, lock: "" | "FOR UPDATE" = ""): 
 }
 
 /** What a copy at a position lacks: the rows that changed since, or all of them. */
-export function readSince(
-  store: Store,
-  position: Position | undefined,
-): { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> } {
+export function readSince(store: Store, position: Position | undefined): Change {
   const [found] = store.session.query<Frame & { known: boolean }>(
     `SELECT layout, counters, EXISTS (SELECT FROM quorate.commit WHERE store = $1 AND version = $2 AND stamp = $3) AS known
      FROM quorate.store WHERE id = $1`,
@@ -47,36 +47,48 @@ function* readRows({ session, id }: Store, after: number): Iterable<Row> {
   }
 }
 
+/** Writes the rows in `$3`, as of version `$2`, to the stores that `moved` names. */
+const PUT_ROWS = `INSERT INTO quorate.row
+  SELECT moved.id, tbl, key, $2, body FROM moved, json_to_recordset($3) AS given (tbl text, key text, body text)
+  ON CONFLICT (store, tbl, key) DO UPDATE SET version = excluded.version, body = excluded.body`;
+
 /**
  * Writes a commit, if the store is still where the writer thinks, and still led by it.
  *
- * @param rows Those that changed; all of them where `isWhole`.
+ * @param change The rows that changed; all of them where `isWhole`.
+ * @param begin Makes sure that a transaction is open. Most commits are one statement, and need none.
  */
-export function writeCommit(
-  store: Store,
-  from: Position,
-  frame: Frame,
-  rows: Iterable<Row>,
-  isWhole: boolean,
-): Position {
+export function writeCommit(store: Store, from: Position, change: Change, begin: () => void): Position {
   const { session, id, leader } = store;
+  const { frame, isWhole } = change;
   const next = { version: from.version + 1, stamp: crypto.randomUUID() };
+  const batches = batchesOf(change.rows);
+  const first = batches.next().value ?? [];
+  let further = batches.next().value;
+  const isTidying = next.version % KEPT_COMMITS === 0;
+  if (isWhole || isTidying || further !== undefined) begin();
   const moved = session.query(
     `WITH moved AS (
-       UPDATE quorate.store SET version = $2, stamp = $3, layout = coalesce($4, layout), counters = $5
-       WHERE id = $1 AND stamp IS NOT DISTINCT FROM $6 AND ($7::uuid IS NULL OR leader = $7) RETURNING id, version, stamp
-     ) INSERT INTO quorate.commit SELECT * FROM moved RETURNING pg_notify('quorate_store_' || store, '')`,
-    [id, next.version, next.stamp, isWhole ? frame.layout : null, frame.counters, from.stamp, leader],
+       UPDATE quorate.store SET version = $2, stamp = $4, layout = coalesce($5, layout), counters = $6
+       WHERE id = $1 AND stamp IS NOT DISTINCT FROM $7 AND ($8::uuid IS NULL OR leader = $8) RETURNING id, version, stamp
+     ), put AS (${PUT_ROWS})
+     INSERT INTO quorate.commit SELECT * FROM moved RETURNING pg_notify('quorate_store_' || store, '')`,
+    [
+      id,
+      next.version,
+      JSON.stringify(first),
+      next.stamp,
+      isWhole ? frame.layout : null,
+      frame.counters,
+      from.stamp,
+      leader,
+    ],
   );
   if (moved.length === 0) throw session.abandon({ message: "another process has taken over" });
+  for (; further !== undefined; further = batches.next().value)
+    session.query(`WITH moved AS (SELECT $1::integer AS id) ${PUT_ROWS}`, [id, next.version, JSON.stringify(further)]);
   if (isWhole) forget(store, next.version, "true");
-  else if (next.version % KEPT_COMMITS === 0) forget(store, next.version - KEPT_COMMITS, "body IS NULL");
-  for (const batch of batchesOf(rows))
-    session.query(
-      `INSERT INTO quorate.row SELECT $1, tbl, key, $2, body FROM json_to_recordset($3) AS given (tbl text, key text, body text)
-       ON CONFLICT (store, tbl, key) DO UPDATE SET version = excluded.version, body = excluded.body`,
-      [id, next.version, JSON.stringify(batch)],
-    );
+  else if (isTidying) forget(store, next.version - KEPT_COMMITS, "body IS NULL");
   return next;
 }
 
@@ -86,7 +98,7 @@ export function forget({ session, id }: Store, before: number, rows: "true" | "b
   session.query(`DELETE FROM quorate.row WHERE store = $1 AND version < $2 AND ${rows}`, [id, before], LONG_MS);
 }
 
-function* batchesOf(rows: Iterable<Row>): Iterable<readonly Row[]> {
+function* batchesOf(rows: Iterable<Row>): Generator<readonly Row[], undefined> {
   let batch: Row[] = [];
   let characters = 0;
   for (const row of rows) {

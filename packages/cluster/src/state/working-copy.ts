@@ -101,13 +101,14 @@ export class WorkingCopy extends StateDatabase {
       super.exec("COMMIT");
       return;
     }
-    const store = this.#held ?? this.#hold();
-    this.#held = undefined;
+    const store = this.#held ?? this.#store();
     try {
       const rows = isWhole ? tables.rows() : tables.changes();
-      tables.setPosition(writeCommit(store, tables.position() as Position, frame, rows, isWhole));
+      const begin = (): Store => this.#held ?? this.#hold();
+      tables.setPosition(writeCommit(store, tables.position() as Position, { frame, rows, isWhole }, begin));
       tables.forgetChanges();
-      store.session.query("COMMIT");
+      this.#held?.session.query("COMMIT");
+      this.#held = undefined;
       super.exec("COMMIT");
       this.#frame = frame;
       if (isWhole) tables.watch();
