@@ -1,6 +1,15 @@
 // Makes the keys that may guard money, by people who don't have to trust each other: docs/guides/ceremony.md.
 import { createHash, randomBytes } from "node:crypto";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { zKey } from "snarkjs";
 import { type Hex, keccak256 } from "viem";
@@ -44,6 +53,12 @@ const keysIn = (folder: string): readonly string[] =>
         .map((file) => join(folder, file))
     : [];
 
+function newestKey(folder: string, circuit: string): string {
+  const newest = keysIn(join(folder, circuit)).at(-1);
+  if (newest === undefined) throw new Error(`${folder} has no key of ${circuit}. Is it the ceremony's folder?`);
+  return newest;
+}
+
 /** Who contributed to a key, in order. Throws unless it follows from the circuit and the first phase. */
 export async function contributionsTo(
   instance: Instance,
@@ -75,8 +90,7 @@ export async function checkCeremony(
 ): Promise<ReadonlyMap<string, readonly Contribution[]>> {
   const found = new Map<string, readonly Contribution[]>();
   for (const instance of instances) {
-    const newest = keysIn(join(folder, instance.name)).at(-1);
-    if (newest === undefined) throw new Error(`${folder} has no key of ${instance.name}. Is it the ceremony's folder?`);
+    const newest = newestKey(folder, instance.name);
     found.set(instance.name, await contributionsTo(instance, join(folder, FIRST_PHASE), newest));
   }
   return found;
@@ -84,6 +98,7 @@ export async function checkCeremony(
 
 /** Takes the file of a public first phase into a new folder. Throws unless it has the published hash. */
 export function beginCeremony(folder: string, phase1: string, published: string): void {
+  requireOpen(folder);
   const hash = createHash("blake2b512").update(readFileSync(phase1)).digest("hex");
   if (hash !== published.replace(/\s/g, "").toLowerCase())
     throw new Error(`${phase1} has the BLAKE2b hash ${hash}, which isn't the one you gave. Don't use this file.`);
@@ -99,12 +114,15 @@ export async function contribute(
   own: Uint8Array = new Uint8Array(),
 ): Promise<ReadonlyMap<string, Contribution>> {
   requireOpen(folder);
-  const isNew = instances.every((instance) => keysIn(join(folder, instance.name)).length === 0);
-  if (!isNew) await checkCeremony(folder, instances);
+  if (!existsSync(join(folder, FIRST_PHASE)))
+    throw new Error(`${folder} has no ceremony yet. To begin one, add --phase1 FILE --hash HASH.`);
+  // Whoever began may have been stopped between two circuits, or before their secret was added.
+  const begun = instances.filter(({ name }) => keysIn(join(folder, name)).some((key) => !key.endsWith("0000.zkey")));
+  await checkCeremony(folder, begun);
   const added = new Map<string, Contribution>();
   for (const instance of instances) {
     const keys = join(folder, instance.name);
-    if (isNew) {
+    if (!begun.includes(instance)) {
       mkdirSync(keys, { recursive: true });
       const { r1cs } = await compileCircuit(mainOf(instance));
       if ((await zKey.newZKey(r1cs, join(folder, FIRST_PHASE), join(keys, "0000.zkey"))) === -1)
@@ -113,7 +131,8 @@ export async function contribute(
     const before = keysIn(keys);
     const next = join(keys, `${String(before.length).padStart(4, "0")}.zkey`);
     const secret = createHash("sha512").update(randomBytes(64)).update(own).digest("hex");
-    const hash = await zKey.contribute(before.at(-1) as string, next, name, secret);
+    const hash = await zKey.contribute(before.at(-1) as string, `${next}.part`, name, secret);
+    renameSync(`${next}.part`, next);
     added.set(instance.name, { name, hash: Buffer.from(hash).toString("hex") });
   }
   return added;
@@ -131,6 +150,8 @@ async function publicationOf(folder: string, instances: readonly Instance[]) {
     const { name, verifier } = instance;
     const zkey = join(folder, "final", `${name}.zkey`);
     const contributions = await contributionsTo(instance, join(folder, FIRST_PHASE), zkey);
+    if (contributions.every(({ beacon }) => beacon !== undefined))
+      throw new Error(`Nobody added a secret to the key of ${name}, so anybody could forge proofs.`);
     const source = await verifierOf(instance, zkey);
     const contract = `${verifier}.sol:${verifier}`;
     const built = compile([contract], new Map([[`${verifier}.sol`, source]]), OPTIMIZER).get(contract)?.contract;
@@ -162,16 +183,21 @@ async function publicationOf(folder: string, instances: readonly Instance[]) {
   return { transcript, files: all.set(TRANSCRIPT, prettyJson(transcript)) };
 }
 
-/** Adds the announced value, and writes what is published. Returns the transcript. */
-export async function closeCeremony(folder: string, instances: readonly Instance[], beacon: string) {
+/** Adds the announced value, hashed 2^exponent times, checks the keys, and writes what is published. Returns the transcript. */
+export async function closeCeremony(
+  folder: string,
+  instances: readonly Instance[],
+  beacon: string,
+  exponent = BEACON_EXPONENT,
+) {
   requireOpen(folder);
-  await checkCeremony(folder, instances);
   const final = join(folder, "final");
+  for (const { name } of instances) newestKey(folder, name);
   mkdirSync(final, { recursive: true });
   for (const { name } of instances) {
     const zkey = join(final, `${name}.zkey`);
     rmSync(zkey, { force: true });
-    await zKey.beacon(keysIn(join(folder, name)).at(-1) as string, zkey, "beacon", beacon, BEACON_EXPONENT);
+    await zKey.beacon(newestKey(folder, name), zkey, "beacon", beacon, exponent);
   }
   const { transcript, files } = await publicationOf(folder, instances);
   for (const [file, content] of files) writeFileSync(join(final, file), content);
@@ -205,6 +231,7 @@ async function main(): Promise<void> {
     for (const [circuit, { codeHash, contributions }] of Object.entries(circuits))
       print(`${circuit}, code hash of its verifier ${codeHash}`, contributions);
   };
+  if (folder !== undefined) console.error("This takes a few minutes for each circuit.");
   if (command === "contribute" && folder !== undefined && name !== undefined) {
     if (phase1 !== undefined && hash !== undefined) beginCeremony(folder, phase1, hash);
     const added = await contribute(folder, instances, name, own === undefined ? undefined : readFileSync(own));

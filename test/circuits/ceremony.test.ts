@@ -48,7 +48,7 @@ test("three contributors make keys that anybody can check, and no key that was c
   );
 
   const beacon = "c0ffee".repeat(8);
-  const { circuits } = await closeCeremony(folder, [small], beacon);
+  const { circuits } = await closeCeremony(folder, [small], beacon, 10);
   const final = join(folder, "final");
   const read = (file: string): string => readFileSync(join(final, file), "utf8");
   const contributions = circuits.small?.contributions ?? [];

@@ -30,7 +30,7 @@ export function withRulesOf(rpc: string, { name, leastTipGwei }: ChainProfile): 
   const more = async (amount: bigint, method: string, params: readonly unknown[]): Promise<Hex> =>
     `0x${(BigInt((await ask(method, params)) as Hex) + amount).toString(16)}`;
   return async (method, params) => {
-    if (method === "eth_maxPriorityFeePerGas") return await more(leastTip, method, params);
+    if (method === "eth_maxPriorityFeePerGas" || method === "eth_gasPrice") return await more(leastTip, method, params);
     if (method === "eth_estimateGas") return await more(dataGas, method, params);
     if (method === "eth_sendRawTransaction") {
       const { gas = 0n, maxPriorityFeePerGas: tip = 0n } = parseTransaction(params[0] as Hex);

@@ -22,6 +22,8 @@ import {
   toHex,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import { chooseKeys } from "../../../packages/cli/src/choose-prover.ts";
+import { createContext } from "../../../packages/cli/src/context.ts";
 import { createOutput } from "../../../packages/cli/src/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
@@ -156,6 +158,16 @@ test("others join by the file, which sets neither their trust nor their fees, an
 
   const { said: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
   assert.deepEqual(parseSiteConfig(site).networks[0]?.tokens, tokensOf(137));
+});
+
+test("a data provider is set up with the keys of the verifiers' ceremony alone", async () => {
+  const nowhere = { write: () => true };
+  const output = createOutput({ json: true, stdout: nowhere, stderr: nowhere });
+  const context = createContext({ home: join(folder, "guest"), json: true }, output, new AbortController().signal);
+  const [ceremony, hashes] = [join(folder, "ceremony"), published().verifiers.scorecard];
+  await assertCode(chooseKeys(context, undefined, undefined, hashes), "USAGE_COMMAND_LINE");
+  await assertCode(chooseKeys(context, undefined, ceremony, [keccak256("0x00")]), "USAGE_CEREMONY");
+  await assertCode(chooseKeys(context, undefined, ceremony, hashes), "ARTIFACTS_MISSING");
 });
 
 test("each token is paid in and out with the approval that it knows, and no allowance stays", async () => {

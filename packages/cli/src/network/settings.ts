@@ -1,5 +1,5 @@
 import { addresses } from "@quorate/abi";
-import { chainOf, isLocalChain, nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { chainOf, isLocalChain, nodeTransport, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
 import { createPublicClient, isAddressEqual } from "viem";
 import * as z from "zod";
@@ -46,7 +46,9 @@ export async function addNetwork(
   name: string,
   options: NetworkOptions,
 ): Promise<Network> {
-  const network = await describeNetwork(context, name, options);
+  const described = await describeNetwork(context, name, options);
+  const tokens = described.token === undefined ? tokensOf(described.chainId).map(({ address }) => address) : [];
+  const network = tokens.length === 0 ? described : { ...described, token: tokens[0], tokens };
   if (options.file !== undefined) {
     const { doubtOf, verifyBytecode } = await import("./verify.ts");
     const doubt = doubtOf(network, await verifyBytecode(context, network));

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { examplePolicy, policySchema } from "@quorate/agent";
+import { type KnownToken, tokensOf } from "@quorate/chain";
+import { parsePolicy } from "@quorate/service";
+import { assertCode, testAddress } from "@quorate/testkit";
+import { createContext } from "../context.ts";
+import { readMap, writeMap } from "../job/map-folder.ts";
+import { addNetwork } from "../network/settings.ts";
+import { createOutput } from "../output.ts";
+import { policyFile } from "../provider-files.ts";
+import { chooseToken } from "../token.ts";
+import { writeWhole } from "../write-whole.ts";
+import { takeToken } from "./tokens.ts";
+
+const home = mkdtempSync(join(tmpdir(), "quorate-tokens-"));
+after(() => rmSync(home, { recursive: true, force: true }));
+const nowhere = { write: () => true };
+const output = createOutput({ json: true, stdout: nowhere, stderr: nowhere });
+const context = () => createContext({ home, json: true }, output, new AbortController().signal);
+const [usdc, , weth] = tokensOf(8_453) as [KnownToken, KnownToken, KnownToken];
+const market = testAddress(1);
+await addNetwork(context(), "base", { rpc: ["http://127.0.0.1:9"], chainId: "8453", market, fromBlock: "1" });
+
+test("a chain that is known brings its tokens, and no node is asked for their decimals", async () => {
+  assert.equal((await chooseToken(context(), undefined)).format(1_500_000n), "1.5 USDC");
+  assert.equal((await chooseToken(context(), "weth")).parse("2", "amount"), 2n * 10n ** 18n);
+});
+
+test("a provider adds a token at a price that it names, and its policy keeps the rest", async () => {
+  const text = `// Our "tokens": { are below\n${examplePolicy({ token: usdc.address, decimals: 6 })}`;
+  writeWhole(policyFile(home), text);
+  const before = parsePolicy(text, "policy", policySchema);
+  await assertCode(takeToken(context(), before, { token: "WETH" }), "USAGE_COMMAND_LINE");
+  const policy = await takeToken(context(), before, { token: "WETH", price: "0.0005" });
+  const [added, ...others] = Object.values(policy.tokens);
+  assert.deepEqual([added?.prices.base, added?.bond.most], [5n * 10n ** 14n, 3n * 10n ** 16n]);
+  assert.deepEqual(others, Object.values(before.tokens));
+  assert.equal(await takeToken(context(), policy, { token: weth.address }), policy);
+  assert.equal(readFileSync(policyFile(home), "utf8").replace(new RegExp(`\n.*${weth.address}.*`), ""), text);
+});
+
+test("a run of many jobs doesn't go on in another token", () => {
+  const own = { chainId: 8_453, market, work: "same", token: usdc.address };
+  writeMap(home, { ...own, perJob: 2, jobs: new Map() });
+  assert.equal(readMap(home, own)?.perJob, 2);
+  assert.throws(() => readMap(home, { ...own, token: weth.address }), /paid in another token/);
+});
