@@ -1,5 +1,6 @@
 // One job alone, and many at once, on the same three organizations of a local market.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import type { Hex } from "@quorate/core";
 import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
@@ -10,6 +11,8 @@ export type TogetherFigures = {
   readonly jobs: readonly number[];
   readonly seconds: readonly number[];
   readonly ratio: number;
+  /** Processor time of one of the many, from its request on. All parties share this machine, which they wouldn't in a real market. */
+  readonly cpuMsPerJob: Readonly<Record<string, number>>;
 };
 
 const MANY = 15;
@@ -18,9 +21,39 @@ const MANY = 15;
 export function measureTogether(): Promise<TogetherFigures> {
   return withHonestMarket(async (site) => {
     await timeOf(site, 1);
-    const [one, many] = [await timeOf(site, 1), await timeOf(site, MANY)];
-    return { jobs: [1, MANY], seconds: [one, many], ratio: Number((many / one).toFixed(2)) };
+    const one = await timeOf(site, 1);
+    const before = processorMs(site);
+    const many = await timeOf(site, MANY);
+    const spent = Object.entries(processorMs(site)).map(([who, ms]) => [
+      who,
+      Math.round((ms - (before[who] ?? 0)) / MANY),
+    ]);
+    return {
+      jobs: [1, MANY],
+      seconds: [one, many],
+      ratio: Number((many / one).toFixed(2)),
+      cpuMsPerJob: Object.fromEntries(spent),
+    };
   });
+}
+
+/** What each kind of party has computed so far, without the processes that it started. */
+function processorMs({ market }: HonestMarket): Readonly<Record<string, number>> {
+  const of = (processes: readonly { readonly pid: number }[]): number =>
+    processes
+      .flatMap(({ pid }) =>
+        readFileSync(`/proc/${pid}/stat`, "utf8")
+          .replace(/^.*\) /, "")
+          .split(" ")
+          .slice(11, 13),
+      )
+      .reduce((sum, ticks) => sum + 10 * Number(ticks), 0);
+  return {
+    agents: of(market.providers.map((each) => each.process())),
+    relays: of(market.relays.map((each) => each.process())),
+    chain: of([market.chain]),
+    requester: of([process]),
+  };
 }
 
 async function timeOf(site: HonestMarket, count: number): Promise<number> {
