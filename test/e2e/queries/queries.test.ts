@@ -164,8 +164,6 @@ test("a provider makes its state, registers its data set, imports records and gi
     return [free, await chain.public.getBalance({ address: made.agent as Address })];
   };
   assert.deepEqual(await balances(), [50_000_000n, parseEther("2")]);
-  await ok(["domain", "setup", "--deposit", "50", "--gas", "2", "--health-port", "0"], provider);
-  assert.deepEqual(await balances(), [50_000_000n, parseEther("2")], "what is paid is not paid again");
 
   // An operator tunes the settings: nobody in this test wants to wait a minute for a publication.
   const settings = JSON.parse(readFileSync(made.settings as string, "utf8"));
@@ -182,6 +180,10 @@ test("a provider makes its state, registers its data set, imports records and gi
   await agent.says(/"ready":true.*\n/);
   url = (JSON.parse(agent.stdout()) as { url: string }).url;
   await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
+  const paidBy = () => chain.public.getTransactionCount({ address: provider.address });
+  const sent = await paidBy();
+  await ok(["domain", "setup", "--deposit", "50", "--yes"], provider);
+  assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
   const enrol = ["subject", "enrol", code as string, ...PAPERS, "--url", url];
   const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
   assert.equal(enrolled.provider, provider.address);

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError } from "@quorate/core";
+import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
 import {
   authorizeAgent,
@@ -113,7 +113,7 @@ async function init(context: Context, file: string, options: InitOptions): Promi
   const { files, chores } = await makeDomain(context, file, { verifier: listed, ...options });
   const made = { ...files, transactions: await send(context, chores) };
   context.output.result(made, [
-    `Domain provider ${made.provider}, agent ${made.agent}.`,
+    `Data provider ${made.provider}, agent ${made.agent}.`,
     `Data set ${made.dataset}, registered on chain.`,
     `Read and adapt the settings: ${made.settings}`,
     `Next: ${context.next("domain setup")}. It pays in money for bonds, and sends the agent gas money.`,
@@ -182,7 +182,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about data set ${dataset}, once it has records.`,
     `Its settings, which count from its next start: ${files.settings}`,
-    `Next: ${typed.next("domain import SOURCE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
+    `Next: ${typed.next("domain mapping FILE")} and ${typed.next("domain import FILE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
   ]);
 }
 
@@ -279,14 +279,16 @@ async function makeDomain(
   }
   const agent = keyAddress(home, agentKey);
   const { chainId, market } = client;
-  const { dataset, definitionHash } = await initDomain({
-    dataDir: domainData(home),
-    account: await context.account(agentKey),
-    chainId,
-    market,
-    provider,
-    definition,
-  });
+  const definitionHash = (await loadQueries()).proofs.definitionHash(definition);
+  const dataset = datasetIdOf(provider, definitionHash);
+  const account = await context.account(agentKey);
+  try {
+    await initDomain({ dataDir: domainData(home), account, chainId, market, provider, definition });
+  } catch (error) {
+    // A running agent holds the state. Only a new data set has to be written there.
+    const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
+    if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
+  }
   const offers = offersWith(known?.offers ?? [], dataset, given, options);
   const named = { name: options.name, agent, lifetimeS: PROFILE_S };
   const profile = await signDomainProfile(named, client.account, { chainId, market });
@@ -360,7 +362,7 @@ async function authorize(
 }
 
 function healthOf(known: unknown, { healthPort }: InitOptions): unknown {
-  if (healthPort === undefined) return known;
+  if (healthPort === undefined) return known ?? { host: defaults.host, port: 0 };
   return {
     host: defaults.host,
     ...(known as object | undefined),

@@ -6,6 +6,7 @@ import type { Context } from "../context.ts";
 import { accessOf, loadDomain } from "../domain-access.ts";
 import { domainConfigOf, readDomainSettings } from "../domain-files.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
+import { warnUnlessReady } from "../read-health.ts";
 import { type PapersOptions, papersOf, withPapersOptions } from "../statement-options.ts";
 import { parseDay, parseDuration } from "../units.ts";
 import { importCommand, mappingCommand } from "./domain-import.ts";
@@ -163,10 +164,12 @@ async function start(context: Context): Promise<void> {
     account: await context.account(agentKey),
     logger: createLogger({ level: "info", stream: process.stderr }),
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
-    onReady: ({ url, healthUrl }) =>
+    onReady: ({ url, healthUrl }) => {
       output.result({ ready: true, pid: process.pid, url, healthUrl }, [
         `Answering at ${url}${healthUrl === undefined ? "" : `; health at ${healthUrl}/health`}. Ctrl-C ends it.`,
-      ]),
+      ]);
+      if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "questions");
+    },
   });
   output.step("the agent has ended; open questions wait for it: start it again before their deadlines");
 }

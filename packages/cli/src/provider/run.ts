@@ -3,6 +3,7 @@ import { createLogger, loadKeystore } from "@quorate/service";
 import { type Context, passphraseOf } from "../context.ts";
 import { keyFile } from "../key-files.ts";
 import { forgetRunning, noteRunning, readRunning } from "../provider-files.ts";
+import { warnUnlessReady } from "../read-health.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 import { memoryProblemOf } from "./memory.ts";
 
@@ -38,19 +39,13 @@ export async function start(context: Context): Promise<void> {
         output.result({ ready: true, pid: process.pid, healthUrl }, [
           `Ready for jobs${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
         ]);
-        if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl);
+        if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "jobs");
       },
     });
   } finally {
     forgetRunning(home);
   }
   output.step("stopped. Jobs under way are waiting: start it again before their deadlines");
-}
-
-/** An agent that lacks gas, bond or a policy runs, and offers nothing. */
-async function warnUnlessReady({ output, signal }: Context, healthUrl: string): Promise<void> {
-  const health = await readHealth(healthUrl);
-  if (health !== "ready" && !signal.aborted) output.warn(`The agent takes no jobs: ${health}`);
 }
 
 const STOP_TIMEOUT_MS = 30_000;
@@ -76,18 +71,4 @@ export async function stop({ home, output, signal }: Context): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
   output.result({ stopped: true, pid: running.pid }, [`The agent (process ${running.pid}) has ended.`]);
-}
-
-/** What a running agent says of itself. */
-export async function readHealth(url: string): Promise<string> {
-  try {
-    // Each of its checks may take 5 s, and does when a node is away.
-    const response = await fetch(`${url}/ready`, { signal: AbortSignal.timeout(6_000) });
-    if (response.ok) return "ready";
-    const { checks } = (await response.json()) as { checks: Record<string, { ok: boolean; detail?: string }> };
-    const failed = Object.entries(checks).filter(([, { ok }]) => !ok);
-    return `not ready${failed.map(([name, { detail }]) => `\n          ${name}: ${detail ?? "failed"}`).join("")}`;
-  } catch (error) {
-    return `its health server does not answer (${error instanceof Error ? error.message : String(error)})`;
-  }
 }

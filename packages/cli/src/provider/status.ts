@@ -7,11 +7,11 @@ import { endpointName, loadPolicyFile, type WaitingCall } from "@quorate/service
 import type { Context } from "../context.ts";
 import { keyAddress } from "../key-files.ts";
 import { policyFile, readProvider, readRunning } from "../provider-files.ts";
+import { readHealth } from "../read-health.ts";
 import { chooseToken } from "../token.ts";
 import { formatDuration } from "../units.ts";
 import { readWorkers } from "../workers-file.ts";
 import { dataFolder, loadAgent } from "./agent-config.ts";
-import { readHealth } from "./run.ts";
 
 /** Longest wait for a node before what this machine knows is shown without it. */
 const PATIENCE_MS = 10_000;

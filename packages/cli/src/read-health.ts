@@ -1,0 +1,25 @@
+import type { Context } from "./context.ts";
+
+/** What a running agent says of itself. */
+export async function readHealth(url: string): Promise<string> {
+  try {
+    // Each of its checks may take 5 s, and does when a node is away.
+    const response = await fetch(`${url}/ready`, { signal: AbortSignal.timeout(6_000) });
+    if (response.ok) return "ready";
+    const { checks } = (await response.json()) as { checks: Record<string, { ok: boolean; detail?: string }> };
+    const failed = Object.entries(checks).filter(([, { ok }]) => !ok);
+    return `not ready${failed.map(([name, { detail }]) => `\n          ${name}: ${detail ?? "failed"}`).join("")}`;
+  } catch (error) {
+    return `its health server does not answer (${error instanceof Error ? error.message : String(error)})`;
+  }
+}
+
+/** An agent that lacks gas, bond or a policy runs, and takes no work. */
+export async function warnUnlessReady(
+  { output, signal }: Context,
+  healthUrl: string,
+  work: "jobs" | "questions",
+): Promise<void> {
+  const health = await readHealth(healthUrl);
+  if (health !== "ready" && !signal.aborted) output.warn(`The agent takes no ${work}: ${health}`);
+}
