@@ -61,12 +61,22 @@ export const QUICKJS_MODULE: string =
   );
 }
 
+/** Encodings with one byte a letter, beside Windows-1252. */
+const PAGES = [
+  ...[1250, 1251, 1253, 1254, 1255, 1256, 1257].map((number) => `windows-${number}`),
+  ...["iso-8859-2", "iso-8859-9", "iso-8859-15", "koi8-r", "macintosh"],
+];
+const UPPER_HALF = Uint8Array.from({ length: 0x80 }, (_, n) => 0x80 + n);
+const pages = Object.fromEntries(PAGES.map((name) => [name, new TextDecoder(name).decode(UPPER_HALF)]));
+
 /** Libraries that are loaded when a program first uses them, with what they give. */
 const libraries: Readonly<Record<string, string>> = {
   buffer: 'export { Buffer } from "buffer/";',
   clone: 'export { default } from "@ungap/structured-clone";',
   hashes: `export { sha256, sha384, sha512 } from "@noble/hashes/sha2.js";
     export { md5, sha1 } from "@noble/hashes/legacy.js";`,
+  intl: 'export * from "./intl.ts";',
+  pages: `export default ${JSON.stringify(pages)};`,
   path: 'export { default } from "path-browserify";',
   url: `export { default as URL } from "core-js-pure/actual/url/index.js";
     export { default as URLSearchParams } from "core-js-pure/actual/url-search-params/index.js";`,
@@ -110,6 +120,8 @@ ${licenses.join("\n\n")}
 */
 /** What the engine adds to the language: a function of the prelude's bridge. */
 export const PLATFORM: string = ${JSON.stringify(`${bundle('export { install } from "./index.ts";')}.install`)};
+/** What the newest engine adds to that, in the same way. */
+export const LANGUAGES: string = ${JSON.stringify(`${bundle('export { addLanguages } from "./languages.ts";')}.addLanguages`)};
 /** Libraries that programs load when they use them, by name. */
 export const LIBRARIES: Readonly<Record<string, string>> = ${JSON.stringify(Object.fromEntries(sources), undefined, 2)};
 `;

@@ -9,6 +9,7 @@ import type { Engine } from "@quorate/core";
  */
 export const engines: readonly Engine[] = Object.freeze([
   Object.freeze({ name: "wasi-p1", version: "1.2.0" }),
+  Object.freeze({ name: "quickjs", version: "0.32.0+5" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+4" }),
   Object.freeze({ name: "wasi-p1", version: "1.1.0" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+3" }),
@@ -50,4 +51,9 @@ const BARE: readonly string[] = [...EARLIER, "1.1.0", "0.32.0+3"];
  */
 export function isBare({ version }: Engine): boolean {
   return BARE.includes(version);
+}
+
+/** Tells whether an engine's JavaScript sorts texts as a dictionary does, and has more of `Intl` than numbers and dates. */
+export function hasLanguages(engine: Engine): boolean {
+  return !isBare(engine) && engine.version !== "0.32.0+4";
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runInThisContext } from "node:vm";
 import { FailureCause, readProgramResult } from "@quorate/core";
 import { runPackage } from "../../run-package.ts";
 import { type PackageOptions, quickjsPackage } from "../../testing/build.ts";
@@ -44,7 +45,7 @@ test("text is read and written in the usual encodings", async () => {
     const utf8 = new TextEncoder().encode("é👋\\0\\ud800");
     const pieces = new TextDecoder();
     const wide = new Uint8Array([0xff, 0xfe, 0x42, 0x01, 0x3d, 0xd8, 0x4b, 0xdc]);
-    const refused = [["utf-8", [0xff]], ["utf-16le", [1]], ["koi8-r", []]].map(([name, bytes]) => {
+    const refused = [["utf-8", [0xff]], ["utf-16le", [1]], ["shift_jis", []]].map(([name, bytes]) => {
       try { return new TextDecoder(name, { fatal: true }).decode(new Uint8Array(bytes)) } catch (error) { return error.name }
     });
     return [
@@ -79,6 +80,24 @@ test("numbers and dates are written in American English, and nothing else is gue
     "locale de-DE isn't available here: Intl writes American English and UTC.",
     "timeZone Europe/Paris isn't available here: Intl writes American English and UTC.",
   ]);
+});
+
+test("texts are sorted, phrases made and code pages read as in Node", async () => {
+  const expression = `(() => {
+    const names = "Zoë,zoe,Zoe,Ärger,arg,Émile,emile,èmile,Müller,Mueller,Muller,Straße,Strasse,strast,Øre,ore,Łódź,Lody,O'Neil,O Neil,Oneil,a-b,a_b,ab,file10,file2,file02,File1,1,$,,Çelik,ılık,İpek,ipek,Æsir,Яна,йод,иск,Ёж,еж,Ωμέγα,άλφα".split(",");
+    const ways = [undefined, { numeric: true }, { caseFirst: "upper" }, { ignorePunctuation: true }, ...["base", "accent", "case"].map((sensitivity) => ({ sensitivity }))];
+    const day = { timeZone: "UTC", dateStyle: "full", timeStyle: "long", hour12: false };
+    return [
+      ways.map((way) => names.toSorted(Intl.Collator("en", way).compare).join()), names.toSorted((a, b) => a.localeCompare(b, "de")).join(),
+      ["cardinal", "ordinal"].map((type) => [0, 1, 1.5, 2, 3, 11, 22, 113].map((n) => new Intl.PluralRules("en", { type }).select(n))),
+      ["conjunction", "disjunction", "unit"].map((type) => ["long", "short", "narrow"].map((style) => ["", "a", "ab", "abc"].map((list) => new Intl.ListFormat("en", { type, style }).format([...list])))),
+      ["always", "auto"].map((numeric) => ["second", "days", "year"].map((unit) => [-2, -1, 0, 1, 1500].map((n) => new Intl.RelativeTimeFormat("en", { numeric }).format(n, unit)))),
+      Intl.NumberFormat("en", { style: "currency", currency: "CHF" }).formatToParts(-1234.5), Intl.DateTimeFormat("en", day).formatToParts(1e12),
+      ["cp1251", "iso-8859-15", "macintosh"].map((name) => new TextDecoder(name).decode(new Uint8Array([0x41, 0x80, 0xa4, 0xe9]))),
+    ];
+  })()`;
+  assert.deepEqual(await value(expression), runInThisContext(expression));
+  assert.deepEqual(await value('["a".localeCompare("B") > 0]', { version: "0.32.0+4" }), [true]);
 });
 
 test("files are written with the names of Quorate and of Node", async () => {

@@ -1,6 +1,6 @@
 import type { Engine } from "@quorate/core";
-import { PLATFORM } from "../../generated/platform.ts";
-import { isBare, isEarlier } from "../engines.ts";
+import { LANGUAGES, PLATFORM } from "../../generated/platform.ts";
+import { hasLanguages, isBare, isEarlier } from "../engines.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -12,7 +12,8 @@ import { Operation } from "./operations.ts";
  * @param engine Of the package: programs of earlier versions find what they found.
  */
 export function preludeOf(engine: Engine): string {
-  return isEarlier(engine) ? EARLIER_PRELUDE : isBare(engine) ? BARE_PRELUDE : PRELUDE;
+  if (isBare(engine)) return isEarlier(engine) ? EARLIER_PRELUDE : BARE_PRELUDE;
+  return hasLanguages(engine) ? PRELUDE : PLATFORM_PRELUDE;
 }
 
 /** Bytes of a view, whatever the program made of its properties. */
@@ -100,7 +101,7 @@ const EARLIER_PRELUDE = textOf({
   definitions: "",
   bytesOfData: "new Bytes(data.buffer, data.byteOffset, data.byteLength)",
 });
-const PRELUDE = textOf({
+const WITH_PLATFORM: Version = {
   ...BARE,
   known: KNOWN_AND_WRITTEN,
   names: "[...new Set([...files, ...written.keys()])].sort()",
@@ -112,6 +113,12 @@ const PRELUDE = textOf({
   });`,
   exported: '"default" in namespace ? namespace.default : platform.exported()',
   result: "{ run, flush, describe, tick: platform.tick }",
+};
+const PLATFORM_PRELUDE = textOf(WITH_PLATFORM);
+const PRELUDE = textOf({
+  ...WITH_PLATFORM,
+  more: `${WITH_PLATFORM.more}
+  ${LANGUAGES}({ ask: asking.ask, bytesOf: (data) => (isView(data) ? bytesOf(data) : new Bytes(data)) });`,
 });
 
 function textOf({ definitions, bytesOfData, known, names, files, more, exported, result }: Version): string {
