@@ -15,6 +15,7 @@ export {
   type PolicyProblem,
   parsePolicy,
   readWrittenJson,
+  withMembers,
 } from "./host/policy-file.ts";
 export { endpointName, redact } from "./host/redact.ts";
 export { type RunServiceOptions, runService, serviceExitCodes } from "./host/run-service.ts";

@@ -1,6 +1,7 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { FatalError, readNumber } from "@quorate/core";
 import type { ImportMapping, ImportPreview, ImportReport, ImportSource } from "@quorate/domain";
+import { withMembers } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
@@ -21,6 +22,7 @@ type ImportOptions = {
   readonly delimiter?: string;
   readonly sheet?: string;
   readonly header?: string;
+  readonly list?: string;
   readonly decimal?: string;
   readonly dates?: string;
   readonly dataset?: string;
@@ -34,7 +36,9 @@ type ImportOptions = {
 };
 
 /** What a file may leave open, and a mapping keeps once it was said. */
-type Decided = { [O in "encoding" | "delimiter" | "sheet" | "decimal" | "dates"]?: string };
+type Decided = { [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates"]?: string } & {
+  header?: number;
+};
 
 const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
 
@@ -44,6 +48,7 @@ function withTableOptions(command: Command): Command {
     .option("--encoding <name>", "text encoding, such as windows-1252, macintosh or cp850")
     .option("--delimiter <character>", "character between the columns of a CSV file")
     .option("--sheet <name>", "sheet to read from a workbook")
+    .option("--list <path>", "list to read from a JSON file that has several, such as data.employees")
     .option("--header <line>", "line with the names of the columns; 0 if there are none: they're Column 1, Column 2 …");
 }
 
@@ -108,13 +113,14 @@ async function writeMapping(
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
     throw new FatalError("USAGE_FORMAT", `--preset ${options.preset} is none of ${Object.keys(presets).join(", ")}.`);
   const year = new Date().getFullYear();
-  const { preset, mapping } = proposeMapping(await readColumns(sourceOf(path, options)), {
+  const { preset, mapping: proposed } = proposeMapping(await readColumns(sourceOf(path, options)), {
     attribute: options.attribute,
     preset: options.preset as keyof typeof presets | undefined,
     times: options.times === undefined ? undefined : timesOf(options.times),
     validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
     validUntil: options.until === undefined ? `${year}-12-31` : parseDay(options.until, "--until"),
   });
+  const mapping = { ...decidedOf(options), ...proposed };
   output.step(`columns are named as by ${preset}`);
   output.result(mapping, [JSON.stringify(mapping, null, 2)]);
 }
@@ -126,20 +132,22 @@ function timesOf(typed: string): number {
   return Number(value);
 }
 
-async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
+/** Shows what a source holds, and stores its records. */
+export async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
   const { output, signal } = context;
   // Text: a mapping may have comments.
   const text = readTextFile(options.mapping, "mapping");
   const source = sourceOf(path, options);
   const domain = await loadDomain();
   const access = await accessOf(context);
-  let mapping = { ...domain.parseImportMapping(text), ...decidedOf(options) } as ImportMapping;
+  const written = domain.parseImportMapping(text);
+  const answers = decidedOf(options);
+  let mapping = { ...written, ...answers } as ImportMapping;
   const isAsking = process.stdin.isTTY === true && !output.json && options.yes !== true && options.dryRun !== true;
   if (isAsking || options.dryRun === true) {
     output.progress("looking through the records");
     const definition = await definitionFor(domain, access, options.dataset);
     let preview = await domain.previewRecords({ source, mapping, definition }, signal);
-    const answers: Decided = {};
     while (isAsking && preview.doubts.length > 0) {
       Object.assign(answers, await askAbout(context, preview));
       mapping = { ...mapping, ...answers } as ImportMapping;
@@ -147,27 +155,29 @@ async function importRecords(context: Context, path: string, options: ImportOpti
       preview = await domain.previewRecords({ source: decided, mapping, definition }, signal);
     }
     if (options.dryRun === true) {
-      const report =
-        preview.doubts.length > 0 ? undefined : await domain.importRecords({ ...order(), isTrial: true }, signal);
+      const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
+        // Standard error goes into logs, so what was understood goes where it would have gone.
+        if (!output.json) output.result(preview, describe(preview));
+        throw error;
+      });
       output.result({ ...preview, report }, [
         ...describe(preview),
-        ...(report === undefined ? [] : [`Would be stored: ${countsOf(report)}`, ...peopleIn(report)]),
+        `Would be stored: ${countsOf(report)}`,
+        ...peopleIn(report),
         "Nothing was stored.",
       ]);
       return;
     }
     for (const line of describe(preview)) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
-    if (Object.keys(answers).length > 0 && options.mapping !== "-") {
-      writeWhole(options.mapping, withAnswers(text, answers), SHARED);
-      output.step(`kept in ${options.mapping}: ${Object.keys(answers).join(", ")}`);
-    }
   }
   output.progress("importing records");
   const report = await domain.importRecords(
     { ...order(), onProgress: (step, rows) => output.progress(`${rows} rows ${step === "read" ? "read" : "stored"}`) },
     signal,
   );
+  const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof Decided] !== value);
+  if (learned.length > 0) keepAnswers(context, options.mapping, text, Object.fromEntries(learned));
   output.result(report, [
     countsOf(report),
     ...peopleIn(report),
@@ -221,23 +231,22 @@ function countsOf(report: {
   return `Rows: ${report.rows}. Records: ${report.added} added, ${report.corrected} corrected, ${report.unchanged} unchanged. New people: ${report.subjects}.`;
 }
 
-function decidedOf({ encoding, delimiter, sheet, decimal, dates }: ImportOptions): Decided {
+function decidedOf({ encoding, delimiter, sheet, list, header, decimal, dates }: ImportOptions): Decided {
   const refuse = (option: string, words: string): never => {
     throw new FatalError("USAGE_FORMAT", `${option} ${words}`);
   };
   if (decimal !== undefined && !/^[.,]$/.test(decimal)) refuse("--decimal", "is . or ,");
   if (dates !== undefined && !/^(dmy|mdy)$/.test(dates)) refuse("--dates", "is dmy if the day comes first, or mdy");
-  const said = { encoding, delimiter: delimiter === "\\t" ? "\t" : delimiter, sheet, decimal, dates };
-  return given(said);
+  const said = { encoding, delimiter: delimiter === "\\t" ? "\t" : delimiter, sheet, list, decimal, dates };
+  return given({ ...said, header: header === undefined ? undefined : parseWhole(header, "--header", 0, 10_000) });
 }
 
 /** Where records come from, by its name and its first bytes unless it was said. */
 function sourceOf(path: string, options: ImportOptions): ImportSource {
   const format = options.format ?? formatOf(path);
-  const { encoding, delimiter, sheet } = decidedOf(options);
-  const header = options.header === undefined ? undefined : parseWhole(options.header, "--header", 0, 10_000);
+  const { encoding, delimiter, sheet, header, list } = decidedOf(options);
   if (format === "csv") return { format, path, ...given({ encoding, delimiter, sheet, header }) };
-  if (format === "json") return { format, path, ...given({ encoding }) };
+  if (format === "json") return { format, path, ...given({ encoding, list }) };
   if (format !== "sqlite" && format !== "postgres") {
     throw new FatalError("USAGE_FORMAT", `--format ${format} is none of ${FORMATS.join(", ")}. Choose one of these.`);
   }
@@ -333,10 +342,14 @@ async function askAbout({ output, signal }: Context, { doubts }: ImportPreview):
   return answers;
 }
 
-/** Adds answers at the top of a mapping, and leaves its comments where they are. */
-function withAnswers(text: string, answers: Decided): string {
-  const lines = Object.entries(answers).map(
-    ([option, value]) => `\n  ${JSON.stringify(option)}: ${JSON.stringify(value)},`,
-  );
-  return text.replace("{", `{${lines.join("")}`);
+/** Writes what was said of a file into its mapping, for next month's. The records are stored, whether that works or not. */
+function keepAnswers({ output }: Context, file: string, text: string, answers: Decided): void {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
+  const names = Object.keys(answers).join(", ");
+  try {
+    writeWhole(file, withMembers(text, answers), SHARED);
+    output.step(`kept in ${file} for next time: ${names}`);
+  } catch {
+    output.warn(`${file} can't be changed, so you'll have to say this again next time: ${names}.`);
+  }
 }

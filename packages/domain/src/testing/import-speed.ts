@@ -16,6 +16,8 @@ export type ImportSpeed = {
   readonly peakMb: number;
   /** Of each 100,000 rows, from the file to the record. */
   readonly secondsPer100k: readonly number[];
+  /** The same in processor time, which other work on the machine changes little. */
+  readonly processorSecondsPer100k: readonly number[];
 };
 
 const mapping = {
@@ -41,7 +43,9 @@ export async function measureImport(rows: number): Promise<ImportSpeed> {
     await writePeople(path, rows);
     const seconds = Array.from({ length: Math.ceil(rows / STEP) }, () => 0);
     const started = performance.now();
+    const processor = [...seconds];
     let last = started;
+    let used = processorSeconds();
     const report = await importRecords({
       dataDir: world.dataDir,
       account: world.account,
@@ -52,6 +56,9 @@ export async function measureImport(rows: number): Promise<ImportSpeed> {
         const at = Math.min(seconds.length - 1, Math.max(0, Math.ceil(done / STEP) - 1));
         seconds[at] = (seconds[at] as number) + (now - last) / 1_000;
         last = now;
+        const total = processorSeconds();
+        processor[at] = (processor[at] as number) + total - used;
+        used = total;
       },
     });
     if (report.added !== rows) throw new Error(`${report.added} of ${rows} records were added`);
@@ -60,6 +67,7 @@ export async function measureImport(rows: number): Promise<ImportSpeed> {
       seconds: round((performance.now() - started) / 1_000),
       peakMb: Math.round(process.resourceUsage().maxRSS / 1_024),
       secondsPer100k: seconds.map(round),
+      processorSecondsPer100k: processor.map(round),
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -79,6 +87,11 @@ async function writePeople(path: string, rows: number): Promise<void> {
   }
   file.end();
   await once(file, "finish");
+}
+
+function processorSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
 }
 
 const round = (value: number): number => Math.round(value * 10) / 10;

@@ -1,6 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { decodeText, FatalError, readJson } from "@quorate/core";
-import { findNodeAtLocation, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
+import {
+  applyEdits,
+  findNodeAtLocation,
+  modify,
+  type Node,
+  type ParseError,
+  parseTree,
+  printParseErrorCode,
+} from "jsonc-parser";
 import type { ZodType } from "zod";
 
 /** One thing that is wrong with a file. */
@@ -86,6 +94,20 @@ export function readWrittenJson(text: string): unknown {
  */
 export function lineOfMember(text: string, path: readonly PropertyKey[]): number {
   return placeOf(text, nodeAt(parseTree(text, [], { allowTrailingComma: true }), path)?.offset ?? 0).line;
+}
+
+/**
+ * Sets members in JSON that a person wrote, and leaves comments and line ends as they are.
+ *
+ * @param text Content of a file that {@link readWrittenJson} took.
+ * @param members New ones come first.
+ */
+export function withMembers(text: string, members: object): string {
+  const options = { formattingOptions: { insertSpaces: true, tabSize: 2 }, getInsertionIndex: () => 0 };
+  return Object.entries(members).reduce(
+    (all, [name, value]) => applyEdits(all, modify(all, [name], value, options)),
+    text,
+  );
 }
 
 function placeOf(text: string, offset: number): { readonly line: number; readonly column: number } {

@@ -106,7 +106,7 @@ export function valueIn(
   if (other !== undefined) {
     throw rowError(
       "VALUE_INVALID",
-      `The number in the column "${column}" can mean two: its point or comma may mark decimals or thousands. Say --decimal . or --decimal , (in the mapping: "decimal").`,
+      `The number in the column "${column}" can mean two: its point or comma may mark decimals or thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: "decimal").`,
     );
   }
   if (!isSameUnit(unit, attribute.unit)) {
@@ -142,7 +142,7 @@ export function wholeIn(row: Row, column: string): number {
 }
 
 /** The days or moments that a date can mean, as the table writes them: `YYYY-MM-DD`, with a time and a zone if there are some. */
-function datesIn(text: string, known: DateOrder | undefined): readonly string[] {
+export function datesIn(text: string, known: DateOrder | undefined): readonly string[] {
   // Eight digits are a day here.
   if (/^\d{8}$/.test(text)) return dayReadings(text);
   const readings = dateReadings(text);
@@ -192,7 +192,7 @@ export function momentOf(text: string, where: string, isEnd: boolean, order?: Da
   if (date !== undefined && other !== undefined)
     throw rowError(
       "DATE_INVALID",
-      `The ${where} can mean two days. Say --dates dmy or --dates mdy (in the mapping: "dates"), or write dates as 2026-03-01.`,
+      `The ${where} can mean two days. Say --dates dmy if the day comes first, or --dates mdy if the month does (in the mapping: "dates"), or write dates as 2026-03-01.`,
     );
   const [day = "", time] = (date ?? "").split("T");
   // Without a zone, midnight is the day itself, and so is its last minute for an end.
@@ -202,7 +202,11 @@ export function momentOf(text: string, where: string, isEnd: boolean, order?: Da
   } else if (/(Z|[+-]\d{2}:\d{2})$/.test(time)) {
     const ms = Date.parse(`${day}T${time}`);
     if (ms >= 0) return Math.floor(ms / 1_000);
-  }
+  } else
+    throw rowError(
+      "DATE_INVALID",
+      `The ${where} has a time but no time zone. Export the day alone, or with its zone, as in 2026-03-01T12:00:00+01:00.`,
+    );
   if (hasShortYear(text))
     throw rowError("DATE_INVALID", `The ${where} has a year of two digits. Write dates as 2026-03-01.`);
   throw rowError(

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { isSameColumn } from "@quorate/tables";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
-import { listColumns } from "./presets.ts";
+import { isSynonym, listColumns } from "./presets.ts";
 import type { Row } from "./row.ts";
 import type { ImportSource } from "./source.ts";
 
@@ -12,11 +12,14 @@ export type NamedColumns = {
   readonly values: ReadonlySet<string>;
 };
 
+/** Objects of JSON after which another layout is refused without reading on. */
+const TELLING_OBJECTS = 1_000;
+
 /**
  * Holds the columns that a mapping names against those of a source, so that a misspelt one is no empty one.
  *
  * @param named From {@link columnsOf}.
- * @param format Of the source. Objects of JSON may leave out what is empty, so only the last one tells.
+ * @param format Of the source. Objects of JSON may leave out what is empty, so only the last one tells for sure.
  */
 export function createColumnCheck(
   { needed, values }: NamedColumns,
@@ -31,9 +34,11 @@ export function createColumnCheck(
   const seen = new Set<string>();
   const refuse = (): void => {
     const [name] = missing;
-    if (name !== undefined) throw absent(name, [...seen], format);
+    if (name !== undefined) throw absent(name, [...seen], mapped, format);
   };
+  const mapped = new Set(missing);
   let isFirst = true;
+  let count = 0;
   return {
     see({ columns }) {
       if (missing.size === 0 || (!isFirst && format !== "json")) return;
@@ -50,6 +55,13 @@ export function createColumnCheck(
           );
       }
       isFirst = false;
+      count += 1;
+      if (count !== TELLING_OBJECTS) return;
+      // Nobody is without a number, and a value that nobody has so far may go by another name.
+      const [subject = ""] = needed;
+      const isRenamed = (name: string): boolean => missing.has(name) && meantBy(name, [...seen], mapped) !== undefined;
+      const wrong = missing.has(subject) ? subject : [...values].every(isRenamed) ? [...values][0] : undefined;
+      if (wrong !== undefined) throw absent(wrong, [...seen], mapped, format);
     },
     end() {
       if (isFirst || format !== "json") return;
@@ -88,12 +100,17 @@ export function columnsOf({ subject, papers, records }: ImportMapping): NamedCol
   };
 }
 
-function absent(name: string, columns: readonly string[], format: ImportSource["format"]): FatalError {
+function absent(
+  name: string,
+  columns: readonly string[],
+  mapped: ReadonlySet<string>,
+  format: ImportSource["format"],
+): FatalError {
   const other = alike(name, columns);
   if (other !== undefined) return misfit(`there is no column "${name}", but "${other}"`);
   const missing = `there is no column "${name}"`;
-  const [near, ...others] = columns.filter((column) => isLike(column, name));
-  if (near !== undefined && others.length === 0) return misfit(`${missing}. Did you mean "${near}"?`);
+  const near = meantBy(name, columns, mapped);
+  if (near !== undefined) return misfit(`${missing}. Did you mean "${near}"?`);
   // A file without a header: its first row is somebody's.
   if (columns.some((column) => /^\P{L}*\d\P{L}*$/u.test(column)))
     return misfit(`${missing}, and the first line looks like data. Put the names of the columns above it`);
@@ -104,6 +121,23 @@ function absent(name: string, columns: readonly string[], format: ImportSource["
 /** A column that differs in capitals, spaces or signs alone. */
 function alike(name: string, columns: readonly string[]): string | undefined {
   return columns.find((column) => isSameColumn(column, name));
+}
+
+/** The one column that a mapping leaves out and may have meant. */
+function meantBy(name: string, columns: readonly string[], mapped: ReadonlySet<string>): string | undefined {
+  const free = columns.filter((column) => !mapped.has(column));
+  const found = [isMistyped, isLike, isSynonym].map((fits) => free.filter((column) => fits(column, name)));
+  return found.find(({ length }) => length === 1)?.[0];
+}
+
+/** A name with two neighboring letters at most that are wrong, swapped, missing or too many. */
+function isMistyped(column: string, name: string): boolean {
+  const [one, other] = [column.toLowerCase(), name.toLowerCase()];
+  const shortest = Math.min(one.length, other.length);
+  let same = 0;
+  while (same < shortest && one[same] === other[same]) same += 1;
+  for (let back = 1; same < shortest && one.at(-back) === other.at(-back); back += 1) same += 1;
+  return same >= 4 && Math.max(one.length, other.length) - same <= 2;
 }
 
 /** A column whose name has another one in it, such as `Gross income 2026` and `gross income`. */

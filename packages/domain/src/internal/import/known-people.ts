@@ -1,5 +1,6 @@
+import { crc32 } from "node:zlib";
 import { FatalError } from "@quorate/core";
-import { documentNumberOf, NOBODY, type Papers, personOf } from "@quorate/proofs";
+import { documentNumberOf, type Papers, personOf } from "@quorate/proofs";
 import { differingParts, type StoredSubject, type Subjects } from "../subjects.ts";
 
 /** Somebody known who may be the one that a new reference means. */
@@ -15,23 +16,24 @@ export function createKnownPeople(
   subjects: Pick<Subjects, "byId" | "near">,
   last: number,
 ): { like(reference: string, papers: Papers | undefined): Lookalike | undefined } {
-  let index: ReadonlyMap<string, readonly StoredSubject[]> | undefined;
-  // Everybody is read once, and only if somebody is new.
-  const byPapers = (): ReadonlyMap<string, readonly StoredSubject[]> =>
-    Map.groupBy(
-      Array.from({ length: last }, (_, n) => subjects.byId(n + 1)).filter(({ person }) => person !== NOBODY),
-      ({ papers, person }) => (papers === undefined ? String(person) : certainOf(papers)),
-    );
+  let index: BigUint64Array | undefined;
+  // Everybody is read once, and only if somebody is new. Eight bytes of each are kept: a checksum, and their number.
+  const withMark = (mark: string): readonly StoredSubject[] => {
+    index ??= BigUint64Array.from({ length: last }, (_, n) => entryOf(markOf(subjects.byId(n + 1)), n + 1)).sort();
+    const entries = index.subarray(placeOf(index, entryOf(mark, 0)), placeOf(index, entryOf(mark, 2 ** 32)));
+    return [...entries]
+      .map((entry) => subjects.byId(Number(BigInt.asUintN(32, entry))))
+      .filter((one) => markOf(one) === mark);
+  };
   return {
     like(reference, papers) {
       if (last === 0) return undefined;
       const near = subjects.near(reference);
       if (near !== undefined && near.id <= last) return { reference: near.reference, by: "reference" };
       if (papers === undefined) return undefined;
-      index ??= byPapers();
       const same =
-        index.get(String(personOf(papers)))?.[0] ??
-        index.get(certainOf(papers))?.find((one) => differingParts(one.papers as Papers, papers).length === 0);
+        withMark(String(personOf(papers)))[0] ??
+        withMark(certainOf(papers)).find((one) => differingParts(one.papers as Papers, papers).length === 0);
       return same === undefined ? undefined : { reference: same.reference, by: "papers" };
     },
   };
@@ -39,6 +41,21 @@ export function createKnownPeople(
 
 /** What is equal in all papers of one person, however a name is spelled. */
 const certainOf = ({ birthDate, documentNumber }: Papers): string => `${birthDate}/${documentNumberOf(documentNumber)}`;
+
+const markOf = ({ papers, person }: StoredSubject): string =>
+  papers === undefined ? String(person) : certainOf(papers);
+const entryOf = (mark: string, id: number): bigint => (BigInt(crc32(mark)) << 32n) + BigInt(id);
+
+/** How many of some sorted numbers are below another one. */
+function placeOf(sorted: BigUint64Array, value: bigint): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as bigint) < value) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
 
 /**
  * A question that has to be answered before anything is stored.

@@ -137,7 +137,10 @@ function bodyOf(record: RecordData): RecordBody {
 function referenceOf(row: Row, { column }: FromColumn): string {
   const text = codeIn(row, column, "SUBJECT_MISSING")?.normalize("NFC");
   if (text !== undefined && text.length <= 200) return text;
-  throw rowError("SUBJECT_MISSING", `The column "${column}" names no subject.`);
+  throw rowError(
+    "SUBJECT_MISSING",
+    `The column "${column}" ${text === undefined ? "names no subject" : "has more than 200 characters"}.`,
+  );
 }
 
 function nameIn(row: Row, from: FromColumn | FromColumns): string {

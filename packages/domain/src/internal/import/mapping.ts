@@ -38,6 +38,10 @@ export type ImportMapping = {
   readonly delimiter?: string | undefined;
   /** Sheet of workbooks with several ones. */
   readonly sheet?: string | undefined;
+  /** Line with the names of the columns, if it isn't found; 0 if there are none. */
+  readonly header?: number | undefined;
+  /** Path of the list with the people, in JSON that has several. */
+  readonly list?: string | undefined;
   /** Column with the number by which the provider knows the subject. */
   readonly subject: FromColumn;
   /** Columns with the papers that the provider checked. */
@@ -81,6 +85,8 @@ export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictOb
   encoding: z.string().min(1).max(40).optional(),
   delimiter: z.string().length(1).optional(),
   sheet: z.string().min(1).max(200).optional(),
+  header: z.int().min(0).max(10_000).optional(),
+  list: z.string().min(1).max(200).optional(),
   subject: fromColumn,
   papers: z
     .strictObject({ name: z.union([fromColumn, fromColumns]), birthDate: fromColumn, documentNumber: fromColumn })

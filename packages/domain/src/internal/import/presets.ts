@@ -78,6 +78,18 @@ export const presets: Readonly<Record<Preset, Names>> = {
   },
 };
 
+/**
+ * Tells whether known systems have two names for the same column, such as `born` and `Geburtsdatum`.
+ *
+ * @param one Name of a column.
+ * @param other Another one.
+ */
+export function isSynonym(one: string, other: string): boolean {
+  const isFor = (part: keyof Names, column: string): boolean =>
+    Object.values(presets).some((names) => names[part].some((name) => isSameColumn(name, column)));
+  return (Object.keys(presets.spreadsheet) as (keyof Names)[]).some((part) => isFor(part, other) && isFor(part, one));
+}
+
 /** Names that a message lists. */
 const MOST_NAMES = 20;
 

@@ -1,6 +1,6 @@
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
-import { birthDateIn, multiplied, numberIn } from "./cells.ts";
+import { datesIn, multiplied, numberIn } from "./cells.ts";
 import { columnsOf, createColumnCheck } from "./columns.ts";
 import type { FromValue, ImportMapping } from "./mapping.ts";
 import { refuseOtherMeasures } from "./measures.ts";
@@ -53,7 +53,7 @@ export async function readColumns(source: ImportSource): Promise<readonly string
   if (source.format === "csv") {
     const { names } = await readable(source, async () => {
       const table = await openFile(source);
-      refuseDoubts(table.doubts.filter(({ option }) => option === "header"));
+      refuseDoubts(table.doubts.filter(({ option }) => option !== "encoding"));
       return table;
     });
     return names.filter((name) => name !== "");
@@ -157,18 +157,22 @@ function valuesIn(
   );
 }
 
-/** Cells by their columns, those that the mapping names; a wrong one as it stands there. */
+/** Cells that the mapping names, with numbers and dates as they were understood; others as they stand there. */
 function personIn(row: Row, mapping: ImportMapping): Readonly<Record<string, string>> {
   const { needed, values } = columnsOf(mapping);
-  const cells = Object.fromEntries(
-    [...needed, ...values].map((column) => [column, row.values.get(column)?.trim() ?? ""]),
-  );
-  const born = mapping.papers?.birthDate.column;
-  try {
-    return born === undefined ? cells : { ...cells, [born]: birthDateIn(row, born, mapping.dates) };
-  } catch {
-    return cells;
-  }
+  const dates = [
+    mapping.papers?.birthDate,
+    ...mapping.records.flatMap(({ validFrom, validUntil }) => [validFrom, validUntil]),
+  ];
+  const cellOf = (column: string): string => {
+    const text = row.values.get(column)?.trim() ?? "";
+    if (text === "") return text;
+    const isDate = dates.some((from) => typeof from === "object" && from.column === column);
+    const numbers = values.has(column) ? numberIn(row, column, mapping.decimal)?.readings : undefined;
+    const [reading, other] = isDate ? datesIn(text, row.notation?.dates.get(column) ?? mapping.dates) : (numbers ?? []);
+    return reading === undefined || other !== undefined ? text : reading.replace(/T00:00:00$/, "");
+  };
+  return Object.fromEntries([...needed, ...values].map((column) => [column, cellOf(column)]));
 }
 
 function createSum(): { add(readings: readonly string[]): void; end(): Omit<ColumnSummary, "column"> } {

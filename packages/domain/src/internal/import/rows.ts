@@ -1,17 +1,12 @@
-import { createReadStream } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import { pipeline } from "node:stream";
 import { connectPostgres } from "@quorate/cluster";
 import { FatalError, isQuorateError } from "@quorate/core";
-import { MAX_ROW_LENGTH, type OpenText, openText, TableProblem } from "@quorate/tables";
+import { TableProblem } from "@quorate/tables";
 import Cursor from "pg-cursor";
-import type { Token } from "stream-json/core/parser.js";
-import { streamArray } from "stream-json/streamers/stream-array.js";
-import { streamValues } from "stream-json/streamers/stream-values.js";
-import { withParser } from "stream-json/utils/with-parser.js";
+import { readJson } from "./json.ts";
 import { type Row, rowOf, SourceNumber } from "./row.ts";
 import type { ImportSource, TableWatcher } from "./source.ts";
-import { readTableRows, refuseDoubts } from "./table.ts";
+import { readTableRows } from "./table.ts";
 
 export type { ImportSource, TableWatcher } from "./source.ts";
 
@@ -47,58 +42,6 @@ const readers: { readonly [F in ImportSource["format"]]: Reader<F> } = {
   sqlite: readSqlite,
   postgres: readPostgres,
 };
-
-async function* readJson({ path, encoding }: Extract<ImportSource, { format: "json" }>): AsyncGenerator<Row, void> {
-  const text = await openText(() => createReadStream(path), encoding);
-  refuseDoubts(text.doubts);
-  const first = await firstCharacter(text);
-  if (first === undefined) throw plain("it's empty");
-  const isArray = first === "[";
-  const assembler = isArray
-    ? withParser.asStream(keepingNumbers(streamArray), { numberAsString: true, packKeys: true })
-    : withParser.asStream(keepingNumbers(streamValues), { numberAsString: true, packKeys: true, jsonStreaming: true });
-  const stream = pipeline(text.pieces(), assembler, () => {});
-  let line = 0;
-  try {
-    for await (const { value } of stream as unknown as AsyncIterable<{ value: unknown }>) {
-      line += 1;
-      if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof SourceNumber)
-        throw plain(`number ${line} is no object`);
-      yield rowOf(line, value as Record<string, unknown>);
-    }
-  } catch (error) {
-    // The parser's own words repeat what it could not read.
-    if (!/^Parser /.test((error as Error).message)) throw error;
-    throw plain("it isn't valid JSON, which has no comments, no comma at an end and no NaN");
-  }
-}
-
-type Assemble = typeof streamArray | typeof streamValues;
-
-/** The parser tells numbers from texts, what it makes of them does not. And it would hold an object of any size. */
-function keepingNumbers(assemble: Assemble): Assemble {
-  return ((options) => {
-    const take = assemble(options) as (token: Token) => unknown;
-    let length = 0;
-    return (token: Token) => {
-      length += token.name.endsWith("Chunk") ? String((token as { value: unknown }).value).length : 1;
-      if (length > MAX_ROW_LENGTH) throw plain(`an object has more than ${MAX_ROW_LENGTH} characters`);
-      const row = take(
-        token.name === "numberValue" ? ({ ...token, value: new SourceNumber(token.value) } as never) : token,
-      );
-      if (typeof row === "object") length = 0;
-      return row;
-    };
-  }) as Assemble;
-}
-
-async function firstCharacter(text: OpenText): Promise<string | undefined> {
-  for await (const piece of text.pieces()) {
-    const [first] = piece.trimStart();
-    if (first !== undefined) return first;
-  }
-  return undefined;
-}
 
 async function* readSqlite({ path, query }: Extract<ImportSource, { format: "sqlite" }>): AsyncGenerator<Row, void> {
   const db = new DatabaseSync(path, { readOnly: true });

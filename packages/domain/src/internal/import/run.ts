@@ -312,7 +312,7 @@ function takeOver(
     if (mode === "add" && overlapping.length > 0)
       throw new FatalError(
         "VALIDITY_OVERLAPS",
-        "A record of the same subject and attribute is valid at the same time. Correct it with the mode for corrections, or change the dates.",
+        "This person has a record for the same time already. Repeat with --correct to replace it (in code: the mode `correct`), or change the dates.",
         { docsPath: "guides/domain.md#import" },
       );
     // The old ones end in the tree in which the new one begins: no root holds both, none holds neither.

@@ -4,8 +4,14 @@ import type { LeftOut, ReadOptions } from "@quorate/tables";
 export type ImportSource =
   /** A table: CSV as anybody saves it, or a workbook (.xlsx, .ods). What the options leave out is found out. */
   | ({ readonly format: "csv"; readonly path: string } & Omit<ReadOptions, "name">)
-  /** An array of objects, or one object a line. */
-  | { readonly format: "json"; readonly path: string; readonly encoding?: string | undefined }
+  /** A list of objects, also within others, or one object a line. */
+  | {
+      readonly format: "json";
+      readonly path: string;
+      readonly encoding?: string | undefined;
+      /** Path of the list with the people, such as `d.results`, if there are several. */
+      readonly list?: string | undefined;
+    }
   | { readonly format: "sqlite"; readonly path: string /** A `SELECT`. */; readonly query: string }
   | {
       readonly format: "postgres";

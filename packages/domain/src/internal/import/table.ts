@@ -36,7 +36,7 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
 
 /** What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's may differ. */
 export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet"> & {
-  /** Columns that it names. */
+  /** Columns that it names, the subject's first. */
   readonly columns?: readonly string[];
 };
 
@@ -47,11 +47,12 @@ export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet"> & {
  * @param mapping Mapping.
  */
 export function withHabits(source: ImportSource, mapping: ImportMapping): ImportSource {
-  if (source.format !== "csv") return source;
-  const { encoding, delimiter, sheet, dates } = mapping;
+  const { encoding, delimiter, sheet, dates, header, list } = mapping;
   const { needed, values } = columnsOf(mapping);
   const habits: Habits = { encoding, delimiter, sheet, columns: [...needed, ...values] };
-  return { ...source, dates: source.dates ?? dates, habits } as ImportSource;
+  if (source.format === "json") return { ...source, list: source.list ?? list, habits } as ImportSource;
+  if (source.format !== "csv") return source;
+  return { ...source, header: source.header ?? header, dates: source.dates ?? dates, habits } as ImportSource;
 }
 
 /**
@@ -68,7 +69,9 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
     const said = habits[option as keyof Habits];
     const sheets = readings.map(({ value }) => String(value));
     const value =
-      option === "sheet" && said === undefined ? await sheetWith(habits.columns, sheets, bytes, options) : said;
+      option === "sheet" && !sheets.includes(said as string)
+        ? await sheetWith(habits.columns, sheets, bytes, options)
+        : said;
     if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
   }
   const open = decided.length === 0 ? table : await openTable(bytes, { ...options, ...Object.fromEntries(decided) });
@@ -93,10 +96,12 @@ async function sheetWith(
 }
 
 /** Names of columns as a mapping spells them: `Income` is its `income`, if there is one only. */
-function spelledAs(wanted: readonly string[], names: readonly string[]): readonly string[] {
+export function spelledAs(wanted: readonly string[], names: readonly string[]): readonly string[] {
   const spelled = new Map(
     wanted.flatMap((name) => {
-      const alike = names.includes(name) ? [] : names.filter((other) => isSameColumn(name, other));
+      const alike = names.includes(name)
+        ? []
+        : names.filter((other) => !wanted.includes(other) && isSameColumn(name, other));
       return alike.length === 1 ? [[alike[0], name] as const] : [];
     }),
   );

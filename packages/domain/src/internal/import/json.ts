@@ -1,0 +1,143 @@
+import { createReadStream } from "node:fs";
+import { pipeline } from "node:stream";
+import { isSameColumn, MAX_ROW_LENGTH, type OpenText, openText, TableProblem } from "@quorate/tables";
+import type { Token } from "stream-json/core/parser.js";
+import { parser } from "stream-json/parser.js";
+import { streamValues } from "stream-json/streamers/stream-values.js";
+import { withParser } from "stream-json/utils/with-parser.js";
+import { type Row, rowOf, SourceNumber } from "./row.ts";
+import type { ImportSource } from "./source.ts";
+import { type Habits, refuseDoubts, spelledAs } from "./table.ts";
+
+type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?: Habits };
+
+type Step = ReturnType<typeof streamValues>;
+
+const OPTIONS = { numberAsString: true, packKeys: true, jsonStreaming: true } as const;
+/** What a step of the parser's chain gives when it has nothing. */
+const NOTHING = Symbol.for("object-stream.none");
+
+/**
+ * Reads the objects of a list, which may lie within other objects, or those that follow each other.
+ *
+ * @param source File, and what is known of it.
+ * @throws TableProblem in words that hold nothing of a row.
+ */
+export async function* readJson({ path, encoding, list: said, habits = {} }: JsonSource): AsyncGenerator<Row, void> {
+  const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
+  let text = await openText(bytes, encoding);
+  if (text.doubts.length > 0 && habits.encoding !== undefined) text = await openText(bytes, habits.encoding);
+  refuseDoubts(text.doubts);
+  const spell = createSpelling(habits.columns);
+  let line = 0;
+  try {
+    const list = said ?? (await findList(text, habits.columns?.[0]));
+    const objects = pipeline(
+      text.pieces(),
+      withParser.asStream(objectsOf(list, said === undefined), OPTIONS),
+      () => {},
+    );
+    for await (const { value } of objects as unknown as AsyncIterable<{ value: unknown }>) {
+      line += 1;
+      if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof SourceNumber)
+        throw new TableProblem(`number ${line} is no object`);
+      yield rowOf(line, spell(value as Record<string, unknown>));
+    }
+  } catch (error) {
+    // The parser's own words repeat what it could not read.
+    if (!/^Parser /.test((error as Error).message)) throw error;
+    throw new TableProblem("it isn't valid JSON, which has no comments, no comma at an end and no NaN");
+  }
+  if (said !== undefined && line === 0) throw new TableProblem(`it has no list "${said}" with people in it`);
+}
+
+/** Where the parser stands in a file. */
+class Place {
+  /** Members that lead to the outermost list, or to here. */
+  readonly #keys: string[] = [];
+  /** Of the outermost list, such as `d.results`, while the last token stood between its brackets. */
+  list: string | undefined;
+  #depth = 0;
+
+  get path(): string {
+    return this.#keys.join(".");
+  }
+
+  /** Whether no list or object is open. */
+  get isOutside(): boolean {
+    return this.#depth === 0 && this.#keys.length === 0;
+  }
+
+  see(token: Token): void {
+    const { name } = token;
+    if (this.#depth > 0) {
+      if (name === "startObject" || name === "startArray") this.#depth += 1;
+      else if (name === "endObject" || name === "endArray") this.#depth -= 1;
+      this.list = this.#depth === 0 ? undefined : (this.list ?? this.path);
+    } else if (name === "startArray") this.#depth = 1;
+    else if (name === "startObject") this.#keys.push("");
+    else if (name === "endObject") this.#keys.pop();
+    else if (name === "keyValue") this.#keys[this.#keys.length - 1] = token.value;
+  }
+}
+
+const lengthOf = (token: Token): number =>
+  token.name.endsWith("Chunk") ? String((token as { value: unknown }).value).length : 1;
+
+/** The path of the list of people: empty if the file is one, undefined if its objects are people themselves. */
+async function findList(text: OpenText, subject: string | undefined): Promise<string | undefined> {
+  const place = new Place();
+  let list: string | undefined;
+  let length = 0;
+  for await (const token of pipeline(text.pieces(), parser.asStream(OPTIONS), () => {}) as AsyncIterable<Token>) {
+    if (length === 0 && token.name === "startArray") return "";
+    if (length > 0 && place.isOutside) return undefined;
+    place.see(token);
+    if (place.list === undefined && subject !== undefined && isSameColumn(place.path, subject)) return undefined;
+    if (token.name === "startObject") list ??= place.list;
+    length += lengthOf(token);
+    if (length > MAX_ROW_LENGTH) break;
+  }
+  if (length === 0) throw new TableProblem("it's empty");
+  return list;
+}
+
+/** Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an object of any size. */
+function objectsOf(list: string | undefined, mustBeAlone: boolean): () => Step {
+  return (() => {
+    const take = streamValues(OPTIONS) as (token: Token) => unknown;
+    const place = new Place();
+    let length = 0;
+    return (token: Token) => {
+      const isAnother = place.isOutside && token.name === "startObject" && list === "";
+      place.see(token);
+      if (list !== undefined && place.list !== list) {
+        if (isAnother || (mustBeAlone && token.name === "startObject" && place.list !== undefined))
+          throw new TableProblem(
+            "it has several lists of objects; say which has the people with --list and its path, such as data.employees (in code: the option `list`)",
+          );
+        return NOTHING;
+      }
+      length += lengthOf(token);
+      if (length > MAX_ROW_LENGTH) throw new TableProblem(`an object has more than ${MAX_ROW_LENGTH} characters`);
+      const row = take(
+        token.name === "numberValue" ? ({ ...token, value: new SourceNumber(token.value) } as never) : token,
+      );
+      if (typeof row === "object") length = 0;
+      return row;
+    };
+  }) as () => Step;
+}
+
+/** Names the members of an object as a mapping spells them: `Income` is its `income`, if there is one only. */
+function createSpelling(wanted: readonly string[] = []): (cells: Record<string, unknown>) => Record<string, unknown> {
+  let before: readonly string[] = [];
+  let names = before;
+  return (cells) => {
+    const keys = Object.keys(cells);
+    // Most objects have the members of the one before.
+    if (keys.length !== before.length || keys.some((key, n) => key !== before[n]))
+      [before, names] = [keys, spelledAs(wanted, keys)];
+    return Object.fromEntries(keys.map((key, n) => [names[n], cells[key]]));
+  };
+}
