@@ -99,9 +99,19 @@ test("a file whose path has an equals sign is taken as it stands when it exists"
   assert.deepEqual([...packageFromFiles(program, { ...options, data: [`z.csv=${path}`] }).files.keys()][1], "z.csv");
 });
 
-test("what cannot be packed is refused by name: missing, folder, twice, unfit name, too large", async () => {
+test("a folder travels whole under its name, without what is hidden", () => {
+  for (const name of ["stats/deep", "stats/__pycache__"]) mkdirSync(join(folder, name), { recursive: true });
+  for (const name of ["__init__.py", "deep/__init__.py", ".env", "__pycache__/a.pyc"]) write(`stats/${name}`, "");
+  const namesOf = (data: string): string[] =>
+    [...packageFromFiles(program, { ...options, data: [data] }).files.keys()].slice(1);
+  for (const path of ["stats", "stats/", "stat?"])
+    assert.deepEqual(namesOf(join(folder, path)), ["stats/__init__.py", "stats/deep/__init__.py"]);
+  assert.deepEqual(namesOf(`lib=${join(folder, "stats/deep")}`), ["lib/__init__.py"]);
+});
+
+test("what cannot be packed is refused by name: missing, the working folder, twice, unfit name, too large", async () => {
   await assertCode(() => packageFromFiles(join(folder, "none.js"), options), "USAGE_FILE");
-  await assertCode(() => packageFromFiles(program, { ...options, data: [folder] }), "USAGE_FILE");
+  await assertCode(() => packageFromFiles(program, { ...options, data: ["."] }), "USAGE_FILE");
   await assertCode(() => packageFromFiles(program, { ...options, data: [program] }), "USAGE_FILE");
   const spaced = await assertCode(
     () => packageFromFiles(program, { ...options, data: [write("with space.csv", "")] }),

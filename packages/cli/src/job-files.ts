@@ -1,12 +1,13 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, join, normalize } from "node:path";
+import { basename, join, normalize, relative } from "node:path";
 import {
   engineOf,
   FatalError,
   fuelFor,
   isQuorateError,
   isSafeFileName,
+  MAX_FILES,
   MAX_MEMORY_BYTES,
   MAX_OUTPUT_BYTES,
   MAX_PACKAGE_BYTES,
@@ -19,6 +20,7 @@ import { findRuntime, interpretedBy, type LoadedRuntime, languages, loadRuntime,
 import { engines } from "@quorate/sandbox";
 import { cacheFolder } from "./cache-folder.ts";
 import { cautionsOf } from "./cautions.ts";
+import { filesIn, isFolder, isPattern, matching } from "./find-files.ts";
 import { shellWord } from "./shell-word.ts";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";
 
@@ -80,7 +82,7 @@ export async function interpreterOf(
   const name = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
   if (runtimeOf(name) === undefined) return undefined;
   // Its own modules may need what only the larger interpreter has. Each is named as a script, also where --runtime says that it's one.
-  const scripts = [program, ...data.filter((file) => runtimeOf(file) !== undefined)];
+  const scripts = [program, ...data.flatMap(dataFiles).filter((file) => runtimeOf(file) !== undefined)];
   const files = scripts.map((file) => [`${file}${name}`, readInput(namedFile(file).path, MAX_PACKAGE_BYTES)] as const);
   const found = runtimeOf(name, new Map(files));
   return found === undefined ? undefined : await loadRuntime(found.name, cacheFolder());
@@ -104,9 +106,13 @@ export function packageFromFiles(
 ): Package {
   const files = new Map<string, Uint8Array>();
   let bytes = 0;
-  const given = [program, ...(options.stdin === undefined ? [] : [options.stdin]), ...(options.data ?? [])].map(
-    namedFile,
-  );
+  const data = (options.data ?? []).flatMap(dataFiles);
+  if (data.length >= MAX_FILES)
+    throw new FatalError(
+      "USAGE_FILE",
+      `--data names ${data.length} files, and a job can have ${MAX_FILES} with its program. Put them in an archive, or run the program for each with quorate job map.`,
+    );
+  const given = [program, ...(options.stdin === undefined ? [] : [options.stdin]), ...data].map(namedFile);
   const add = (text: string, known?: Uint8Array): string => {
     const { name: short, path } = namedFile(text);
     // `runs/*/out.csv` names many files: those keep their folders.
@@ -129,7 +135,7 @@ export function packageFromFiles(
   };
   const programName = add(program, source);
   const stdin = options.stdin === undefined ? undefined : add(options.stdin);
-  for (const path of options.data ?? []) add(path);
+  for (const path of data) add(path);
   const wallTimeMs = parseDuration(options.wallTime ?? "60s", "--wall-time") * 1_000;
   // What no provider could take is refused before anything runs.
   const manifest = parseManifest({
@@ -152,6 +158,18 @@ export function packageFromFiles(
   } satisfies Manifest);
   const pkg = { manifest, files };
   return interpreter === undefined ? pkg : interpretedBy(interpreter, pkg);
+}
+
+/** The files that `--data` names by a word. Those of a folder stay in a folder of that name, as a package of Python needs it. */
+function dataFiles(text: string): readonly string[] {
+  const found = isPattern(text) ? matching(text) : [];
+  if (found.length > 0) return found.flatMap(dataFiles);
+  const { name, path } = namedFile(text);
+  // Nobody should send all that lies here by a dot.
+  if (!isFolder(path) || /^\.*$/.test(name)) return [text];
+  const files = filesIn(path);
+  if (files.length === 0) throw new FatalError("USAGE_FILE", `The folder ${path} is empty. Check the path.`);
+  return files.map((file) => `${join(name, relative(path, file))}=${file}`);
 }
 
 /** `name=path` gives a file another name in the package; a path that exists as it stands is never split. */

@@ -51,6 +51,11 @@ test("nobody pays for a program that fails, never ends or gives nothing", async 
       "JOB_FAILED",
       /module yaml\./,
     ],
+    [
+      "console.log(`ModuleNotFoundError: No module named 'requests'`); quorate.exit(1)",
+      "JOB_FAILED",
+      /Download the data first/,
+    ],
   ] as const) {
     await assert.rejects(requireResult(program(text), signal), { code, message }, text);
   }

@@ -1,9 +1,11 @@
 import { existsSync } from "node:fs";
+import { normalize } from "node:path";
 import {
   FailureCause,
   FatalError,
   fuelFor,
   isQuorateError,
+  isSafeFileName,
   type Package,
   ReportCode,
   type RunLimits,
@@ -12,6 +14,7 @@ import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, runIsolated } from "@quorate/sandbox/node";
 import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
+import { isFolder } from "./find-files.ts";
 import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
@@ -81,7 +84,7 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
     `it does more work than ${fuel === fuelFor(wallTimeMs) ? "--wall-time" : "--fuel"} allows, or never ends`,
   [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
   [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
-  [FailureCause.ProgramInvalid]: () => "it's no program that can run",
+  [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
 };
 
 /**
@@ -108,23 +111,54 @@ function requireGood({ manifest: { limits } }: Package, result: RunResult): Good
         : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
   throw new FatalError(
     "JOB_FAILED",
-    `The program gives no result: ${why}. Nothing was requested or paid. Fix it first.${forgottenFile(said)}${missingModule(said)}${said === "" ? "" : ` It said:\n${said}`}`,
+    `The program gives no result: ${why}. Nothing was requested or paid. Fix it first.${withAdvice(said)}`,
   );
+}
+
+/**
+ * What a failed program said, after any advice that follows from it.
+ *
+ * @param said - Its standard error.
+ * @returns Sentences that go on after another one; empty if it said nothing.
+ */
+export function withAdvice(said: string): string {
+  // The interpreter's own advice on modules doesn't know which one is missing.
+  const shown = said.replace(/\nThe standard library is here.*/g, "");
+  return said === "" ? "" : `${forgottenFile(said)}${missingModule(said)} It said:\n${shown}`;
 }
 
 /** A file that the program misses and that lies here was left out of the command. */
 function forgottenFile(said: string): string {
   const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
   if (name === undefined || !existsSync(name)) return "";
-  return ` ${name} lies here, and the program doesn't get it yet: --data ${shellWord(name)}.`;
+  const inside = normalize(name);
+  // A file alone would lose its folder.
+  const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
+  return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;
 }
+
+/** Well-known modules of Python whose wheels wouldn't help, and what does. */
+const INSTEAD: readonly (readonly [names: string, advice: string])[] = [
+  ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
+  ["matplotlib seaborn PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
+  [
+    "scipy sklearn statsmodels torch tensorflow numba polars pyarrow",
+    "It has compiled parts. Use numpy, pandas or statistics.",
+  ],
+  ["_multiprocessing _posixsubprocess", "A program is one process. To spread the work, use quorate job map."],
+];
 
 /** A module of Python that providers don't have, with the way in which it can come along. */
 function missingModule(said: string): string {
   const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(said) ?? [];
   if (name === undefined) return "";
-  if (existsSync(`${name}.py`)) return ` ${name}.py lies here, and the program doesn't get it yet: --data ${name}.py.`;
-  return ` Providers don't have the module ${name}. If it's written in Python alone, its wheel can come along: \`pip download --no-deps\` gets it, and --data takes it. Modules with parts in C don't run here, and those that need a network find none.`;
+  const own = existsSync(`${name}.py`) ? `${name}.py` : isFolder(name) ? name : undefined;
+  if (own !== undefined) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
+  if (name === "openpyxl")
+    return " To read workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
+  const instead = INSTEAD.find(([names]) => names.split(" ").includes(name))?.[1];
+  if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
+  return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;
 }
 
 /**

@@ -1,8 +1,9 @@
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
+import { filesIn, isFolder } from "./find-files.ts";
 import { given } from "./given.ts";
 import type { PackageOptions } from "./job-files.ts";
 import { readJsonFile } from "./json-file.ts";
@@ -85,9 +86,15 @@ export function optionsOfProject<Options extends PackageOptions>(
 ): { readonly program: string; readonly options: Options } {
   const { runtime, data, stdin, args, env, fuel, memory, output, wallTime } = project;
   const inside = (path: string): string => insideOf(folder, path);
+  const dataOf = (path: string): string => {
+    const whole = join(folder, path);
+    if (!isFolder(whole)) return inside(path);
+    for (const file of filesIn(whole)) inside(relative(folder, file));
+    return whole;
+  };
   const own = {
     runtime,
-    data: data?.map(inside),
+    data: data?.map(dataOf),
     stdin: stdin && inside(stdin),
     arg: args,
     env: env && Object.entries(env).map(([name, value]) => `${name}=${value}`),
@@ -114,7 +121,7 @@ export function insideOf(folder: string, path: string, mayBeMissing: boolean = f
   while (!existsSync(there)) there = dirname(there);
   const way = relative(realpathSync(folder), realpathSync(there));
   if (/^\.\.([\\/]|$)/.test(way) || isAbsolute(way)) refuse("which lies outside of the folder. Copy it there.");
-  if (there === file && statSync(file).isDirectory()) refuse("which is a folder. Name the files in it.");
+  if (isFolder(file)) refuse("which is a folder. Name the files in it.");
   if (there !== file && !mayBeMissing)
     refuse(`which isn't there. If it has to be built: quorate package build ${shellWord(folder)}`);
   return file;

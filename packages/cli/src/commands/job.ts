@@ -92,7 +92,8 @@ export function jobCommand(command: Command): void {
           jobs.length + damaged.length === 0
             ? ["No job was requested from this state folder."]
             : jobs.map(
-                ({ jobId, label, createdAt, stage }) => `${jobId}  ${createdAt}  ${stage.padEnd(9)}  ${label ?? ""}`,
+                ({ jobId, label, createdAt, stage }) =>
+                  `${jobId.slice(0, 10)}  ${createdAt.slice(0, 16).replace("T", " ")} UTC  ${stage.padEnd(9)}  ${label ?? ""}`,
               ),
         );
       }),
@@ -197,7 +198,12 @@ export function jobCommand(command: Command): void {
     .description("run a program for each line of a table, or for each file")
     .requiredOption("--out <folder>", "folder for the results. Run the same command again to continue")
     .option("--resume", "go on with the last run, as it was started")
-    .option("--each <table>", "table whose lines are the tasks (CSV), or a pattern for files, such as 'scans/*.txt'")
+    .option("--retry", "keep the results in --out, and run only the tasks that failed")
+    .option("--no-set-votes", "let each provider sign its own answer, which takes more gas")
+    .option(
+      "--each <table>",
+      "table whose lines are the tasks, or a folder or pattern for files, such as 'scans/*.txt'",
+    )
     .option("--each-file <file...>", "files that are the tasks")
     .option("--per-job <n>", "tasks in one job (default: as many as fit, up to 100)")
     .option("--wait <duration>", "how long to wait for offers", "2m")
@@ -210,12 +216,13 @@ export function jobCommand(command: Command): void {
     .action(
       action(async (context, program: string | undefined, options: MapOptions & { readonly resume?: boolean }) => {
         requireTrust(context);
-        if (options.resume === true) await resumeMap(context);
+        if (options.resume === true) await resumeMap(context, options);
         else if (program !== undefined) await mapProgram(context, program, options);
         else
           throw new FatalError("USAGE_TASKS", "Name the program that is to run. --resume goes on with the last run.");
       }),
     );
+  map.setOptionValueWithSource("setVotes", true, "default");
   // Everything else comes from the run that goes on.
   map.on("option:resume", () => {
     for (const name of ["price", "out"]) map.setOptionValue(name, map.getOptionValue(name) ?? "0");

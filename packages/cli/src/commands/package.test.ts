@@ -64,7 +64,7 @@ test("the examples take less than 1 MB of each installation", () => {
 test("a folder begins as an example, and another result than expected is refused until it's kept", async () => {
   const own = join(folder, "my seats");
   assert.match((await call("init")).said, /^seats +JavaScript: /m);
-  assert.equal((await call("init", own, "--like", "seats")).code, 0);
+  assert.equal((await call("init", own, "--like", "JavaScript")).code, 0);
   assert.match((await call("init", own)).said, /USAGE_PROJECT: .* has files already/);
   writeFileSync(join(own, "states.csv"), "state,population\nUtah,3000000\nOhio,11000000\n");
   const refused = await call("run", own);

@@ -17,12 +17,12 @@ export function packageCommand(command: Command): void {
   command
     .command("init [folder]")
     .description("start from a working example. Without a folder, list the examples")
-    .option("--like <example>", "example to start from", "weather")
+    .option("--like <example>", "example to start from, or a language such as python or rust", "weather")
     .action(
       action(async ({ output }, folder: string | undefined, { like }: { readonly like: string }) => {
         const known = readdirSync(examples).sort();
+        const list = known.map((name) => ({ name, ...(findProject(join(examples, name)) as Project) }));
         if (folder === undefined) {
-          const list = known.map((name) => ({ name, ...(findProject(join(examples, name)) as Project) }));
           const width = Math.max(...known.map(({ length }) => length));
           output.result({ examples: list.map(({ name, title }) => ({ name, title })) }, [
             ...list.map(({ name, title }) => `${name.padEnd(width)}  ${title}`),
@@ -31,11 +31,15 @@ export function packageCommand(command: Command): void {
           ]);
           return;
         }
-        if (!known.includes(like))
+        // Titles begin with the language.
+        const example = list.findLast(({ name, title = "" }) =>
+          [name, title.toLowerCase().split(/\W/)[0]].includes(like.toLowerCase()),
+        );
+        if (example === undefined)
           throw new FatalError("USAGE_PROJECT", `There is no example ${like}. See: quorate package init`);
         if (existsSync(folder) && readdirSync(folder).length > 0)
           throw new FatalError("USAGE_PROJECT", `${folder} has files already. Name a new folder.`);
-        cpSync(join(examples, like), folder, { recursive: true });
+        cpSync(join(examples, example.name), folder, { recursive: true });
         const name = shellWord(folder);
         output.result({ folder, files: readdirSync(folder) }, [
           `${folder} has ${readdirSync(folder).join(", ")}.`,

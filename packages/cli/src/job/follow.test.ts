@@ -3,10 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Outcome } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../context.ts";
-import { watch } from "./follow.ts";
+import { endOf, watch } from "./follow.ts";
 
 test("a job that isn't open is told apart: never sent, sent and not on the chain, unknown", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -57,4 +58,11 @@ test("a job that isn't open is told apart: never sent, sent and not on the chain
   );
   assert.ok(looks > 1, "the node may be some blocks behind");
   await told(unknown, "JOB_UNKNOWN");
+});
+
+test("a paid failure is never called accepted", () => {
+  const ends = Object.values(Outcome).map((outcome) =>
+    endOf({ statusName: "accepted", tally: [{ outcome } as never] }),
+  );
+  assert.deepEqual(ends, ["accepted", "the program failed", "the providers couldn't run the program"]);
 });

@@ -1,5 +1,5 @@
 import { sleep } from "@quorate/chain";
-import { FatalError, type Hex, nameOf, RetryableError, Verdict } from "@quorate/core";
+import { FatalError, type Hex, nameOf, Outcome, RetryableError, Verdict } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { keptJob, requesterOf } from "../requester.ts";
@@ -30,15 +30,26 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
         output.step(`${role} ${provider}: ${state}`);
       seen.set(place, state);
     }
-    output.progress(`${view.statusName}${timeLeft(view)}`);
+    output.progress(`${endOf(view)}${timeLeft(view)}`);
     last = view;
   }
   signal.throwIfAborted();
   if (last === undefined) {
     throw new RetryableError("JOB_UNSEEN", `The watch of job ${jobId} ended before it saw the chain. Watch it again.`);
   }
-  output.step(`settled: ${last.statusName}`);
+  output.step(`settled: ${endOf(last)}`);
   return last;
+}
+
+/**
+ * A job's status in words. The contract also accepts a failure that providers agree on, and nobody should take that for a result.
+ *
+ * @param view - The job.
+ */
+export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
+  const outcome = statusName === "accepted" ? tally[0]?.outcome : undefined;
+  if (outcome === Outcome.Failed) return "the program failed";
+  return outcome === Outcome.Report ? "the providers couldn't run the program" : statusName;
 }
 
 /** How long the present part of a job can take, in words. */
@@ -85,17 +96,19 @@ function unknownJob(jobId: Hex): FatalError {
  */
 export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean): string[] {
   const { jobId, panel, statusName } = view;
+  const next = context.next(`job result ${jobId.slice(0, 10)}`);
+  const ending = (): string => {
+    if (statusName !== "accepted") return "Too few providers agreed, so there's no result.";
+    if (endOf(view) !== statusName) return `There's no result: ${endOf(view)}.${isOurs ? ` See why with ${next}` : ""}`;
+    return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
+  };
   return [
     ...panel.map(
       ({ provider, role, state, verdict, paid: share = 0n }) =>
         `${role.padEnd(7)} ${provider}  ${(verdict === undefined ? state : nameOf(Verdict, verdict)).padEnd(10)} ${token.format(share)}`,
     ),
     describeMoney(view, token),
-    statusName !== "accepted"
-      ? "Too few providers agreed, so there's no result."
-      : isOurs
-        ? `Next: ${context.next(`job result ${jobId.slice(0, 10)}`)}`
-        : "You can get the result where you requested the job.",
+    ending(),
   ];
 }
 
@@ -124,7 +137,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   if (view?.terms === undefined) throw unknownJob(jobId);
   const { terms, statusName } = view;
   if (statusName === "accepted" || statusName === "inconclusive") {
-    output.result({ jobId, status: statusName }, [`Settled already: ${statusName}.`]);
+    output.result({ jobId, status: statusName }, [`Settled already: ${endOf(view)}.`]);
     return;
   }
   if (statusName === "settleable") {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
   type Address,
@@ -9,6 +9,7 @@ import {
   type Hex,
   type MarketDomain,
   type Package,
+  type TaskResult,
 } from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
@@ -24,6 +25,10 @@ export type MapState = MarketDomain & {
   readonly perJob: number;
   /** By their number. */
   readonly jobs: ReadonlyMap<number, Hex>;
+  /** Numbers of the tasks that these jobs are for, if the others have a result from an earlier run. */
+  readonly only?: readonly number[] | undefined;
+  /** Whether the results of every paid job are in the folder. */
+  readonly isCollected?: boolean | undefined;
 };
 
 const stateSchema = z.strictObject({
@@ -35,6 +40,8 @@ const stateSchema = z.strictObject({
   token: addressSetting.optional(),
   perJob: z.int().positive(),
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
+  only: z.array(z.int().min(0)).optional(),
+  isCollected: z.boolean().optional(),
 });
 
 const fileIn = (folder: string): string => join(folder, "map.json");
@@ -44,11 +51,19 @@ const fileIn = (folder: string): string => join(folder, "map.json");
  *
  * @param folder - Of the results.
  * @param own - What this run is for.
+ * @param isRetry - Whether it may follow another run, for the tasks that have no result.
  * @throws FatalError `USAGE_TASKS` when it has results of another one, `FILE_UNUSABLE`
  */
-export function readMap(folder: string, own: Omit<MapState, "perJob" | "jobs">): MapState | undefined {
+export function readMap(
+  folder: string,
+  own: Omit<MapState, "perJob" | "jobs">,
+  isRetry: boolean,
+): MapState | undefined {
   const file = fileIn(folder);
-  if (!existsSync(file)) return undefined;
+  if (!existsSync(file)) {
+    if (!isRetry) return undefined;
+    throw new FatalError("USAGE_TASKS", `${folder} has no earlier run to retry. Name that run's folder with --out.`);
+  }
   let state: z.infer<typeof stateSchema>;
   try {
     state = stateSchema.parse(parseFile(file));
@@ -56,11 +71,17 @@ export function readMap(folder: string, own: Omit<MapState, "perJob" | "jobs">):
     const message = `${file} can't be read, so nothing was paid. Restore it, or name another folder with --out.`;
     throw new FatalError("FILE_UNUSABLE", message, { cause });
   }
-  const { work, chainId, market, perJob, jobs } = state;
+  const { work, chainId, market, perJob, jobs, only, isCollected } = state;
   if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
+    if (isRetry && isCollected === true) return undefined;
+    if (isRetry)
+      throw new FatalError(
+        "USAGE_TASKS",
+        `The earlier run in ${folder} has jobs whose results aren't here yet. Nothing was paid. Finish it first, with the same command, program and data as before.`,
+      );
     throw new FatalError(
       "USAGE_TASKS",
-      `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. Name a new folder with --out.`,
+      `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. Name a new folder with --out, or add --retry to keep these results and run the failed tasks.`,
     );
   }
   if (state.token !== undefined && state.token.toLowerCase() !== own.token?.toLowerCase()) {
@@ -69,7 +90,12 @@ export function readMap(folder: string, own: Omit<MapState, "perJob" | "jobs">):
       `The jobs of ${folder} are paid in another token. Nothing was paid. Go on with --token ${state.token}.`,
     );
   }
-  return { ...own, perJob, jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])) };
+  return {
+    ...own,
+    perJob,
+    only,
+    jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])),
+  };
 }
 
 /**
@@ -93,4 +119,54 @@ export function hashWork(pkg: Package, { tasks }: Tasks): string {
     }
   }
   return hash.digest("hex");
+}
+
+/** Results that were paid for, as they came: a retry puts its own beside them. */
+const keptIn = (folder: string): string => join(folder, ".results");
+
+/** Names a task by its number, its line and its files. */
+function nameOf({ rows, tasks }: Tasks, number: number): string {
+  const hash = createHash("sha256").update(JSON.stringify(rows[number] ?? null));
+  for (const content of Object.values(tasks[number]?.files ?? {})) hash.update(content);
+  return `${number + 1}-${hash.digest("hex").slice(0, 16)}`;
+}
+
+/**
+ * Keeps the result of a task for {@link readKept}.
+ *
+ * @param folder - Of the results.
+ * @param work - All tasks.
+ * @param number - Of the task, from 0.
+ * @param result - A failure isn't kept.
+ */
+export function keepResult(folder: string, work: Tasks, number: number, result: TaskResult): void {
+  if (result.kind === "ok") writeWhole(join(keptIn(folder), nameOf(work, number)), result.output);
+}
+
+/**
+ * The results that a folder has.
+ *
+ * @param folder - Of the results.
+ * @param work - All tasks.
+ * @returns In their order; undefined for those without one.
+ * @throws FatalError `USAGE_TASKS` when one of them is for a task that's gone or another one now
+ */
+export function readKept(folder: string, work: Tasks): (TaskResult | undefined)[] {
+  const results: (TaskResult | undefined)[] = work.tasks.map(() => undefined);
+  const names = existsSync(keptIn(folder)) ? readdirSync(keptIn(folder)) : [];
+  for (const name of names.filter((one) => /^\d+-\w+$/.test(one))) {
+    const number = Number.parseInt(name, 10) - 1;
+    if (name !== nameOf(work, number))
+      throw new FatalError(
+        "USAGE_TASKS",
+        `Task ${number + 1} has a result in ${folder}, but its line or file has changed or moved. Nothing was paid. Name all tasks again in the same order, and change only those that failed.`,
+      );
+    results[number] = { kind: "ok", output: readFileSync(join(keptIn(folder), name)) };
+  }
+  return results;
+}
+
+/** Removes what {@link keepResult} kept: a first run begins without results. */
+export function forgetResults(folder: string): void {
+  rmSync(keptIn(folder), { recursive: true, force: true });
 }

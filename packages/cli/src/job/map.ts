@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { FatalError, type Hex, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
-import type { MapParameters, Requester } from "@quorate/sdk";
+import type { MapParameters, MapTask, Requester } from "@quorate/sdk";
 import { isOver, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
@@ -10,14 +10,14 @@ import { warningsOf } from "../job-files.ts";
 import { findProject } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
-import { shellWord } from "../shell-word.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseDuration } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
+import { forecast } from "./forecast.ts";
 import { keepLatest, readLatest } from "./latest-map.ts";
-import { hashWork, type MapState, readMap, writeMap } from "./map-folder.ts";
+import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, writeMap } from "./map-folder.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
-import { boundOf, MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
+import { MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
@@ -27,6 +27,7 @@ export type MapOptions = RequestOptions &
   TaskOptions & {
     readonly out: string;
     readonly perJob?: string;
+    readonly retry?: boolean;
   };
 
 /** Seconds that providers allow unless they say otherwise: the longer a job may take, the fewer jobs have to be paid for. */
@@ -43,7 +44,7 @@ const LONGEST_S = 600;
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const { output, home } = context;
   const options = findFiles(typed);
-  const work = await readTasks(options);
+  const work = await readTasks(options, (text) => output.warn(text));
   const { arg: _, ...others } = options;
   // The arguments that a folder names are those of one run; here each task has its own.
   const project = findProject(program);
@@ -59,36 +60,49 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const lock = lockFolder(home, "maps", folder);
   try {
     const { chainId, market } = context.network().network;
-    const own = { chainId, market, token: token.address, work: hashWork(pkg, work) };
-    let state = readMap(folder, own);
+    const isRetry = options.retry === true;
+    // Fewer tasks in a job have more time each, so that's another try even of the same program.
+    const own = { chainId, market, token: token.address, work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : "") };
+    let state = readMap(folder, own, isRetry);
+    if (state === undefined && !isRetry) forgetResults(folder);
+    const results: (TaskResult | undefined)[] = isRetry ? readKept(folder, work) : work.tasks.map(() => undefined);
+    const wanted = state?.only ?? results.flatMap((result, number) => (result === undefined ? [number] : []));
+    if (wanted.length === 0)
+      throw new FatalError("USAGE_TASKS", `Every task has a result in ${folder}, so there's nothing to retry.`);
+    if (isRetry) output.step(`keeping ${numberOf(results.length - wanted.length, "result")} of the earlier run`);
     if (state === undefined) {
-      await checkTerms(context, pkg, wishes, token, true);
-      const perJob = await planJobs(context, pkg, work, options);
-      const count = Math.ceil(work.tasks.length / perJob);
-      const most = token.format(boundOf(wishes) * BigInt(count));
+      const takers = await checkTerms(context, pkg, wishes, token, true);
+      const { perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
+      const jobs = Math.ceil(wanted.length / perJob);
       output.step(
-        `${numberOf(work.tasks.length, "task")} in ${numberOf(count, "job")}: you pay at most ${most}. What isn't used returns to you`,
+        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds }, wishes, takers, token)}`,
       );
       requireYes(context, options);
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
-      state = { ...own, perJob, jobs: new Map() };
+      state = { ...own, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
+      if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else output.step(`going on with ${numberOf(state.jobs.size, "job")} of an earlier run`);
     keepLatest(home, program, typed);
     const parameters: MapParameters = {
       ...pkg,
-      tasks: work.tasks,
+      tasks: wanted.map((number) => work.tasks[number] as MapTask),
       perJob: state.perJob,
       wishes,
       jobs: state.jobs,
       public: options.public === true,
       label: options.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
     };
-    const { results, problems, cost } = await runJobs(context, parameters, state, folder, {
+    const { problems, cost } = await runJobs(context, parameters, state, folder, {
       token,
       wait: options.wait,
+      onResult: (index, result) => {
+        const number = wanted[index] as number;
+        results[number] = result;
+        keepResult(folder, work, number, result);
+      },
     });
     const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
-    const reasons = await reasonsOf(context, pkg, work, failed);
+    const reasons = await reasonsOf(context, pkg, work, results);
     const summary = writeResults(folder, work, results, reasons);
     if (problems.size > 0) {
       throw new RetryableError(
@@ -96,15 +110,14 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
         `${summary}. ${[...problems].join(" ")} Run the same command again for the rest.`,
       );
     }
-    const table = shellWord(join(options.out, "failed.csv"));
     output.result(
       { folder, tasks: results.length, done: results.length - failed.length, failed: failed.length, cost },
       [
-        `${summary}. You paid ${token.format(cost)} in all.`,
-        ...(failed.length === 0 || options.each === undefined
+        `${summary}. You paid ${token.format(cost)} ${isRetry ? "for the retry" : "in all"}.`,
+        ...(failed.length === 0
           ? []
           : [
-              `The lines that failed stand in ${table}. Mend them or the program, then run the same command with: --each ${table} --out ${shellWord(join(options.out, "again"))}`,
+              "The table says why the others failed. Fix their input or the program, then run the same command with --retry.",
             ]),
       ],
     );
@@ -117,9 +130,10 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
  * Goes on with the run that was started last, from wherever it's called.
  *
  * @param context - Of the command.
+ * @param typed - May ask to run its failed tasks again, which is a new payment.
  * @throws FatalError `USAGE_TASKS` when there was none
  */
-export async function resumeMap(context: Context): Promise<void> {
+export async function resumeMap(context: Context, { retry, yes }: MapOptions): Promise<void> {
   const { cwd, program, options } = readLatest(context.home);
   try {
     process.chdir(cwd);
@@ -127,7 +141,7 @@ export async function resumeMap(context: Context): Promise<void> {
     throw new FatalError("USAGE_FILE", `${cwd}, where the last run was started, can't be opened.`, { cause });
   }
   // What was typed was read by the same options.
-  await mapProgram(context, program, options as unknown as MapOptions);
+  await mapProgram(context, program, (retry === true ? { ...options, retry, yes } : options) as unknown as MapOptions);
 }
 
 /** Before anything is paid for results that could not be written. */
@@ -149,16 +163,20 @@ async function runJobs(
   parameters: MapParameters,
   state: MapState,
   folder: string,
-  { token, wait }: { readonly token: Token; readonly wait: string },
-): Promise<{ results: readonly (TaskResult | undefined)[]; problems: ReadonlySet<string>; cost: bigint }> {
+  {
+    token,
+    wait,
+    onResult,
+  }: { readonly token: Token; readonly wait: string; readonly onResult: (index: number, result: TaskResult) => void },
+): Promise<{ problems: ReadonlySet<string>; cost: bigint }> {
   const { output, signal } = context;
   const jobs = new Map(state.jobs);
   const save = (): void => writeMap(folder, { ...state, jobs });
   save();
   const requester = await requesterOf(context, { signs: true, judges: true });
   const count = Math.ceil(parameters.tasks.length / state.perJob);
-  const results: (TaskResult | undefined)[] = parameters.tasks.map(() => undefined);
   const problems = new Set<string>();
+  let isCollected = true;
   let done = 0;
   let cost = 0n;
   output.progress(`0 of ${count} jobs done`);
@@ -179,9 +197,10 @@ async function runJobs(
         problems.add(message);
         output.warn(`job ${job.number + 1}: ${message}`);
         if (isOver(job.error)) jobs.delete(job.number);
+        else if (!isQuorateError(job.error, "SELECTION_INCOMPLETE")) isCollected = false;
         save();
       } else {
-        results.splice(job.first, job.results.length, ...job.results);
+        for (const [index, result] of job.results.entries()) onResult(job.first + index, result);
         cost += job.cost;
         done += 1;
         output.progress(`${done} of ${count} jobs done`);
@@ -193,7 +212,8 @@ async function runJobs(
       `Stopped. Jobs that are open go on without this process. To go on with them: ${context.next("job map --resume")}`,
     );
   }
-  return { results, problems, cost };
+  writeMap(folder, { ...state, jobs, isCollected });
+  return { problems, cost };
 }
 
 /** Why a job gave no results, and what to do. */

@@ -47,7 +47,7 @@ export const MAX_LABEL = 200;
 export function withPackageOptions(command: Command): Command {
   return command
     .option("--runtime <name>", `${runtimeNames} (default: by the file's name)`)
-    .option("--data <file...>", "files the program can read, as path or name=path")
+    .option("--data <file...>", "files and folders the program can read, as path or name=path")
     .option("--stdin <file>", "file for its standard input, as path or name=path")
     .option("--arg <text...>", "arguments for the program")
     .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
@@ -128,7 +128,9 @@ export async function request(
       `Providers take no program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s: choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
     );
   // `job request` knows no preview: its job is opened some time later.
-  await checkTerms(context, pkg, wishes, token, options.preview !== undefined);
+  for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
+    if (price !== undefined && options.preview === undefined)
+      output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
   if (runsHere) requireRoom(options, await requireResult(pkg, context.signal, seen));
   if (pkg.isRehearsal !== true) await checkTypedNumber(context, pkg);
   const requester = await requesterOf(context, { signs: true });

@@ -1,5 +1,13 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, MAX_TASKS, type Package, readProgramResult } from "@quorate/core";
+import {
+  FatalError,
+  isQuorateError,
+  MAX_OUTPUT_BYTES,
+  MAX_TASKS,
+  type Package,
+  readProgramResult,
+  type TaskResult,
+} from "@quorate/core";
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
@@ -13,13 +21,36 @@ import {
   type TriedTask,
 } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
-import { tryProgram } from "../preview.ts";
-import { formatDuration, parseWhole } from "../units.ts";
+import { tryProgram, withAdvice } from "../preview.ts";
+import { parseWhole } from "../units.ts";
 
 /** What a process takes before its first task, milliseconds. */
 const START_MS = 1_000;
 /** Failures that are looked at: many have the same cause. */
 const MOST_REASONS = 20;
+
+/** What to do about a task that reached a limit. */
+const LIMITS: Readonly<Record<string, string>> = {
+  FuelExhausted:
+    "It needs more than its share of the job's time, or never ends. Raise --wall-time, or lower --per-job.",
+  MemoryExceeded: "It needs more memory. Raise --memory.",
+  OutputExceeded: "It writes more than its share of the job's output. Raise --output, or lower --per-job.",
+};
+
+const limitOf = (result: TaskResult | undefined): string | undefined =>
+  result?.kind === "failed" ? LIMITS[result.cause] : undefined;
+
+/** A package with the limits of several jobs: tasks that are tried together get no less than they will in theirs. */
+function withLimitsOf(jobs: number, { manifest, files }: Package): Package {
+  const { fuel, wallTimeMs, outputBytes } = manifest.limits;
+  const limits = {
+    ...manifest.limits,
+    fuel: Math.min(Number.MAX_SAFE_INTEGER, Math.floor(fuel * jobs)),
+    wallTimeMs: Math.floor(wallTimeMs * jobs),
+    outputBytes: Math.min(MAX_OUTPUT_BYTES, Math.floor(outputBytes * jobs)),
+  };
+  return { manifest: { ...manifest, limits }, files };
+}
 
 /** Runs some of the tasks here. */
 async function tryTasks(
@@ -40,34 +71,37 @@ async function tryTasks(
  * @param context - Of the command.
  * @param pkg - Program and data.
  * @param work - All tasks.
+ * @param wanted - Numbers of those that are to be computed.
  * @param options - Most tasks of a job; whether anything runs here.
+ * @returns Tasks of a job, and how long it computes, if any ran here.
  * @throws FatalError `JOB_FAILED` when one of them fails
  */
 export async function planJobs(
   { output, signal }: Context,
   pkg: Package,
   work: Tasks,
+  wanted: readonly number[],
   options: { readonly perJob?: string; readonly preview?: boolean },
-): Promise<number> {
-  const { length } = work.tasks;
+): Promise<{ readonly perJob: number; readonly seconds?: number }> {
+  const tasks = wanted.map((number) => work.tasks[number] as MapTask);
   const most = options.perJob === undefined ? undefined : parseWhole(options.perJob, "--per-job", 1, MAX_TASKS);
-  if (options.preview === false) return Math.min(length, most ?? MOST_PER_JOB);
-  const numbers = sampleOf(work.tasks);
+  if (options.preview === false) return { perJob: Math.min(tasks.length, most ?? MOST_PER_JOB) };
+  const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${numberOf(numbers.length, "task")} here first`);
-  const { tried, usage } = await tryTasks(pkg, work, numbers, signal);
+  const jobs = Math.max(1, numbers.length / (most ?? MOST_PER_JOB));
+  const { tried, usage } = await tryTasks(withLimitsOf(jobs, pkg), work, numbers, signal);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.find(({ result }) => result.kind === "failed");
   if (failed !== undefined) {
+    const limit = limitOf(failed.result);
     throw new FatalError(
       "JOB_FAILED",
-      `The program fails for ${wordsOf(failed.number)}. Nothing was requested or paid. It said:\n${failed.said || "nothing"}\nTo run all tasks anyway, add --no-preview.`,
+      `The program fails for ${wordsOf(failed.number)}. ${limit === undefined ? "" : `${limit} `}Nothing was requested or paid.${withAdvice(failed.said)}\nTo run all tasks anyway, add --no-preview.`,
     );
   }
   for (const { number, result } of tried)
     if (result.kind === "ok") output.step(`${wordsOf(number)}: ${glance(result.output)}`);
-  const { perJob, seconds } = fitTasks({ ...pkg, tasks: work.tasks }, { tried: numbers.length, usage }, most);
-  output.step(`a job of ${numberOf(perJob, "task")} takes a computer like this one about ${formatDuration(seconds)}`);
-  return perJob;
+  return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, most);
 }
 
 /** A result in a line. */
@@ -81,24 +115,37 @@ function glance(result: Uint8Array): string {
 }
 
 /**
- * Why tasks failed: providers tell only that they did, so they are run here.
+ * Why tasks failed: providers tell only that they did, so those that reached no limit are run here.
  *
  * @param context - Of the command.
  * @param pkg - Program and data.
  * @param work - All tasks.
- * @param failed - Numbers of those that failed; the first ones are looked at.
- * @returns The last line that each said.
+ * @param results - Of all tasks; the first failures are looked at.
+ * @returns A line for each, by its number.
  */
 export async function reasonsOf(
   { signal, output }: Context,
   pkg: Package,
   work: Tasks,
-  failed: readonly number[],
+  results: readonly (TaskResult | undefined)[],
 ): Promise<ReadonlyMap<number, string>> {
-  if (failed.length === 0) return new Map();
+  const reasons = new Map<number, string>();
+  const unknown: number[] = [];
+  for (const [number, result] of results.entries()) {
+    const limit = limitOf(result);
+    if (limit !== undefined) reasons.set(number, limit);
+    else if (result?.kind === "failed" && unknown.length < MOST_REASONS) unknown.push(number);
+  }
+  if (unknown.length === 0) return reasons;
   output.progress("running what failed here, to see why");
-  const { tried } = await tryTasks(pkg, work, failed.slice(0, MOST_REASONS), signal);
-  return new Map(tried.map(({ number, said }) => [number, reasonIn(said)]));
+  try {
+    for (const { number, result, said } of (await tryTasks(pkg, work, unknown, signal)).tried)
+      if (result.kind === "failed" && limitOf(result) === undefined) reasons.set(number, reasonIn(said));
+  } catch (error) {
+    // The results are paid for, and are written without the reasons.
+    if (!isQuorateError(error, "JOB_FAILED")) throw error;
+  }
+  return reasons;
 }
 
 /** A number with its noun: `1 task`, `1,000 tasks`. */

@@ -65,6 +65,9 @@ test("a pattern in quotes stands for the files that it names, and a table is one
   mkdirSync(join(folder, "scans"));
   const names = ["scans/b.txt", "scans/a.txt", "scans/.hidden.txt", "scans/atxt"].map((name) => file(name, name));
   assert.deepEqual(findFiles<TaskOptions>({ each: join(folder, "scans/*.txt") }).eachFile, [names[1], names[0]]);
+  assert.equal(findFiles<TaskOptions>({ each: join(folder, "scans") }).eachFile?.length, 3);
+  for (const pattern of ["sc*/a.txt", "**/a.txt", "scans/**/a.tx?"])
+    assert.deepEqual(findFiles({ eachFile: [join(folder, pattern)] }).eachFile, [names[1]], pattern);
   const table = { each: file("what?.csv", "a\n1\n") };
   assert.equal(findFiles(table), table);
   assert.throws(() => findFiles({ each: join(folder, "scans/*.csv") }), { code: "USAGE_TASKS" });

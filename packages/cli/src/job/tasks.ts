@@ -1,8 +1,8 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { readFileSync, statSync } from "node:fs";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { rowsOfTable, type TaskRow, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
 import { readOfficeTable } from "@quorate/tables";
+import { filesIn, isFolder, isPattern, matching } from "../find-files.ts";
 
 export type TaskOptions = {
   readonly each?: string;
@@ -14,33 +14,36 @@ export type TaskOptions = {
 const MAX_TABLE_BYTES = 64 * 1_048_576;
 
 /**
- * Takes a pattern, such as `'scans/*.txt'`, for the files that it names: quotes keep it from the shell.
+ * Takes a folder, or a pattern such as `'scans/*.txt'`, for the files that it names.
  *
  * @param options - As typed.
  * @throws FatalError `USAGE_TASKS` when there is no such file
  */
 export function findFiles<T extends TaskOptions>(options: T): T {
   const { each, eachFile } = options;
-  if (each === undefined || eachFile !== undefined || !/[*?]/.test(basename(each)) || existsSync(each)) return options;
-  const name = basename(each)
-    .replaceAll(/[.+^$\\{}()|[\]]/g, "\\$&")
-    .replaceAll("*", ".*")
-    .replaceAll("?", ".");
-  const pattern = new RegExp(`^(?!\\.)${name}$`, "s");
-  const folder = dirname(each);
-  const found = existsSync(folder) ? readdirSync(folder).filter((file) => pattern.test(file)) : [];
-  if (found.length === 0) throw new FatalError("USAGE_TASKS", `There is no file ${each}.`);
-  return { ...options, each: undefined, eachFile: found.sort().map((file) => join(folder, file)) };
+  const isMany = (path: string): boolean => isPattern(path) || isFolder(path);
+  const filesOf = (path: string): readonly string[] => {
+    if (!isMany(path)) return [path];
+    const found = isFolder(path) ? filesIn(path) : matching(path).filter((file) => !isFolder(file));
+    if (found.length === 0) throw new FatalError("USAGE_TASKS", `No files were found for ${path}. Check the path.`);
+    return found;
+  };
+  if (eachFile !== undefined) return { ...options, eachFile: eachFile.flatMap(filesOf) };
+  return each !== undefined && isMany(each) ? { ...options, each: undefined, eachFile: filesOf(each) } : options;
 }
 
 /**
  * Reads the tasks of a command: the lines of a table, or files.
  *
  * @param options - As typed.
+ * @param warn - Is told of lines that become no task.
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
-export async function readTasks({ each, eachFile, arg = [] }: TaskOptions): Promise<Tasks> {
-  if (each !== undefined && eachFile === undefined) return tasksOfRows(await readRows(each), arg);
+export async function readTasks(
+  { each, eachFile, arg = [] }: TaskOptions,
+  warn: (text: string) => void = () => {},
+): Promise<Tasks> {
+  if (each !== undefined && eachFile === undefined) return tasksOfRows(await readRows(each, warn), arg);
   if (each === undefined && eachFile !== undefined)
     return tasksOfFiles(
       eachFile.map((name) => ({ name, bytes: readFile(name) })),
@@ -52,7 +55,7 @@ export async function readTasks({ each, eachFile, arg = [] }: TaskOptions): Prom
   );
 }
 
-async function readRows(path: string): Promise<readonly TaskRow[]> {
+async function readRows(path: string, warn: (text: string) => void): Promise<readonly TaskRow[]> {
   const refuse = (why: string, cause?: unknown): FatalError => new FatalError("USAGE_TASKS", why, { cause });
   // Standard input has no size before it's read.
   const bytes = sizeOf(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
@@ -61,6 +64,7 @@ async function readRows(path: string): Promise<readonly TaskRow[]> {
   const table = await readOfficeTable(path, bytes).catch((error: unknown) => {
     throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, error) : error;
   });
+  for (const { line, why } of table.leftOut) warn(`Line ${line} of ${path} is left out: ${why}.`);
   return rowsOfTable(path, table);
 }
 

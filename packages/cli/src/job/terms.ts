@@ -110,6 +110,7 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
  * @param wishes - What is asked of providers.
  * @param token - Of the amounts.
  * @param opensNow - Whether offers are waited for at once: then there's nothing to go on for.
+ * @returns Who would take it and for how much, as far as relays tell.
  * @throws FatalError `TERMS_NOT_TAKEN`
  */
 export async function checkTerms(
@@ -118,16 +119,18 @@ export async function checkTerms(
   wishes: JobWishes,
   token: Token,
   opensNow: boolean,
-): Promise<void> {
+): Promise<readonly TermsAnswer[]> {
   const comparison = await askTerms(context, pkg, wishes);
   const problem = comparison && termsProblem(comparison, token);
-  if (problem === undefined) return;
+  const takers = comparison?.takers ?? [];
+  if (problem === undefined) return takers;
   if (opensNow)
     throw new FatalError(
       "TERMS_NOT_TAKEN",
       `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,
     );
   context.output.warn(`Too few providers would take this job: ${problem}. The request is published all the same.`);
+  return takers;
 }
 
 /**

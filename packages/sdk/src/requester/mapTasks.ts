@@ -1,6 +1,7 @@
 import { type Hex, Mutex, readTaskResults, type TaskResult } from "@quorate/core";
 import { getBlockHead } from "../internal/head.ts";
 import { type MapTask, packageOfTasks } from "../tasks/packageOfTasks.ts";
+import { MOST_PER_JOB } from "../tasks/trial.ts";
 import type { Selection } from "../trust/selectOffers.ts";
 import type { JobWishes } from "./buildRequest.ts";
 import { collectOffers } from "./collectOffers.ts";
@@ -17,8 +18,8 @@ import { watchJob } from "./watchJob.ts";
 /** Parameters of `Requester.map`. */
 export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {
   readonly tasks: readonly MapTask[];
-  /** Tasks of one job; the limits of the manifest are those of all of them together. */
-  readonly perJob: number;
+  /** Tasks of one job; the limits of the manifest are those of all of them together. Default 100. */
+  readonly perJob?: number;
   /** For each job. */
   readonly wishes: JobWishes;
   /** For people; stays in the key store. */
@@ -82,7 +83,7 @@ export async function* mapTasks(
   parameters: MapParameters,
   options: Options,
 ): AsyncGenerator<MappedJob, void, undefined> {
-  const { tasks, perJob, jobs = new Map(), done: had = new Set() } = parameters;
+  const { tasks, perJob = MOST_PER_JOB, jobs = new Map(), done: had = new Set() } = parameters;
   const { signal, atOnce = 8 } = options;
   const numbers = Array.from({ length: Math.ceil(tasks.length / perJob) }, (_, number) => number);
   const waiting = numbers.filter((number) => !had.has(number));
@@ -189,7 +190,7 @@ async function openNext(
 
 async function prepare(
   context: RequesterContext,
-  { shared, tasks, perJob, ...parts }: MapParameters,
+  { shared, tasks, perJob = MOST_PER_JOB, ...parts }: MapParameters,
   number: number,
 ): Promise<PreparedPackage> {
   const pkg = packageOfTasks(parts, tasks.slice(number * perJob, (number + 1) * perJob));

@@ -1,5 +1,6 @@
 import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
+import { failureWords } from "../internal/failureWords.ts";
 import type { TaskRow } from "./readTasks.ts";
 
 /** Longer texts are files beside the table, unless told. */
@@ -45,10 +46,7 @@ export function taskTable(
   const isObjects = results.every((result, index) => result?.kind !== "ok" || objects[index] !== undefined);
   const cells = results.map((result, index): TaskRow => {
     if (result === undefined) return { problem: "not computed" };
-    if (result.kind === "failed") {
-      const cause = result.cause === "NonZeroExit" ? `exit code ${result.exitCode}` : result.cause;
-      return { problem: reasons.get(index) || cause };
-    }
+    if (result.kind === "failed") return { problem: reasons.get(index) || failureWords(result.cause, result.exitCode) };
     const object = objects[index];
     if (isObjects && object !== undefined) return object;
     const text = textOf(result.output)?.trimEnd();
@@ -58,8 +56,8 @@ export function taskTable(
     files.set(name, result.output);
     return { result: name };
   });
-  const failed = rows.filter((_, index) => cells[index]?.problem !== undefined);
-  const lines = rows.map((row, index) => ({ ...row, ...cells[index], ...folders[index] }));
+  const failed = rows.filter((_, index) => results[index]?.kind !== "ok");
+  const lines = beside(beside(rows, cells), folders);
   return {
     columns: columnsOf(lines),
     lines,
@@ -67,6 +65,23 @@ export function taskTable(
     failed: failed.length === 0 ? undefined : toCsv(failed),
     files,
   };
+}
+
+/** Adds cells to lines. A column that would replace what stands there gets another name. */
+function beside(lines: readonly TaskRow[], added: readonly (TaskRow | undefined)[]): readonly TaskRow[] {
+  const entries = lines.map((_, index) => Object.entries(added[index] ?? {}));
+  const clashes = new Set(
+    lines.flatMap((line, index) =>
+      (entries[index] ?? []).flatMap(([name, text]) =>
+        Object.hasOwn(line, name) && line[name] !== text ? [name] : [],
+      ),
+    ),
+  );
+  const nameOf = (name: string): string => (clashes.has(name) ? `${name} (result)` : name);
+  return lines.map((line, index) => ({
+    ...line,
+    ...Object.fromEntries((entries[index] ?? []).map(([name, text]) => [nameOf(name), text])),
+  }));
 }
 
 function textOf(bytes: Uint8Array): string | undefined {
@@ -77,11 +92,18 @@ function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** Texts and numbers of JSON, and what Python writes among them for numbers that aren't finite. */
+const VALUES = /"(?:[^"\\]|\\.)*"|-?(?:\d[\d.eE+-]*|Infinity)|NaN/g;
+
 /** The members of a JSON object, if all of them fit into cells. */
 function objectIn(result: TaskResult | undefined): TaskRow | undefined {
   if (result?.kind !== "ok" || result.output[0] !== 0x7b) return undefined;
   try {
-    const entries = Object.entries(JSON.parse(new TextDecoder().decode(result.output)));
+    // As texts, long numbers keep every digit.
+    const json = fromUtf8(result.output).replace(VALUES, (value) =>
+      /^-?(\d{16}|[IN])/.test(value) ? `"${value}"` : value,
+    );
+    const entries = Object.entries(JSON.parse(json));
     if (entries.some(([, value]) => typeof value === "object" && value !== null)) return undefined;
     return Object.fromEntries(entries.map(([name, value]) => [name, value === null ? "" : String(value)]));
   } catch {

@@ -25,12 +25,15 @@ export type TriedTask = {
 };
 
 /**
- * Numbers of tasks that stand for all of them: the first, one in the middle, the last.
+ * Numbers of tasks that stand for all of them: the first, the last, and between them the one with the most data, or the middle one.
  *
  * @param tasks All tasks.
  */
 export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
-  return [...new Set([0, Math.floor(tasks.length / 2), tasks.length - 1])];
+  const sizes = tasks.slice(0, -1).map((task) => sizeOf(filesOf(task.files ?? {})));
+  const middle = Math.floor(tasks.length / 2);
+  const largest = sizes.reduce((best, size, at) => (at > 0 && size > (sizes[best] ?? 0) ? at : best), middle);
+  return [...new Set([0, largest, tasks.length - 1])];
 }
 
 /**
@@ -72,7 +75,7 @@ export function fitTasks(
   const share = (limit: number, used: number): number => Math.floor((limit * tried) / (RESERVE * Math.max(1, used)));
   const own = ownFiles({ manifest, files }).map((name) => [name, files.get(name) as Uint8Array] as const);
   const common = sizeOf(new Map(own));
-  const largest = Math.max(1, ...tasks.map((task) => sizeOf(filesOf(task.files ?? {}))));
+  const largest = tasks.reduce((most, task) => Math.max(most, sizeOf(filesOf(task.files ?? {}))), 1);
   const perJob = Math.min(
     ...[tasks.length, most, share(fuel, usage.fuel), share(wallTimeMs, elapsedMs)],
     ...[share(outputBytes, usage.outputBytes), Math.floor((MAX_PACKAGE_BYTES / 2 - common) / largest)],
@@ -97,11 +100,12 @@ export function isOver(error: unknown): boolean {
 }
 
 /**
- * The line that says why a program failed: Python names the error last, JavaScript first.
+ * The line that says why a program failed: the last one that is no part of a list of calls.
  *
  * @param said What it said.
  */
 export function reasonIn(said: string): string {
   const lines = said.split("\n").filter((line) => line.trim() !== "");
-  return (lines[0]?.startsWith("Uncaught ") ? lines[0] : lines.at(-1)) ?? "";
+  const thrown = lines.find((line) => line.startsWith("Uncaught "));
+  return thrown ?? lines.findLast((line) => !/^(\s|stack traceback:|note: )/.test(line)) ?? lines.at(-1) ?? "";
 }

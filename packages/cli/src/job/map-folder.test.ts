@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { tasksOfRows } from "@quorate/sdk/tasks";
+import { testAddress, testHash } from "@quorate/testkit";
+import { forecast } from "./forecast.ts";
+import { keepResult, readKept, readMap, writeMap } from "./map-folder.ts";
+
+test("a retry keeps what was paid for, leaves no job behind, and puts no result beside another line", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-map-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const own = { chainId: 1, market: testAddress(1), work: "mended" };
+  assert.throws(() => readMap(folder, own, true), /no earlier run/);
+  const earlier = { ...own, work: "first", perJob: 2, jobs: new Map([[0, testHash(1)]]) };
+  writeMap(folder, earlier);
+  assert.throws(() => readMap(folder, own, true), /Finish it first/);
+  writeMap(folder, { ...earlier, isCollected: true });
+  assert.throws(() => readMap(folder, own, false), /add --retry/);
+  assert.equal(readMap(folder, own, true), undefined);
+  writeMap(folder, { ...earlier, ...own, only: [0] });
+  assert.deepEqual(readMap(folder, own, true)?.only, [0]);
+
+  const tasks = (...sides: string[]) => tasksOfRows(sides.map((side) => ({ side })));
+  const nine = { kind: "ok", output: Buffer.from("9") } as const;
+  keepResult(folder, tasks("two", "3"), 0, { kind: "failed", cause: "Trap", exitCode: 0 });
+  keepResult(folder, tasks("two", "3"), 1, nine);
+  assert.deepEqual(readKept(folder, tasks("2", "3", "4")), [undefined, nine, undefined]);
+  for (const other of [tasks("2"), tasks("3", "2")])
+    assert.throws(() => readKept(folder, other), /Task 2 has a result/);
+});
+
+test("price and time of all jobs are told beforehand", () => {
+  const wishes = { token: testAddress(1), priceCeiling: 200n, seats: 3 };
+  const takers = [80n, 90n, 100n, 110n, 120n].map((price) => ({ price }));
+  const told = forecast({ jobs: 10, seconds: 7 }, wishes, takers, { format: String });
+  assert.match(told, /about 42 ?s, .* You pay about 3100, and at most 6100\./);
+  assert.match(forecast({ jobs: 10 }, wishes, [], { format: String }), /^You pay at most 6100\./);
+});

@@ -1,0 +1,19 @@
+import type { FailureCause } from "@quorate/core";
+
+const WORDS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, string>> = {
+  Trap: "it crashed",
+  FuelExhausted: "it needs more time, or never ends",
+  MemoryExceeded: "it needs more memory",
+  OutputExceeded: "it writes more than its limit",
+  ProgramInvalid: "it can't be loaded",
+};
+
+/**
+ * Why a program failed, for people.
+ *
+ * @param cause Name of the cause.
+ * @param exitCode With which it ended by itself.
+ */
+export function failureWords(cause: keyof typeof FailureCause, exitCode: number): string {
+  return cause === "NonZeroExit" ? `exit code ${exitCode}` : WORDS[cause];
+}
