@@ -1,17 +1,26 @@
 import { ownFiles, type Package } from "@quorate/core";
 
 /**
- * What a script may compute otherwise than at home, without a word: all providers would agree on it.
+ * What works differently than at home, where the script's own run wouldn't tell why.
  *
  * @param pkg - Manifest and files.
  */
 export function cautionsOf(pkg: Package): readonly string[] {
-  const scripts = ownFiles(pkg)
-    .filter((name) => name.endsWith(".py"))
-    .map((name) => new TextDecoder().decode(pkg.files.get(name)));
+  const textOf = (ending: RegExp): string =>
+    ownFiles(pkg)
+      .filter((name) => ending.test(name))
+      .map((name) => new TextDecoder().decode(pkg.files.get(name)))
+      .join("\n");
+  const python = textOf(/\.py$/);
+  const cautions: string[] = [];
   // Whoever names the type knows of it.
-  if (!scripts.some((text) => /\bnumpy\b/.test(text)) || scripts.some((text) => /\bu?int64\b/.test(text))) return [];
-  return [
-    'numpy\'s own whole numbers have 32 bits here, and wrap around above 2,147,483,647. Write dtype="int64" where that could happen.',
-  ];
+  if (/\bnumpy\b/.test(python) && !/\bu?int64\b/.test(python))
+    cautions.push(
+      'numpy\'s own whole numbers have 32 bits here, and wrap around above 2,147,483,647. Write dtype="int64" where that could happen.',
+    );
+  if (python.includes("\0"))
+    cautions.push("A script seems to be saved as UTF-16, which Python can't read. Save it as UTF-8.");
+  if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
+    cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
+  return cautions;
 }

@@ -41,7 +41,14 @@ export function normalPapers(papers: Papers): Papers {
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
   if (names.some((name) => papers[name].length > MOST_CHARACTERS[name])) refuse("have a part that is too long");
   if (parts.some((part) => GARBLED.test(part))) refuse("have letters that were garbled when a file was saved");
-  const name = papers.name.normalize("NFC").toUpperCase().normalize("NFC").trim().replace(/\s+/gu, " ");
+  // Persian keeps letters of one word apart by a sign without width.
+  const name = papers.name
+    .replace(/(?<=\p{Script=Arabic})\u200c(?=\p{Script=Arabic})/gu, "")
+    .normalize("NFC")
+    .toUpperCase()
+    .normalize("NFC")
+    .trim()
+    .replace(/\s+/gu, " ");
   const documentNumber = papers.documentNumber
     .normalize("NFC")
     .toUpperCase()

@@ -32,6 +32,22 @@ zlib __main__ ['a', 'b']
   );
 });
 
+test("what a script leaves open is written, through every layer", async () => {
+  const script = `
+import csv, gzip, sys
+table = csv.writer(open("table.csv", "w", newline=""))
+table.writerow(["left", "open"])
+packed = gzip.open("packed.gz", "wt", compresslevel=0)
+packed.write("packed too")
+class Loud:
+    def write(self, text): sys.__stdout__.write(text.upper())
+sys.stdout = Loud()
+print("printed")
+`;
+  const result = await output(script);
+  for (const text of ["left,open\r\n", "packed too", "PRINTED\n"]) assert.ok(result.includes(text), text);
+});
+
 test("an error names the author's lines alone", async () => {
   assert.equal(
     await failure("import json\n\ndef read(text):\n    return json.loads(text)\n\nread('{')\n"),

@@ -121,7 +121,7 @@ ${licenses.join("\n\n")}
 /** What the engine adds to the language: a function of the prelude's bridge. */
 export const PLATFORM: string = ${JSON.stringify(`${bundle('export { install } from "./index.ts";')}.install`)};
 /** What the newest engine adds to that, in the same way. */
-export const LANGUAGES: string = ${JSON.stringify(`${bundle('export { addLanguages } from "./languages.ts";')}.addLanguages`)};
+export const ADDITIONS: string = ${JSON.stringify(`${bundle('export { extend } from "./additions.ts";')}.extend`)};
 /** Libraries that programs load when they use them, by name. */
 export const LIBRARIES: Readonly<Record<string, string>> = ${JSON.stringify(Object.fromEntries(sources), undefined, 2)};
 `;

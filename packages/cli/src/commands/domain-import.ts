@@ -259,6 +259,7 @@ function sourceOf(path: string, options: ImportOptions): ImportSource {
 
 function formatOf(path: string): (typeof FORMATS)[number] {
   if (/^postgres(ql)?:\/\//.test(path)) return "postgres";
+  if (/\.(json[lc]?|ndjson)$/i.test(path)) return "json";
   const start = Buffer.alloc(64);
   try {
     const file = openSync(path, "r");

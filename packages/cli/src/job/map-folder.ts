@@ -73,12 +73,12 @@ export function readMap(
   }
   const { work, chainId, market, perJob, jobs, only, isCollected } = state;
   if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
-    if (isRetry && isCollected === true) return undefined;
-    if (isRetry)
+    if (isCollected !== true && Object.keys(jobs).length > 0)
       throw new FatalError(
         "USAGE_TASKS",
-        `The earlier run in ${folder} has jobs whose results aren't here yet. Nothing was paid. Finish it first, with the same command, program and data as before.`,
+        `The run in ${folder} isn't finished, and you may have paid for jobs of it. Its program, data, tasks, limits or network have changed since. Finish it first: put them back as they were, and run the same command. With another --out, you pay for every task again.`,
       );
+    if (isRetry) return undefined;
     throw new FatalError(
       "USAGE_TASKS",
       `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. Name a new folder with --out, or add --retry to keep these results and run the failed tasks.`,
@@ -109,9 +109,18 @@ export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   writeWhole(fileIn(folder), `${JSON.stringify(json, null, 2)}\n`);
 }
 
+/** A package without what updates of Quorate changed in it, so that a run goes on after one. */
+function asFirstHashed({ manifest, files }: Package): Package {
+  if (manifest.engine.name === "quickjs") return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
+  const { "python-start": start, ...shared } = manifest.shared ?? {};
+  if (start === undefined) return { manifest, files };
+  const others = [...files].filter(([name]) => name !== "python-start");
+  return { manifest: { ...manifest, shared, args: manifest.args.slice(1) }, files: new Map(others) };
+}
+
 /** Tells whether a later run is for the same: program, data and tasks. */
 export function hashWork(pkg: Package, { tasks }: Tasks): string {
-  const hash = createHash("sha256").update(encodePackage(pkg));
+  const hash = createHash("sha256").update(encodePackage(asFirstHashed(pkg)));
   for (const { args, files = {} } of tasks) {
     hash.update(JSON.stringify(args));
     for (const [name, content] of Object.entries(files)) {

@@ -34,7 +34,9 @@ export const described: readonly Runtime[] = [
       ".py"
     ],
     "program": "python-3.11.2.wasm",
-    "args": [],
+    "args": [
+      "/python-start"
+    ],
     "env": {},
     "limits": {
       "memoryBytes": 536870912
@@ -44,6 +46,11 @@ export const described: readonly Runtime[] = [
         "sha256": "7b784eca0d854aa8df27715cad00300f420d5e015cfb889634f66c4fbcde58cb",
         "cid": "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y",
         "bytes": 16377291
+      },
+      "python-start": {
+        "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
+        "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
+        "bytes": 1294
       }
     }
   },
@@ -60,7 +67,9 @@ export const described: readonly Runtime[] = [
       "pandas"
     ],
     "program": "python-pandas-1.5.3.wasm",
-    "args": [],
+    "args": [
+      "/python-start"
+    ],
     "env": {},
     "limits": {
       "memoryBytes": 536870912
@@ -70,6 +79,11 @@ export const described: readonly Runtime[] = [
         "sha256": "111bce86984f01602af8085a5416bae85a2522fc255523c0b406dac7db059102",
         "cid": "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e",
         "bytes": 51214317
+      },
+      "python-start": {
+        "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
+        "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
+        "bytes": 1294
       }
     }
   },
@@ -123,7 +137,9 @@ export const described: readonly Runtime[] = [
 export const locations: Readonly<Record<string, () => URL>> = {
   "lua/lua-5.4.4.wasm": () => new URL("../../runtimes/lua/lua-5.4.4.wasm.br", import.meta.url),
   "python/python-3.11.2.wasm": () => new URL("../../runtimes/python/python-3.11.2.wasm.br", import.meta.url),
+  "python/python-start": () => new URL("../../runtimes/python/python-start.br", import.meta.url),
   "python-pandas/python-pandas-1.5.3.wasm": () => new URL("../../runtimes/python-pandas/python-pandas-1.5.3.wasm.br", import.meta.url),
+  "python-pandas/python-start": () => new URL("../../runtimes/python-pandas/python-start.br", import.meta.url),
   "ruby/ruby-3.4.1.wasm": () => new URL("../../runtimes/ruby/ruby-3.4.1.wasm.br", import.meta.url),
   "sqlite/sqlite-3.40.1.wasm": () => new URL("../../runtimes/sqlite/sqlite-3.40.1.wasm.br", import.meta.url),
 };

@@ -117,6 +117,9 @@ function columnsOf(rows: readonly TaskRow[]): readonly string[] {
 
 function toCsv(rows: readonly TaskRow[]): string {
   const columns = columnsOf(rows);
-  const lines = [columns, ...rows.map((row) => columns.map((name) => row[name] ?? ""))];
+  const lines = [
+    columns,
+    ...rows.map((row) => columns.map((name) => (Object.hasOwn(row, name) ? (row[name] as string) : ""))),
+  ];
   return writeForSpreadsheets(lines);
 }

@@ -65,7 +65,8 @@ const WITH_EXPONENT = /^([+-]?\d)(?:[.,](\d+))?E([+-]?\d{1,2})$/i;
  * @returns Undefined for an empty cell.
  */
 export function numberIn(row: Row, column: string, mark: "." | "," | undefined): NumberReadings | undefined {
-  const text = textIn(row, column);
+  // East Asian keyboards write digits and signs in a wide form.
+  const text = textIn(row, column)?.replace(/[\uff0b-\uff19]/g, (sign) => sign.normalize("NFKC"));
   if (text === undefined) return undefined;
   const isExact = row.numbers?.has(column) === true;
   const [, first = "", digits = "", exponent] = WITH_EXPONENT.exec(text) ?? [];

@@ -1,19 +1,21 @@
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
-import { isSameColumn, MAX_ROW_LENGTH, type OpenText, openText, TableProblem } from "@quorate/tables";
+import { isSameColumn, MAX_ROW_LENGTH, type OpenText, openText, type RawRow, TableProblem } from "@quorate/tables";
 import type { Token } from "stream-json/core/parser.js";
 import { parser } from "stream-json/parser.js";
 import { streamValues } from "stream-json/streamers/stream-values.js";
 import { withParser } from "stream-json/utils/with-parser.js";
 import { type Row, rowOf, SourceNumber } from "./row.ts";
 import type { ImportSource } from "./source.ts";
-import { type Habits, refuseDoubts, spelledAs } from "./table.ts";
+import { type Habits, lookThrough, refuseDoubts, spelledAs } from "./table.ts";
 
 type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?: Habits };
 
 type Step = ReturnType<typeof streamValues>;
 
 const OPTIONS = { numberAsString: true, packKeys: true, jsonStreaming: true } as const;
+/** Objects that tell how numbers and dates in texts are written. A later one that contradicts them is refused. */
+const FIRST_OBJECTS = 1_000;
 /** What a step of the parser's chain gives when it has nothing. */
 const NOTHING = Symbol.for("object-stream.none");
 
@@ -23,7 +25,21 @@ const NOTHING = Symbol.for("object-stream.none");
  * @param source File, and what is known of it.
  * @throws TableProblem in words that hold nothing of a row.
  */
-export async function* readJson({ path, encoding, list: said, habits = {} }: JsonSource): AsyncGenerator<Row, void> {
+export async function* readJson(source: JsonSource): AsyncGenerator<Row, void> {
+  const { columns: names = [], dates } = source.habits ?? {};
+  const first: RawRow[] = [];
+  for await (const { line, values, numbers } of readObjects(source)) {
+    const typed = names.map((name) => numbers?.has(name) === true);
+    if (
+      first.push({ line, cells: names.map((name) => values.get(name)?.slice(0, 200) ?? ""), typed }) === FIRST_OBJECTS
+    )
+      break;
+  }
+  const { notation } = await lookThrough({ names, rows: () => [first] }, { dates });
+  for await (const row of readObjects(source)) yield { ...row, notation };
+}
+
+async function* readObjects({ path, encoding, list: said, habits = {} }: JsonSource): AsyncGenerator<Row, void> {
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
   let text = await openText(bytes, encoding);
   if (text.doubts.length > 0 && habits.encoding !== undefined) text = await openText(bytes, habits.encoding);

@@ -35,7 +35,7 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
 }
 
 /** What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's may differ. */
-export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet"> & {
+export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet" | "dates"> & {
   /** Columns that it names, the subject's first. */
   readonly columns?: readonly string[];
 };
@@ -49,7 +49,7 @@ export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet"> & {
 export function withHabits(source: ImportSource, mapping: ImportMapping): ImportSource {
   const { encoding, delimiter, sheet, dates, header, list } = mapping;
   const { needed, values } = columnsOf(mapping);
-  const habits: Habits = { encoding, delimiter, sheet, columns: [...needed, ...values] };
+  const habits: Habits = { encoding, delimiter, sheet, dates, columns: [...needed, ...values] };
   if (source.format === "json") return { ...source, list: source.list ?? list, habits } as ImportSource;
   if (source.format !== "csv") return source;
   return { ...source, header: source.header ?? header, dates: source.dates ?? dates, habits } as ImportSource;
@@ -145,7 +145,7 @@ function namesOf({ names }: OpenTable): readonly string[] {
  * @param said What is known.
  */
 export async function lookThrough(
-  table: OpenTable,
+  table: Pick<OpenTable, "names"> & { rows(): AsyncIterable<readonly RawRow[]> | Iterable<readonly RawRow[]> },
   said: Pick<TableSource, "decimal" | "dates">,
 ): Promise<{ readonly notation: Notation; readonly found: ReturnType<ReturnType<typeof createEvidence>["end"]> }> {
   const evidence = createEvidence(table.names);

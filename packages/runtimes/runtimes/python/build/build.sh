@@ -77,4 +77,5 @@ start python-linked.wasm python/python-3.11.2.wasm start
 cp "$here/_packages.py" packages
 node "$here/modules.ts" join pandas-linked.wasm packages pandas-joined.wasm modules
 start pandas-joined.wasm python-pandas/python-pandas-1.5.3.wasm start packages
+for name in python python-pandas; do cp "$here/start.py" "$here/../../$name/python-start"; done
 node "$here/../../../scripts/generate.ts"

@@ -100,6 +100,15 @@ test("texts are sorted, phrases made and code pages read as in Node", async () =
   assert.deepEqual(await value('["a".localeCompare("B") > 0]', { version: "0.32.0+4" }), [true]);
 });
 
+test("a program ends with the code that it leaves in process.exitCode", async () => {
+  for (const end of ["", "process.exit()"]) {
+    const result = await runPackage(
+      quickjsPackage(`print("half"); setTimeout(() => { process.exitCode = 2; ${end} })`),
+    );
+    assert.equal(result.kind === "failed" && result.exitCode, 2);
+  }
+});
+
 test("files are written with the names of Quorate and of Node", async () => {
   const source = `
     import { readFileSync, writeFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 import type { Engine } from "@quorate/core";
-import { LANGUAGES, PLATFORM } from "../../generated/platform.ts";
+import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
 import { hasLanguages, isBare, isEarlier } from "../engines.ts";
 import { Operation } from "./operations.ts";
 
@@ -118,7 +118,8 @@ const PLATFORM_PRELUDE = textOf(WITH_PLATFORM);
 const PRELUDE = textOf({
   ...WITH_PLATFORM,
   more: `${WITH_PLATFORM.more}
-  ${LANGUAGES}({ ask: asking.ask, bytesOf: (data) => (isView(data) ? bytesOf(data) : new Bytes(data)) });`,
+  const end = ${ADDITIONS}({ ask: asking.ask, quorate, bytesOf: (data) => (isView(data) ? bytesOf(data) : new Bytes(data)) });`,
+  result: "{ run, flush: () => { flush(); end(); }, describe, tick: platform.tick }",
 });
 
 function textOf({ definitions, bytesOfData, known, names, files, more, exported, result }: Version): string {

@@ -4,7 +4,7 @@ import type { Options } from "./locale.ts";
 
 /**
  * Adds the rest of `Intl`, sorting as in a dictionary, and the code pages of other alphabets; each is loaded when a program first uses
- * it. It stands apart from `install`, whose every byte counts for the answers of the engine before.
+ * it.
  *
  * @param bridge Of the prelude.
  */
