@@ -111,7 +111,8 @@ export function writeMap(folder: string, { jobs, ...state }: MapState): void {
 
 /** A package without what updates of Quorate changed in it, so that a run goes on after one. */
 function asFirstHashed({ manifest, files }: Package): Package {
-  if (manifest.engine.name === "quickjs") return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
+  if (manifest.engine.name === "quickjs")
+    return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
   const { "python-start": start, ...shared } = manifest.shared ?? {};
   if (start === undefined) return { manifest, files };
   const others = [...files].filter(([name]) => name !== "python-start");

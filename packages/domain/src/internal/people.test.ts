@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
+import { leafOf, personOf, type Subject, subjectFromSecret, subjectIdOf } from "@quorate/proofs";
 import { assertCode } from "@quorate/testkit";
 import type { ImportReport } from "../index.ts";
-import { day, mapping, papers, startS, World } from "../testing/world.ts";
+import { day, income, mapping, papers, startS, World } from "../testing/world.ts";
 import { domainStatus, importRecords, registerSubject, renameSubject } from "./offline.ts";
 
 const [from, until] = [day(startS - 86_400 * 30), day(startS + 86_400 * 30)];
@@ -61,6 +61,25 @@ describe("what happens to people", () => {
     const now = { ...papers, name: "Ada Byron", documentNumber: "Z10" };
     assert.equal((await world.speak("enrol", { code, nk: again.nk, papers: now }, again)).kind, "enrolled");
     assert.deepEqual(await valuesOf(world, again), [5_200_000n]);
+  });
+
+  it("a new name and a raise in one row give a record that the person's own key confirms", async () => {
+    using world = await World.start();
+    const { dataDir, account, subject } = world;
+    const married = { ...papers, name: "Ada King" };
+    const source = { format: "json", path: join(dataDir, "rows.json") } as const;
+    writeFileSync(
+      source.path,
+      JSON.stringify([{ employee: "E1", income: 60_000, from, until, budget: 3, ...married }]),
+    );
+    const columns = Object.fromEntries(Object.keys(papers).map((column) => [column, { column }]));
+    await offline(world, () =>
+      importRecords({ dataDir, account, source, mapping: { ...mapping, papers: columns }, mode: "correct" }),
+    );
+    const [shown] = (await world.records()).records;
+    assert.ok(shown !== undefined);
+    const owner = { subjectId: subjectIdOf(subject.publicKey, personOf(married)), nk: subject.nk };
+    assert.equal(shown.leaf, leafOf({ ...shown, kind: "attribute", attribute: income, value: 6_000_000n }, owner));
   });
 
   it("a mistyped reference is corrected, and the person notices nothing", async () => {

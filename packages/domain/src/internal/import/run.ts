@@ -96,7 +96,8 @@ const referencesIn = (typed: readonly string[] = []): ReadonlySet<string> =>
 type Staged = MappedRow & {
   /** Leaves of the records, where the subject had enrolled. */
   readonly leaves: readonly (bigint | undefined)[];
-  /** Key for which they were computed. */
+  /** Key and papers for which they were computed. */
+  readonly subjectId: bigint | undefined;
   readonly nk: bigint | undefined;
 };
 
@@ -178,6 +179,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       chunk.push({
         ...mapped,
         leaves: mapped.records.map((body) => leafOfBody(dataset.definition, body, keys)),
+        subjectId: keys?.subjectId,
         nk: keys?.nk,
       });
       if (chunk.length >= STAGE_ROWS) await flush();
@@ -260,7 +262,7 @@ function takeOver(
     ...(similar.length === 0 ? {} : { similar }),
   };
 
-  function takeRow({ reference, papers, records: bodies, leaves, nk }: Staged): void {
+  function takeRow({ reference, papers, records: bodies, leaves, subjectId, nk }: Staged): void {
     const before = mode === "correct" && papers !== undefined ? subjects.byReference(reference) : undefined;
     const isCorrection = before !== undefined && before.id <= named.lastPerson && !named.people.has(before.id);
     const { subject, hasNewPapers, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
@@ -276,7 +278,7 @@ function takeOver(
     if (changes.length > 0) changed.push({ reference, parts: changes });
     if (hasNewPapers) records.rekey(readDatasets(db), subject);
     if (isCutOff) toEnrol.push(reference);
-    const isSameKey = subject.keys?.nk === nk;
+    const isSameKey = subject.keys?.nk === nk && subject.keys?.subjectId === subjectId;
     bodies.forEach((body, n) => {
       takeRecord(subject, body, isSameKey ? leaves[n] : undefined);
     });
