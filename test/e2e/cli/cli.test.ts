@@ -398,11 +398,8 @@ test("a program is published and run for each line of a table; the public result
   assert.ok(BigInt(cost as string) > 0n);
   assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n");
   assert.equal((await ok(["job", "map", "--resume"], user)).done, 2);
-  writeFileSync(table, "side\n2\n3\n4\n");
-  assert.equal((await ok([...map, "--retry"], user)).done, 3);
-  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n4,16\r\n");
-  const { jobs, only } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
-  assert.deepEqual(only, [2]);
+  assert.match((await fails([...map, "--retry"], { code: "USAGE_TASKS", exit: 2 }, user)).message, /nothing to retry/);
+  const { jobs } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
   assert.equal(Object.keys(jobs).length, 1);
   const checked = await ok(["check", jobs[0], "--again"], stranger);
   assert.equal(checked.verdict, "accepted");

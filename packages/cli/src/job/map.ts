@@ -62,7 +62,12 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const { chainId, market } = context.network().network;
     const isRetry = options.retry === true;
     // Fewer tasks in a job have more time each, so that's another try even of the same program.
-    const own = { chainId, market, token: token.address, work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : "") };
+    const own = {
+      chainId,
+      market,
+      token: token.address,
+      work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : ""),
+    };
     let state = readMap(folder, own, isRetry);
     if (state === undefined && !isRetry) forgetResults(folder);
     const results: (TaskResult | undefined)[] = isRetry ? readKept(folder, work) : work.tasks.map(() => undefined);
