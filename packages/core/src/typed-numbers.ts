@@ -135,10 +135,15 @@ export function isSameUnit(typed: string, unit: string): boolean {
   return signs.some((sign) => sign !== undefined && (sign === typed || typed.toUpperCase() === unit.toUpperCase()));
 }
 
+/** An import asks for each of its rows. */
+const knownSigns = new Map<string, string | undefined>();
+
 /** Undefined where the letters aren't the code of a currency with a sign. */
 function signOf(code: string): string | undefined {
   if (!/^[A-Z]{3}$/.test(code)) return undefined;
+  if (knownSigns.has(code)) return knownSigns.get(code);
   const format = new Intl.NumberFormat("en", { style: "currency", currency: code, currencyDisplay: "narrowSymbol" });
   const sign = format.formatToParts(0).find(({ type }) => type === "currency")?.value;
-  return sign === code ? undefined : sign;
+  knownSigns.set(code, sign === code ? undefined : sign);
+  return knownSigns.get(code);
 }

@@ -4,7 +4,7 @@ import { findLayout, type Layout } from "./internal/layout.ts";
 import { openSheet } from "./internal/sheetSource.ts";
 import type { Bytes, Source } from "./internal/source.ts";
 import { type RawRow, TableProblem } from "./internal/splitCsv.ts";
-import type { Doubt, LeftOut, ReadOptions, Understood } from "./types.ts";
+import type { Aside, Doubt, LeftOut, ReadOptions, Understood } from "./types.ts";
 
 /** A table whose columns are known, and whose rows come as they are asked for. */
 export type OpenTable = {
@@ -17,6 +17,8 @@ export type OpenTable = {
   readonly doubts: readonly Doubt[];
   /** Lines that are no part of the table; complete once the rows were read to their end. */
   readonly leftOut: readonly LeftOut[];
+  /** The last of them that are totals and remarks, with their cells. */
+  readonly asides: readonly Aside[];
   /** The rows as they stand in the file, in pieces. */
   rows(): AsyncGenerator<readonly RawRow[], void>;
 };
@@ -33,6 +35,7 @@ export async function openTable(bytes: Bytes, options: ReadOptions): Promise<Ope
   const layout = findLayout(source.head, options.header);
   if (layout.names.length === 0) throw new TableProblem("it holds no table");
   const leftOut: LeftOut[] = [];
+  const asides: Aside[] = [];
   return {
     known: { ...source.known, headerLine: layout.headerLine },
     evidence: source.evidence,
@@ -42,11 +45,13 @@ export async function openTable(bytes: Bytes, options: ReadOptions): Promise<Ope
       .flatMap(({ cells }) => cells.filter((cell) => cell.trim() !== "")),
     doubts: [...source.doubts, ...headerDoubt(layout, source.head)],
     leftOut,
+    asides,
     async *rows() {
       const body = createBody(layout);
       for await (const rows of source.rows()) yield body.take(rows);
       body.end();
       leftOut.splice(0, leftOut.length, ...body.leftOut);
+      asides.splice(0, asides.length, ...body.asides);
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { DateOrder } from "./internal/dates.ts";
 import type { DecimalMark } from "./internal/numbers.ts";
+import type { RawRow } from "./internal/splitCsv.ts";
 
 /** What is known of a table before it's read. Whatever is left out is found out. */
 export type ReadOptions = {
@@ -78,3 +79,6 @@ export type Table = {
   readonly leftOut: readonly LeftOut[];
   readonly doubts: readonly Doubt[];
 };
+
+/** A total or a remark among the rows, or below them. */
+export type Aside = RawRow & { readonly isTotal: boolean };

@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { FatalError, readNumber } from "@quorate/core";
 import type { ImportMapping, ImportPreview, ImportReport, ImportSource } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
@@ -39,6 +40,11 @@ type ImportOptions = {
 type Decided = { [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates"]?: string } & {
   header?: number;
 };
+
+/** Records that end within this time are hardly meant to. */
+const SOON_MS = 60 * 86_400_000;
+/** Rows between two signs of progress. */
+const PROGRESS_ROWS = 10_000;
 
 const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
 
@@ -84,7 +90,10 @@ export function mappingCommand(command: Command): void {
     .requiredOption("--attribute <name>", "attribute the records are about")
     .option("--preset <name>", "datev, sap, adp, workday or spreadsheet (default: detected)")
     .option("--from <date>", "first day of records if no column says it (default: 1 January)")
-    .option("--until <date>", "last day of records if no column says it (default: 31 December)")
+    .option(
+      "--until <date>",
+      "last day of records if no column says it (default: the next 31 December at least 60 days away)",
+    )
     .option(
       "--times <number>",
       "how often each number counts: 12 for a month's pay that becomes a year's, 1000 for thousands",
@@ -113,15 +122,16 @@ async function writeMapping(
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
     throw new FatalError("USAGE_FORMAT", `--preset ${options.preset} is none of ${Object.keys(presets).join(", ")}.`);
   const year = new Date().getFullYear();
+  const lastYear = new Date(Date.now() + SOON_MS).getFullYear();
   const { preset, mapping: proposed } = proposeMapping(await readColumns(sourceOf(path, options)), {
     attribute: options.attribute,
     preset: options.preset as keyof typeof presets | undefined,
     times: options.times === undefined ? undefined : timesOf(options.times),
     validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
-    validUntil: options.until === undefined ? `${year}-12-31` : parseDay(options.until, "--until"),
+    validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
   });
   const mapping = { ...decidedOf(options), ...proposed };
-  output.step(`columns are named as by ${preset}`);
+  output.step(`recognized the column names (preset: ${preset})`);
   output.result(mapping, [JSON.stringify(mapping, null, 2)]);
 }
 
@@ -143,6 +153,11 @@ export async function importRecords(context: Context, path: string, options: Imp
   const written = domain.parseImportMapping(text);
   const answers = decidedOf(options);
   let mapping = { ...written, ...answers } as ImportMapping;
+  for (const end of new Set(mapping.records.map(({ validUntil }) => validUntil)))
+    if (typeof end === "string" && Date.parse(end) < Date.now() + SOON_MS)
+      output.warn(
+        `These records are valid until ${end}. For questions about later days, change "validUntil" in ${options.mapping}.`,
+      );
   const isAsking = process.stdin.isTTY === true && !output.json && options.yes !== true && options.dryRun !== true;
   if (isAsking || options.dryRun === true) {
     output.progress("looking through the records");
@@ -169,13 +184,23 @@ export async function importRecords(context: Context, path: string, options: Imp
       return;
     }
     for (const line of describe(preview)) output.step(line);
+    const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
+    for (const line of [countsOf(trial), ...peopleIn(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
   }
   output.progress("importing records");
   const report = await domain.importRecords(
-    { ...order(), onProgress: (step, rows) => output.progress(`${rows} rows ${step === "read" ? "read" : "stored"}`) },
+    {
+      ...order(),
+      onProgress: (step, rows) => {
+        if (rows % PROGRESS_ROWS === 0) output.progress(`${rows} rows ${step === "read" ? "read" : "checked"}`);
+      },
+    },
     signal,
   );
+  // Signals are heard only between two turns.
+  await setImmediate();
+  if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
   const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof Decided] !== value);
   if (learned.length > 0) keepAnswers(context, options.mapping, text, Object.fromEntries(learned));
   output.result(report, [
@@ -208,7 +233,7 @@ async function definitionFor(
 type ImportPreviewInput = Parameters<Awaited<ReturnType<typeof loadDomain>>["previewRecords"]>[0];
 
 /** What an import changes about people, and whom the office should look at. */
-function peopleIn({ newPapers = [], toEnrol = [], similar = [] }: ImportReport): readonly string[] {
+function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: ImportReport): readonly string[] {
   const wordsOf = (part: string): string => part.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return [
     ...newPapers.map(({ reference, parts }) => `New ID details of ${reference}: ${parts.map(wordsOf).join(", ")}`),
@@ -218,6 +243,7 @@ function peopleIn({ newPapers = [], toEnrol = [], similar = [] }: ImportReport):
           `Most of their ID details changed, so they enrol again, each with a code from quorate domain register: ${toEnrol.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
+    ...notes,
   ];
 }
 
@@ -228,7 +254,7 @@ function countsOf(report: {
   readonly unchanged: number;
   readonly subjects: number;
 }): string {
-  return `Rows: ${report.rows}. Records: ${report.added} added, ${report.corrected} corrected, ${report.unchanged} unchanged. New people: ${report.subjects}.`;
+  return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
 }
 
 function decidedOf({ encoding, delimiter, sheet, list, header, decimal, dates }: ImportOptions): Decided {
@@ -302,14 +328,17 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
         .join(" · "),
     );
   }
-  if (doubts.length === 0) lines.push(`${rows} rows`);
+  if (doubts.length === 0) lines.push(`Rows: ${rows}`);
   for (const { column, times, attribute, count, invalid, smallest, largest, total } of values) {
     const counted = times === undefined || times === 1 ? "" : `, ${times} times each,`;
     if (attribute !== undefined) {
       const { name, unit, description } = attribute;
       lines.push(`Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}: ${description}`);
     }
-    if (count > 0) lines.push(`${column}: ${count} values from ${smallest} to ${largest}, ${total} in all`);
+    if (count > 0)
+      lines.push(
+        `${column}: ${count} ${count === 1 ? "value" : "values"} from ${smallest} to ${largest}, ${total} in all`,
+      );
     if (invalid > 0) lines.push(`${column}: ${invalid} cells are no number, or can mean two`);
   }
   for (const { question, option, readings } of doubts) {

@@ -235,7 +235,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (correct === "samePerson" && !isKnown && old === undefined && existing.person !== NOBODY)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `"${reference}" would become somebody else: ${differenceWords(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`).`,
+          `"${reference}" would become somebody else: ${differenceWords(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`). To store the others meanwhile, use --leave-out.`,
           { docsPath: "guides/domain.md#import" },
         );
       const isCutOff =

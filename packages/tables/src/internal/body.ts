@@ -1,11 +1,13 @@
-import type { LeftOut } from "../types.ts";
+import type { Aside, LeftOut } from "../types.ts";
 import { filledIn, type Layout } from "./layout.ts";
 import { type RawRow, TableProblem } from "./splitCsv.ts";
 
 const TOTAL =
-  /^(grand |sub)?(total|totals|sum)\b|^(gesamt|zwischen|end)?(summe|summen|insgesamt|gesamt)\b|^(sous-)?total|^somme\b|^suma\b|^totale?\b|^totaal\b|^summa\b|^toplam\b|^razem\b|^celkem\b|^итого/iu;
+  /^(grand |sub)?(total|totals|sum)\b|^(gesamt|zwischen|end)?(summe|summen|insgesamt|gesamt)\b|^(sous-)?total|^somme\b|^suma\b|^totale?\b|^totaal\b|^summa\b|^toplam\b|^razem\b|^celkem\b|^итого|^gesamtergebnis$/iu;
 const TOTAL_ALONE =
   /^(grand |sub)?(totals?|sum|summe|gesamt|insgesamt|somme|suma|totale|totaal|summa|toplam|razem|celkem)\s*:?$/i;
+
+const MOST_ASIDES = 1_000;
 
 /**
  * Keeps the rows of a table, and notes what stands among and below them: totals, remarks, names of columns once more.
@@ -18,8 +20,15 @@ export function createBody({ headerLine, names }: Layout): {
   /** Call it behind the last row. */
   end(): void;
   readonly leftOut: readonly LeftOut[];
+  /** The last totals and remarks. */
+  readonly asides: readonly Aside[];
 } {
   const leftOut: LeftOut[] = [];
+  const asides: Aside[] = [];
+  const putAside = (row: RawRow, isTotal: boolean, why: string): void => {
+    leftOut.push({ line: row.line, why });
+    if (asides.push({ ...row, isTotal }) > MOST_ASIDES) asides.shift();
+  };
   /** Remarks that are below the table unless another row follows. */
   let held: RawRow[] = [];
   const mostFilled = names.filter((name) => name !== "").length || names.length;
@@ -31,12 +40,15 @@ export function createBody({ headerLine, names }: Layout): {
     // SAP marks its totals with asterisks.
     if (/^\*+$/.test(first) && mostFilled > 1) return "total";
     if (filled < mostFilled && mostFilled > 1 && TOTAL.test(first)) return "total";
+    // Excel names a subtotal after its group.
+    if (filled <= mostFilled / 2 && filled > 1 && / (Ergebnis|Total)$/.test(first)) return "total";
     // What could be a row after all is one if another row follows.
     if (mostFilled > 1 && (TOTAL_ALONE.test(first) || (filled === 1 && /\p{L}.*\s/u.test(first)))) return "remark";
     return "row";
   };
   return {
     leftOut,
+    asides,
     take(rows) {
       const kept: RawRow[] = [];
       for (const row of rows) {
@@ -48,7 +60,7 @@ export function createBody({ headerLine, names }: Layout): {
         const shape = shapeOf(row.cells);
         if (shape === "empty") continue;
         if (shape === "names") leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
-        else if (shape === "total") leftOut.push({ line: row.line, why: "it's a total" });
+        else if (shape === "total") putAside(row, true, "it's a total");
         else if (shape === "remark") held.push(row);
         else {
           for (const remark of held) kept.push(checked(remark));
@@ -59,7 +71,7 @@ export function createBody({ headerLine, names }: Layout): {
       return kept;
     },
     end() {
-      for (const { line } of held) leftOut.push({ line, why: "it's a remark or a total below the table" });
+      for (const row of held) putAside(row, filledIn(row.cells) > 1, "it's a remark or a total below the table");
       held = [];
     },
   };

@@ -31,7 +31,7 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
     known: { format: "csv", encoding, delimiter },
     evidence: {
       encoding: evidence,
-      delimiter: options.delimiter === undefined ? "it gives the rows as many cells as each other" : "it was said",
+      delimiter: options.delimiter === undefined ? "every row has the same number of cells with it" : "as you said",
     },
     doubts: [...source.doubts, ...delimiterDoubt(delimiters, text)],
     head: plain(new CsvSplitter(delimiter).push(text, isWhole)),

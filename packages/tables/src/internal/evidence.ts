@@ -140,7 +140,7 @@ function decide<K extends string>(
   proofsOf: (column: Column) => Partial<Record<K, Place>>,
   choices: readonly [K, K],
 ): { readonly by: readonly (K | undefined)[]; readonly why?: string } {
-  if (said !== undefined) return { by: columns.map(() => said), why: "it was said" };
+  if (said !== undefined) return { by: columns.map(() => said), why: "as you said" };
   const own = columns.map((column) => {
     const proven =
       kindOf(column).kind === "text" ? [] : choices.filter((choice) => proofsOf(column)[choice] !== undefined);

@@ -32,7 +32,7 @@ export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
   return {
     known: { format: book.format, sheet: chosen.name, sheets },
     evidence: {
-      sheet: said !== undefined ? "it was said" : sheets.length === 1 ? "there is one only" : "it's the first one",
+      sheet: said !== undefined ? "as you said" : sheets.length === 1 ? "there is no other" : "it's the first one",
     },
     doubts: said === undefined && sheets.length > 1 ? [sheetDoubt(found)] : [],
     head: chosen.head,

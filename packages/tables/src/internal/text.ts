@@ -21,7 +21,7 @@ export type OpenText = {
  * @throws TableProblem
  */
 export async function openText(bytes: Bytes, encoding?: string): Promise<OpenText> {
-  const found = encoding === undefined ? await findEncoding(bytes) : { encoding, evidence: "it was said" };
+  const found = encoding === undefined ? await findEncoding(bytes) : { encoding, evidence: "as you said" };
   createDecoder(found.encoding);
   return {
     encoding: found.encoding,

@@ -7,6 +7,7 @@ import type { Row } from "./row.ts";
 const DAY_S = 86_400;
 /** What is left of a long number after a spreadsheet showed it: `1.23457E+11`. */
 const SHORTENED = /^\d([.,]\d+)?E\+?\d+$/i;
+const LIKE_THOUSANDS = /^\D*[1-9]\d{0,2}([.,])\d{3}\D*$/;
 /** The hour of a day that has none: databases and programs write it all the same, in some zone. */
 const MIDNIGHT = /T00:00:00.*$/;
 
@@ -104,7 +105,11 @@ export function valueIn(
       `A spreadsheet shortened the number in the column "${column}". Format the column as a number and save the file again.`,
     );
   if (reading === undefined) throw rowError("VALUE_INVALID", `The column "${column}" holds no plain number.`);
-  if (other !== undefined) {
+  // What other cells say doesn't make three decimals of thousands, where values never have so many.
+  const [, sign] =
+    mark === undefined && attribute.scale < 3 ? (LIKE_THOUSANDS.exec(textIn(row, column) ?? "") ?? []) : [];
+  const isDoubtful = sign !== undefined && sign === row.notation?.decimal.get(column) && !row.numbers?.has(column);
+  if (other !== undefined || isDoubtful) {
     throw rowError(
       "VALUE_INVALID",
       `The number in the column "${column}" can mean two: its point or comma may mark decimals or thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: "decimal").`,

@@ -142,7 +142,9 @@ function isMistyped(column: string, name: string): boolean {
 
 /** A column whose name has another one in it, such as `Gross income 2026` and `gross income`. */
 function isLike(column: string, name: string): boolean {
-  const [long, short] = [column, name].map((text) => text.toLowerCase()).sort((a, b) => b.length - a.length);
+  const [long, short] = [column, name]
+    .map((text) => text.toLowerCase().replace(/[\s_.-]/g, ""))
+    .sort((a, b) => b.length - a.length);
   return short !== undefined && short.length > 3 && long?.includes(short) === true && /\p{L}/u.test(column);
 }
 

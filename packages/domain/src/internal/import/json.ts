@@ -6,7 +6,7 @@ import { parser } from "stream-json/parser.js";
 import { streamValues } from "stream-json/streamers/stream-values.js";
 import { withParser } from "stream-json/utils/with-parser.js";
 import { type Row, rowOf, SourceNumber } from "./row.ts";
-import type { ImportSource } from "./source.ts";
+import type { ImportSource, TableWatcher } from "./source.ts";
 import { type Habits, lookThrough, refuseDoubts, spelledAs } from "./table.ts";
 
 type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?: Habits };
@@ -23,9 +23,10 @@ const NOTHING = Symbol.for("object-stream.none");
  * Reads the objects of a list, which may lie within other objects, or those that follow each other.
  *
  * @param source File, and what is known of it.
+ * @param watcher Told what stands beside the list.
  * @throws TableProblem in words that hold nothing of a row.
  */
-export async function* readJson(source: JsonSource): AsyncGenerator<Row, void> {
+export async function* readJson(source: JsonSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
   const { columns: names = [], dates } = source.habits ?? {};
   const first: RawRow[] = [];
   for await (const { line, values, numbers } of readObjects(source)) {
@@ -36,10 +37,15 @@ export async function* readJson(source: JsonSource): AsyncGenerator<Row, void> {
       break;
   }
   const { notation } = await lookThrough({ names, rows: () => [first] }, { dates });
-  for await (const row of readObjects(source)) yield { ...row, notation };
+  const remarks: string[] = [];
+  for await (const row of readObjects(source, remarks)) yield { ...row, notation };
+  watcher.onAsides?.(remarks, []);
 }
 
-async function* readObjects({ path, encoding, list: said, habits = {} }: JsonSource): AsyncGenerator<Row, void> {
+async function* readObjects(
+  { path, encoding, list: said, habits = {} }: JsonSource,
+  remarks: string[] = [],
+): AsyncGenerator<Row, void> {
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
   let text = await openText(bytes, encoding);
   if (text.doubts.length > 0 && habits.encoding !== undefined) text = await openText(bytes, habits.encoding);
@@ -50,7 +56,7 @@ async function* readObjects({ path, encoding, list: said, habits = {} }: JsonSou
     const list = said ?? (await findList(text, habits.columns?.[0]));
     const objects = pipeline(
       text.pieces(),
-      withParser.asStream(objectsOf(list, said === undefined), OPTIONS),
+      withParser.asStream(objectsOf(list, said === undefined, remarks), OPTIONS),
       () => {},
     );
     for await (const { value } of objects as unknown as AsyncIterable<{ value: unknown }>) {
@@ -119,7 +125,7 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
 }
 
 /** Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an object of any size. */
-function objectsOf(list: string | undefined, mustBeAlone: boolean): () => Step {
+function objectsOf(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
   return (() => {
     const take = streamValues(OPTIONS) as (token: Token) => unknown;
     const place = new Place();
@@ -132,6 +138,8 @@ function objectsOf(list: string | undefined, mustBeAlone: boolean): () => Step {
           throw new TableProblem(
             "it has several lists of objects; say which has the people with --list and its path, such as data.employees (in code: the option `list`)",
           );
+        if (token.name === "stringValue" && place.list === undefined && remarks.length < FIRST_OBJECTS)
+          remarks.push(`${place.path}: ${token.value.slice(0, 200)}`);
         return NOTHING;
       }
       length += lengthOf(token);

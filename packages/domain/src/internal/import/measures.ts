@@ -1,5 +1,6 @@
-import { FatalError } from "@quorate/core";
+import { FatalError, isSameUnit } from "@quorate/core";
 import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
+import { isCurrency } from "@quorate/tables";
 import type { ImportMapping } from "./mapping.ts";
 
 /** Words by which a name says what its numbers are, in the languages of most offices. What is said first isn't looked for again. */
@@ -25,6 +26,9 @@ const WORDS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     cents: /\bcents?\b|\bct\b|\bpence\b|\brappen\b|\bcentimes\b|\bcentimos\b/g,
   },
 };
+
+/** A thousand that's a number of rows or of a company, and no unit. */
+const COUNT = /(?<!\b(?:in|en|x) ?(?:\p{Sc}|[A-Z]{3})? ?)\b1[ .,']?000\b(?! ?(?:\p{Sc}|[A-Z]{3}\b))/gu;
 
 type Aspect = "period" | "pay" | "multiple";
 
@@ -75,7 +79,7 @@ const TIMES: Readonly<Record<string, number>> = {
  *
  * @param mapping Which columns become which records.
  * @param definition Of the dataset.
- * @param titles What stands above the table.
+ * @param titles What stands above and below the table.
  * @throws FatalError `MAPPING_INVALID`
  */
 export function refuseOtherMeasures(
@@ -97,7 +101,11 @@ export function refuseOtherMeasures(
               return value === undefined ? [] : [{ ...value, attribute }];
             });
     for (const { column, times, attribute } of pairs) {
-      const other = times === undefined ? otherMeasure(column, titles, attribute) : undefined;
+      const isUnitKnown =
+        times === 1 || ("unit" in record && record.unit !== undefined && record.unit !== attribute.unit);
+      const other =
+        (isUnitKnown ? undefined : otherCurrency(column, titles, attribute)) ??
+        (times === undefined ? otherMeasure(column, titles, attribute) : undefined);
       if (other === undefined) continue;
       const { why, factor } = other;
       const write = (count: number): string => `"value": { "column": "${column}", "times": ${count} }`;
@@ -127,9 +135,27 @@ function otherMeasure(
       why: `is for ${article(own.period)}, and "${name}" for ${article(meant.period)}`,
       factor: meant.period.includes("year") ? TIMES[own.period[0] ?? ""] : undefined,
     };
-  const [multiple] = [...own.multiple, ...titles.flatMap((title) => saidIn(title).multiple)];
+  const [multiple] = [...own.multiple, ...titles.flatMap((title) => saidIn(title.replace(COUNT, "")).multiple)];
   if (multiple === undefined || meant.multiple.includes(multiple)) return undefined;
   return { why: `is in ${multiple}`, factor: TIMES[multiple] };
+}
+
+/** The same for a column whose name, or else a title, says that its amounts are in another currency. */
+function otherCurrency(
+  column: string,
+  titles: readonly string[],
+  { name, unit }: AttributeDefinition,
+): ReturnType<typeof otherMeasure> {
+  const currenciesIn = (text: string, pattern: RegExp): readonly string[] =>
+    (text.match(pattern) ?? []).filter((word) => word.length === 1 || isCurrency(word));
+  const own = currenciesIn(column, /(?<!\p{L})[A-Z]{3}(?!\p{L})|\p{Sc}/gu);
+  // Companies have three capitals too.
+  const named =
+    own.length > 0
+      ? own
+      : currenciesIn(titles.join(" "), /(?<=\b[iIe][nN] |\(|(?:urrency|ährung):? )(?:[A-Z]{3}\b|\p{Sc})/gu);
+  if (!isCurrency(unit) || named.length === 0 || named.some((one) => isSameUnit(one, unit))) return undefined;
+  return { why: `is in ${named[0]}, and "${name}" in ${unit}`, factor: undefined };
 }
 
 function article([period = ""]: readonly string[]): string {

@@ -155,6 +155,8 @@ describe("a file of an office", () => {
       ["E1 5"],
       { mapping: withPapers },
     ],
+    ["that counts its rows, and names its currency", "Pay in EUR\n\nid,income\nE1,5\nList has 1000 rows\n", ["E1 5"]],
+    ["with Excel's subtotals", "id,a,b,income\nE1,x,y,5\nSales Total,,,5\nGesamtergebnis,,,5\n", ["E1 5"]],
     ["with columns that were emptied", "id,income,,\nE1,5,,\n,,,\n", ["E1 5"]],
     ["whose names of columns hold other delimiters", "id,income,net | gross,a;b,c\td\nE1,5,6,7,8\n", ["E1 5"]],
     ["whose columns have other capitals", "ID,In-Come\nE1,5\n", ["E1 5"]],
@@ -298,6 +300,16 @@ describe("a file of an office", () => {
       'id,name,income\nE1,"Ada,5\nE2,"Lou",5\n',
       /opens in line 2 is not closed/,
     ],
+    ["that says below its rows that they're thousands", "id,income\nE1,5\n\nAlle Beträge in T€\n", /is in thousands/],
+    ["whose title names another currency", "Salaries in USD\n\nid,income\nE1,5\n", /is in USD, and "income" in EUR/],
+    ["whose column names another currency", "id,Gross ($)\nE1,5\n", /is in \$/, times(12)],
+    [
+      "of JSON with another currency beside its list",
+      '{"currency":"USD","a":[{"id":1,"income":5}]}',
+      /is in USD/,
+      { format: "json" },
+    ],
+    ["whose thousands another column would make decimals", "id;income;fte\nE1;58.200;0.5\n", /can mean two/],
     ["with a month's pay", "id,Monatsbrutto\nE1,5\n", /"Monatsbrutto" is for a month.*"times": 12 /, times()],
     ["with an hour's pay", "id,Hourly Rate\nE1,5\n", /"Hourly Rate" is for an hour.*Name another column/, times()],
     ["with a week's pay", "id,GrossPerWeek\nE1,5\n", /is for a week.*"times": 52 /, times()],
@@ -394,6 +406,20 @@ describe("a file of an office", () => {
       const papers = `${people}\nE1,Ada,1990-05-17,X1,5\nE1,Lou,1985-02-03,P2,6\n`;
       await assert.rejects(take(world, papers, { mode: "correct", mapping: withPapers }), /line 3: PAPERS_DIFFER/);
     });
+  });
+});
+
+it("what may be lost is noted: a wrong total, empty values, rows within a cell, people who are gone", async () => {
+  await within(async ({ dataDir, account }) => {
+    const source = { format: "csv", path: join(dir, "noted.csv") } as const;
+    const notesOf = async (rows: string): Promise<string> => {
+      writeFileSync(source.path, `id,income,note\n${rows}\n`);
+      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+    };
+    assert.equal(await notesOf("A,500,\nB,600,\nC,700,\nTotal,1800,"), "");
+    const notes = await notesOf('A,,\nB,600,"left\nC,700,27"\nTotal,1800,');
+    assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*stay valid: C\./);
+    assert.doesNotMatch(notes, /00/);
   });
 });
 

@@ -12,6 +12,7 @@ import { alike, createKnownPeople } from "./known-people.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { refuseOtherMeasures } from "./measures.ts";
+import { createNotes, firstOf } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
 import { withHabits } from "./table.ts";
 import { createUnmappedCheck } from "./unmapped.ts";
@@ -34,6 +35,8 @@ export type ImportReport = {
   readonly similar?: readonly { readonly reference: string; readonly known: string }[];
   /** Lines of the file that are no rows, such as titles and totals, and why. */
   readonly leftOut?: readonly LeftOut[];
+  /** What the office should look at, such as a total that isn't the sum of the rows; if there is anything. They hold no value. */
+  readonly notes?: readonly string[];
 };
 
 /** An import that changed nothing, with the rows for which it was refused. */
@@ -135,10 +138,15 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   const { cache_size: cacheSize } = db.prepare("PRAGMA cache_size").get() as { cache_size: number };
   const unwanted = referencesIn(input.leaveOut);
   const leftOut: LeftOut[] = [];
+  const noted = createNotes(mapping, dataset.definition);
   const watcher: TableWatcher = {
     onColumns: (names, titles) => {
       columns.see({ columns: names });
       refuseOtherMeasures(mapping, dataset.definition, titles);
+    },
+    onAsides: (remarks, totals) => {
+      refuseOtherMeasures(mapping, dataset.definition, remarks);
+      noted.seeAsides(remarks, totals);
     },
     onLeftOut: (lines) => void leftOut.push(...lines),
   };
@@ -167,6 +175,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       unmapped.see(row);
       if (unwanted.size > 0 && unwanted.has((row.values.get(mapping.subject.column) ?? "").trim().normalize("NFC"))) {
         leftOut.push({ line: row.line, why: "you said so" });
+        noted.see(row);
         continue;
       }
       const mapped = mapRow(row);
@@ -175,6 +184,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
         problems.push(...mapped.problems.slice(0, MOST_PROBLEMS - problems.length));
         continue;
       }
+      noted.see(row, mapped);
       const keys = hasKeys ? subjects.byReference(mapped.reference)?.keys : undefined;
       chunk.push({
         ...mapped,
@@ -194,7 +204,8 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     }
     if (total > 0) throw new ImportError(problems, total);
     const report = input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));
-    return leftOut.length === 0 ? report : { ...report, leftOut };
+    const notes = [...noted.end(), ...(report.notes ?? [])];
+    return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
     db.exec(`DELETE FROM staged; PRAGMA cache_size = ${cacheSize}`);
   }
@@ -225,6 +236,7 @@ function takeOver(
     onProgress,
     addUp,
     newPapers,
+    leaveOut,
     isNew = false,
   }: Import,
   rows: number,
@@ -237,9 +249,12 @@ function takeOver(
   const said = referencesIn(newPapers);
   const newOnes = typeof isNew === "boolean" ? undefined : referencesIn(isNew);
   const report = { rows, subjects: 0, added: 0, corrected: 0, unchanged: 0 };
-  /** Records and people that this source named: a second row about them corrects nothing. New ones have higher numbers. */
-  const named = { records: new Set<number>(), people: new Set<number>(), ...lastOf(db) };
+  /** Records that this source named: a second row about them corrects nothing. New ones have higher numbers. */
+  const named = { records: new Set<number>(), ...lastOf(db) };
   const known = createKnownPeople(subjects, named.lastPerson);
+  /** By the number of a person who was known before. */
+  const isPresent = new Uint8Array(named.lastPerson + 1);
+  let lastEnd = 0;
   let taken = 0;
   for (let chunk = 1; taken < rows; chunk += 1) {
     const { body } = select.get(chunk) as { body: Uint8Array };
@@ -255,20 +270,35 @@ function takeOver(
     onProgress?.("taken", taken);
   }
   if (problems.length > 0) throw new ImportError(problems.slice(0, MOST_PROBLEMS), problems.length);
+  const absent = findAbsent();
+  const note = `These people aren't in this file, and their records stay valid: ${firstOf(absent)}. If somebody has left, import their row with its last day and --correct.`;
   return {
     ...report,
+    ...(absent.length === 0 ? {} : { notes: [note] }),
     ...(changed.length === 0 ? {} : { newPapers: changed }),
     ...(toEnrol.length === 0 ? {} : { toEnrol }),
     ...(similar.length === 0 ? {} : { similar }),
   };
 
+  /** A file with most people in it is meant to have them all. */
+  function findAbsent(): readonly string[] {
+    if (lastEnd === 0 || isPresent.reduce((sum, one) => sum + one, 0) * 2 <= named.lastPerson) return [];
+    const found: string[] = [];
+    const goesOn = ({ body, leaf }: StoredRecord): boolean => leaf !== 0n && body.validUntil >= lastEnd;
+    for (let id = 1; id <= named.lastPerson; id += 1)
+      if (isPresent[id] === 0 && records.of(id, dataset.id).some(goesOn)) found.push(subjects.byId(id).reference);
+    const unwanted = referencesIn(leaveOut);
+    return found.filter((reference) => !unwanted.has(reference));
+  }
+
   function takeRow({ reference, papers, records: bodies, leaves, subjectId, nk }: Staged): void {
     const before = mode === "correct" && papers !== undefined ? subjects.byReference(reference) : undefined;
-    const isCorrection = before !== undefined && before.id <= named.lastPerson && !named.people.has(before.id);
+    const isCorrection = before !== undefined && before.id <= named.lastPerson && isPresent[before.id] === 0;
     const { subject, hasNewPapers, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
       correct: isCorrection && (said.has(reference) || "samePerson"),
     });
-    if (before !== undefined) named.people.add(subject.id);
+    if (subject.id <= named.lastPerson) isPresent[subject.id] = 1;
+    for (const { validUntil } of bodies) lastEnd = Math.max(lastEnd, validUntil);
     if (found.isNew) {
       report.subjects += 1;
       const other = known.like(reference, papers);

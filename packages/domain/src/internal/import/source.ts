@@ -1,4 +1,5 @@
 import type { LeftOut, ReadOptions } from "@quorate/tables";
+import type { Row } from "./row.ts";
 
 /** Where records come from. */
 export type ImportSource =
@@ -25,6 +26,8 @@ export type ImportSource =
 export type TableWatcher = {
   /** Names of its columns, and what stands above them: a wrong table is refused at once. */
   readonly onColumns?: (columns: readonly string[], titles: readonly string[]) => void;
+  /** What the file says beside its rows, and its totals. */
+  readonly onAsides?: (remarks: readonly string[], totals: readonly Row[]) => void;
   /** Lines that are no part of the table. */
   readonly onLeftOut?: (lines: readonly LeftOut[]) => void;
 };

@@ -30,6 +30,10 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
   refuseDoubts(table.doubts);
   watcher.onColumns?.(namesOf(table), table.titles);
   const { notation } = await lookThrough(table, source);
+  watcher.onAsides?.(
+    [...table.titles, ...table.asides.flatMap(({ cells, isTotal }) => (isTotal ? [] : cells))],
+    table.asides.filter(({ isTotal }) => isTotal).map((row) => rowOfTable(row, table, notation)),
+  );
   for await (const rows of table.rows()) for (const row of rows) yield rowOfTable(row, table, notation);
   watcher.onLeftOut?.(table.leftOut);
 }

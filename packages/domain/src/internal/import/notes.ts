@@ -1,0 +1,81 @@
+import type { DatasetDefinition } from "@quorate/proofs";
+import { numberIn } from "./cells.ts";
+import { columnsOf } from "./columns.ts";
+import type { MappedRow } from "./mapper.ts";
+import type { ImportMapping } from "./mapping.ts";
+import { periodIn, periodsOf } from "./measures.ts";
+import type { Row } from "./row.ts";
+
+const MOST_NAMED = 10;
+
+/** The first of some lines or references, and how many more there are. */
+export function firstOf(items: readonly (number | string)[]): string {
+  return (
+    items.slice(0, MOST_NAMED).join(", ") + (items.length > MOST_NAMED ? ` and ${items.length - MOST_NAMED} more` : "")
+  );
+}
+
+/**
+ * Notices what may be right, and may as well mean that rows or values were lost. No note holds a value.
+ *
+ * @param mapping Which columns become which records.
+ * @param definition Of the dataset.
+ */
+export function createNotes(
+  mapping: ImportMapping,
+  { attributes }: DatasetDefinition,
+): {
+  /** Call it before the rows, or their totals aren't checked. */
+  seeAsides(remarks: readonly string[], totals: readonly Row[]): void;
+  /** Rows that the office leaves out have no records, and count for totals alone. */
+  see(row: Row, mapped?: MappedRow): void;
+  end(): readonly string[];
+} {
+  const notes: string[] = [];
+  const [empty, swallowing]: [number[], number[]] = [[], []];
+  const sums = new Map<string, number>();
+  let totals: readonly Row[] = [];
+  const amountIn = (row: Row, column: string): number =>
+    Number(numberIn(row, column, mapping.decimal)?.readings[0] ?? 0);
+  return {
+    seeAsides(remarks, found) {
+      totals = found;
+      if (found.length > 0) for (const column of columnsOf(mapping).values) sums.set(column, 0);
+      const period = periodIn(remarks.join(" "));
+      for (const record of mapping.records) {
+        if (period === undefined || !("value" in record) || record.value.times !== undefined) continue;
+        const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(periodsOf);
+        if (meant.length > 0 && !meant.includes(period) && periodIn(record.value.column) === undefined)
+          notes.push(
+            `A title or remark names another period (${period}) than "${record.attribute}" has (${meant[0]}). Check the amounts.`,
+          );
+      }
+    },
+    see(row, mapped) {
+      if (mapped?.records.length === 0) empty.push(row.line);
+      for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
+      for (const text of row.values.values())
+        if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
+    },
+    end() {
+      for (const [column, sum] of sums) {
+        const stated = totals.map((row) => amountIn(row, column)).filter((amount) => amount !== 0);
+        // The last one is of all rows, or each is of a group. They may be rounded.
+        const candidates = [stated.at(-1) ?? sum, stated.reduce((all, amount) => all + amount, 0)];
+        if (candidates.every((amount) => Math.abs(amount - sum) > stated.length))
+          notes.push(
+            `The column "${column}" doesn't add up to the total in line ${totals.at(-1)?.line}. Rows may be missing.`,
+          );
+      }
+      if (empty.length > 0)
+        notes.push(
+          `These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}. In a workbook, look for merged cells and formulas that weren't calculated.`,
+        );
+      if (swallowing.length > 0)
+        notes.push(
+          `A cell in these lines seems to hold whole rows: ${firstOf(swallowing)}. Look for a stray quotation mark.`,
+        );
+      return notes;
+    },
+  };
+}
