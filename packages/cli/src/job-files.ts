@@ -48,13 +48,13 @@ const LIMITS = { memoryBytes: 2 ** 28 };
 const TEXT = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
 
 /**
- * Names what a JavaScript program would read garbled: it takes text for UTF-8, which spreadsheets often don't write.
+ * Names what a program in JavaScript or SQL would read garbled: it takes text for UTF-8, which spreadsheets often don't write.
  *
  * @param pkg - Manifest and files.
  * @returns A warning for each such file.
  */
 export function garbledTexts({ manifest, files }: Package): readonly string[] {
-  if (manifest.engine.name !== "quickjs") return [];
+  if (manifest.engine.name !== "quickjs" && !manifest.program.startsWith("sqlite-")) return [];
   return [...files]
     .filter(([name, bytes]) => TEXT.test(name) && !isUtf8(bytes))
     .map(([name]) => `${name} isn't UTF-8 text, so the program finds its letters garbled. Save it as UTF-8.`);

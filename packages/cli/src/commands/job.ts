@@ -211,7 +211,7 @@ export function jobCommand(command: Command): void {
     .option("-y, --yes", "start without asking first")
     .addHelpText(
       "after",
-      "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
+      "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits. Here, --wall-time is 10m by default.",
     )
     .action(
       action(async (context, program: string | undefined, options: MapOptions & { readonly resume?: boolean }) => {

@@ -28,7 +28,7 @@ export async function previewJob(
       "This is a rehearsal, and its winners mean nothing. The number that decides comes once the list is fixed.",
     );
   }
-  out.progress(`running ${program} in a process of its own`);
+  out.progress(`running ${program} here`);
   const cost = costLine(context, pkg);
   const { output: bytes, ...result } = await tryProgram(pkg, signal);
   const { output, files } = readProgramResult(bytes);
@@ -36,13 +36,14 @@ export async function previewJob(
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;
   if (result.diagnostics !== "") out.step(`not part of the result:\n${result.diagnostics.trimEnd()}`);
   out.step(
-    `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel} units of fuel, ${Math.round(memoryBytes / 1024)} KiB of memory`,
+    `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (${Math.ceil((100 * fuel) / pkg.manifest.limits.fuel)}% of its limit), ${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
   );
   if (bytes.length === 0) out.warn(EMPTY_RESULT);
   const told = await cost;
   if (told !== undefined) out.step(told);
   if (options.out !== undefined) saveResult(options.out, bytes, options.overwrite);
-  else if (files.size > 0) out.step("to look at the files, add --out FOLDER");
+  if (files.size > 0)
+    out.step(options.out === undefined ? "to look at the files, add --out FOLDER" : `the files are in ${options.out}`);
   const names = files.size === 0 ? {} : { files: [...files.keys()] };
   if (out.json)
     out.result({ ...result, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
@@ -91,7 +92,9 @@ export async function deliver(
   if (path !== undefined) saveResult(path, bytes, overwrite);
   if (files.size > 0) {
     const where =
-      path === undefined ? `: ${context.next(`job result ${jobId.slice(0, 10)} --out FOLDER`)}` : ` in ${path}`;
+      path === undefined
+        ? `: ${context.next(`job result ${jobId.slice(0, 10)} --out FOLDER`)}`
+        : ` and saved in ${path}`;
     output.step(`${describeFiles(files)}, checked against the chain${where}`);
     if (output.json)
       output.result({ ...known, ...(path === undefined ? { bytes } : { folder: path }), files: [...files.keys()] }, []);

@@ -74,14 +74,14 @@ async function tryTasks(
  * @param wanted - Numbers of those that are to be computed.
  * @param options - Most tasks of a job; whether anything runs here.
  * @returns Tasks of a job, and how long it computes, if any ran here.
- * @throws FatalError `JOB_FAILED` when one of them fails
+ * @throws FatalError `JOB_FAILED` when all of them fail, or one and nobody is asked
  */
 export async function planJobs(
   { output, signal }: Context,
   pkg: Package,
   work: Tasks,
   wanted: readonly number[],
-  options: { readonly perJob?: string; readonly preview?: boolean },
+  options: { readonly perJob?: string; readonly preview?: boolean; readonly yes?: boolean },
 ): Promise<{ readonly perJob: number; readonly seconds?: number }> {
   const tasks = wanted.map((number) => work.tasks[number] as MapTask);
   const most = options.perJob === undefined ? undefined : parseWhole(options.perJob, "--per-job", 1, MAX_TASKS);
@@ -91,13 +91,17 @@ export async function planJobs(
   const jobs = Math.max(1, numbers.length / (most ?? MOST_PER_JOB));
   const { tried, usage } = await tryTasks(withLimitsOf(jobs, pkg), work, numbers, signal);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
-  const failed = tried.find(({ result }) => result.kind === "failed");
-  if (failed !== undefined) {
-    const limit = limitOf(failed.result);
-    throw new FatalError(
-      "JOB_FAILED",
-      `The program fails for ${wordsOf(failed.number)}. ${limit === undefined ? "" : `${limit} `}Nothing was requested or paid.${withAdvice(failed.said)}\nTo run all tasks anyway, add --no-preview.`,
-    );
+  const failed = tried.filter(({ result }) => result.kind === "failed");
+  for (const { number, result, said } of failed) {
+    const what = `The program fails for ${wordsOf(number)}. ${limitOf(result) ?? ""}`.trim();
+    // Whoever is asked before paying can decide about one bad line.
+    if (options.yes !== true && failed.length < tried.length)
+      output.warn(`${what} If you go on, you pay for this task too.${withAdvice(said)}`);
+    else
+      throw new FatalError(
+        "JOB_FAILED",
+        `${what} Nothing was requested or paid.${withAdvice(said)}\nTo run all tasks anyway, add --no-preview.`,
+      );
   }
   for (const { number, result } of tried)
     if (result.kind === "ok") output.step(`${wordsOf(number)}: ${glance(result.output)}`);

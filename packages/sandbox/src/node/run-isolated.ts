@@ -126,7 +126,14 @@ export async function runInChild(
   if (!isFitting) endProcess(options.started);
   const started = isFitting ? options.started : undefined;
   const kept = started === undefined ? shared && (await openKept(shared.path)) : started.kept;
-  const child = started?.child ?? startProcess(isolation, entryFor(engine), needed, kept?.descriptor);
+  let child: Child;
+  try {
+    child = started?.child ?? startProcess(isolation, entryFor(engine), needed, kept?.descriptor);
+  } catch (error) {
+    // Closes the file.
+    await kept?.check();
+    throw error;
+  }
   const run = new ChildRun(child, decoded, {
     // What was started ahead has room for larger packages.
     takes: { isolation, dataBytes: started === undefined ? undefined : needed.dataBytes },

@@ -109,7 +109,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   if (onChain.root === 0n || !isAddressEqual(onChain.provider, provider)) {
     throw new RetryableError(
       "DATASET_NOT_PUBLISHED",
-      `Dataset ${dataset} has no root on chain yet. Ask the data provider when it will publish.`,
+      `Dataset ${dataset} has no root on chain yet. A new provider publishes within a minute or two, so try again. If that fails, ask the provider.`,
     );
   }
   const { publishedAt } = await readRoot(client, { dataset, root: onChain.root });
