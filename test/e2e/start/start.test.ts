@@ -1,11 +1,13 @@
 // The whole market, started by the command line as people install it.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { stories } from "@quorate/devnet";
+import { startPostgres, until } from "@quorate/testkit";
 import { freePorts } from "../support/free-ports.ts";
 import { installCommand } from "../support/installed.ts";
 
@@ -34,6 +36,7 @@ type Query = {
 type Summary = { jobs: Job[]; conservation: string; queries: Query[]; leaks: number };
 
 let folder = "";
+let cli = "";
 let exitCode: number | null = null;
 let standardOutput = "";
 let narrative = "";
@@ -45,7 +48,7 @@ const timeout = 1_500_000;
 before(
   async () => {
     folder = mkdtempSync(join(tmpdir(), "quorate-start-"));
-    const cli = await installCommand(folder);
+    cli = await installCommand(folder);
     const port = await freePorts(6);
     const args = [
       cli,
@@ -175,3 +178,28 @@ function jobNamed(name: string): Job {
   assert.ok(job, `there is a job called ${name}`);
   return job;
 }
+
+test("the same installation runs a worker, and moves an agent's data to PostgreSQL and back", {
+  timeout,
+}, async (t) => {
+  await using postgres = await startPostgres();
+  const command = [cli, "--home", join(folder, "operator"), "--json"];
+  const quorate = (...args: string[]) =>
+    JSON.parse(execFileSync(process.execPath, [...command, ...args], { encoding: "utf8", stdio: "pipe" }));
+  assert.equal(quorate("worker", "use", postgres.url).workers, 0);
+  const worker = spawn(process.execPath, [...command, "worker", "start", "--slots", "1"], {
+    stdio: "pipe",
+    signal: t.signal,
+  });
+  const ended = once(worker, "exit");
+  assert.match(String(await Promise.race([once(worker.stdout, "data"), ended])), /"ready":true/);
+  assert.equal((await until(() => quorate("worker", "list").workers[0], { timeoutMs: 60_000 })).slots, 1);
+  worker.kill("SIGTERM");
+  await ended;
+  const [journal = ""] = globSync(join(folder, "market", "**", "agent.db"));
+  const [there, back] = [postgres.url, "sqlite"].map(
+    (to) => quorate("migrate", "--to", to, "--data", dirname(journal)).moved,
+  );
+  assert.ok(there[0].rows > 0);
+  assert.deepEqual(back, there);
+});

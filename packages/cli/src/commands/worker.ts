@@ -49,8 +49,8 @@ function withSettings(command: Command): Command {
     .option("--slots <number>", "tasks at a time (default: as many as cores and memory allow)")
     .addOption(
       new Option("--memory <size>", "most memory for one program")
-        .choices(["256MiB", "512MiB", "1GiB", "2GiB", "4GiB"])
-        .default("2GiB"),
+        .choices(["256M", "512M", "1G", "2G", "4G"])
+        .default("2G"),
     )
     .addOption(isolation.choices(["process", "bubblewrap"]).default("process"))
     .option("--prover <file>", "program that makes proofs, such as rapidsnark")
