@@ -63,7 +63,8 @@ export function normalPapers(papers: Papers): Papers {
 function isDate(text: string): boolean {
   if (!/^\d{4}-\d{2}-\d{2}$/.test(text)) return false;
   const date = new Date(`${text}T00:00:00Z`);
-  return !Number.isNaN(date.getTime()) && date.toISOString().startsWith(text);
+  // The parser takes 30 February for 2 March.
+  return date.getUTCDate() === Number(text.slice(8));
 }
 
 function refuse(why: string): never {

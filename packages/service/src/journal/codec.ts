@@ -3,7 +3,15 @@ import { FatalError, isQuorateError } from "@quorate/core";
 /** JSON has no bigint and no bytes: both are wrapped under this key, and a real key of this name is wrapped too. */
 const tag = "$q";
 
+/** A copy with each member changed. Several times as fast as by entries, and an import makes millions. */
+function mapMembers(value: object, change: (item: unknown) => unknown): Record<string, unknown> {
+  const copy: Record<string, unknown> = { ...value };
+  for (const key of Object.keys(copy)) copy[key] = change(copy[key]);
+  return copy;
+}
+
 function wrap(value: unknown): unknown {
+  if (typeof value === "string") return value;
   if (typeof value === "bigint") return { [tag]: "n", v: value.toString() };
   if (value instanceof Uint8Array) return { [tag]: "b", v: Buffer.from(value).toString("base64") };
   if (value instanceof Map) return { [tag]: "m", v: [...value].map(([key, item]) => [wrap(key), wrap(item)]) };
@@ -14,7 +22,7 @@ function wrap(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) throw unstorable((value as object).constructor.name);
-  const plain = Object.fromEntries(Object.entries(value).map(([key, item]) => [key, wrap(item)]));
+  const plain = mapMembers(value, wrap);
   return tag in plain ? { [tag]: "o", v: Object.entries(plain) } : plain;
 }
 
@@ -24,7 +32,7 @@ function unwrap(value: unknown): unknown {
   const { [tag]: kind, v } = value as { [tag]?: unknown; v?: unknown };
   switch (kind) {
     case undefined:
-      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, unwrap(item)]));
+      return mapMembers(value, unwrap);
     case "n":
       return BigInt(v as string);
     case "b":
