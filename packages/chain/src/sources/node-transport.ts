@@ -30,6 +30,7 @@ export function nodeTransport(
           pace.take(() => inner.request({ method, params } as never, options), {
             signal: options?.signal ?? undefined,
             weight: weightOf(method),
+            isSearch: method === "eth_getLogs",
             isUrgent: !method.startsWith("eth_getBlock") && method !== "eth_getLogs",
           }) as never,
       },

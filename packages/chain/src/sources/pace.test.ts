@@ -103,3 +103,51 @@ test("what a node says of a single call is no refusal of many", async (t) => {
   await assert.rejects(Promise.resolve(viemBlockSource(node.url).chainId()), /block range/);
   assert.equal(node.asked.length, 1);
 });
+
+/** Makes the calls of a follower that catches up, in a time of its own. Returns the share of the plan that was used. */
+async function shareOfPlan(credits: number, header: number, search: number, retryAfter: string): Promise<number> {
+  let now = 0;
+  const timers: { readonly at: number; readonly end: () => void }[] = [];
+  const wait = (ms: number): Promise<void> => new Promise((end) => timers.push({ at: now + ms, end }));
+  const pace = createPace({}, {}, wait, () => now);
+  let second = { since: 0, spent: 0 };
+  let used = 0;
+  const call = async (cost: number): Promise<void> => {
+    if (now - second.since >= 1_000) second = { since: now, spent: 0 };
+    const isTaken = second.spent + cost <= credits;
+    if (isTaken) [second.spent, used] = [second.spent + cost, used + cost];
+    await wait(30);
+    const refusal = { name: "HttpRequestError", status: 429, headers: new Headers({ "retry-after": retryAfter }) };
+    if (!isTaken) throw Object.assign(new Error("HTTP request failed."), refusal);
+  };
+  const many = (length: number, isSearch: boolean): Promise<unknown> =>
+    Promise.all(Array.from({ length }, () => pace.take(() => call(isSearch ? search : header), { isSearch })));
+  let isDone = false;
+  const work = async (): Promise<void> => {
+    for (let round = 0; round < 10; round += 1) {
+      await many(10, true);
+      await many(32, false);
+    }
+  };
+  const working = work().finally(() => {
+    isDone = true;
+  });
+  while (!isDone) {
+    const next = timers.sort((a, b) => a.at - b.at).shift();
+    now = next?.at ?? now;
+    next?.end();
+    await new Promise(setImmediate);
+  }
+  await working;
+  return used / ((credits * now) / 1_000);
+}
+
+test("a plan that nobody named is used by half at least, also where a search costs as much as three calls", async () => {
+  const shares = [
+    await shareOfPlan(500, 80, 255, "1"),
+    await shareOfPlan(500, 20, 60, "1"),
+    await shareOfPlan(15, 1, 1, "1"),
+    await shareOfPlan(20, 1, 1, "2"),
+  ];
+  assert.ok(Math.min(...shares) >= 0.5, shares.join());
+});

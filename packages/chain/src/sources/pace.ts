@@ -20,6 +20,8 @@ export type Pace = {
 export type TakeOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly weight?: number;
+  /** It searches for logs, which some nodes count as several calls. */
+  readonly isSearch?: boolean;
   readonly isUrgent?: boolean;
 };
 
@@ -34,9 +36,13 @@ const MOST_REFUSALS = 16;
 /** Calls that succeed before one more is tried at once, and more in a second. */
 const CALLS_PER_STEP = 100;
 /** What stays of the rate after a refusal; more of a low one, since a busy node refuses now and then whatever the rate. */
-const SLOWER = { high: 0.7, low: 0.9, lowAt: 20 } as const;
-/** Growth of the rate: before the first refusal, and after it. */
-const FASTER = { untried: 1.5, tried: 1.1 } as const;
+const SLOWER = { high: 0.7, low: 0.9, lowAt: 20, most: 0.5 } as const;
+/** Calls that a search for logs is found to count for at most. */
+const MOST_SEARCH_COST = 8;
+/** A node that has refused nothing for so long may only have been busy: while calls wait, the rate grows in steps. Milliseconds. */
+const RECOVERY_MS = { after: 30_000, step: 5_000 } as const;
+/** Growth of the rate: before the first refusal, after it, and long after it. */
+const FASTER = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
 /** Part of a second's calls that may go at once: what went before it counts in the node's second too. */
 const BURST = 1 / 4;
 
@@ -70,8 +76,13 @@ export function createPace(
   /** Weight that went out since `sentAt`. */
   let sent = 0;
   let sentAt = now();
+  /** What of it was answered. */
+  let taken = 0;
+  let searchCost = 1;
+  let recoverAt = Number.POSITIVE_INFINITY;
+  let isResting = false;
   let isWaking = false;
-  const waiting: { readonly weight: number; readonly signal: AbortSignal; readonly start: () => void }[] = [];
+  const waiting: { readonly weight: () => number; readonly signal: AbortSignal; readonly start: () => void }[] = [];
 
   const release = (): void => {
     const atOnce = Math.max(1, rate * BURST);
@@ -79,12 +90,14 @@ export function createPace(
     creditAt = now();
     for (let next = waiting[0]; next !== undefined && running < size; next = waiting[0]) {
       // A call that costs more than may go at once goes as soon as that much has come together, and the next ones wait longer.
-      const needed = Math.min(next.weight, atOnce);
+      const needed = Math.min(next.weight(), atOnce);
+      // What was let through during a rest would all go at its end.
+      if (isResting && !next.signal.aborted) return;
       if (credit < needed && !next.signal.aborted) {
         wakeIn(((needed - credit) / rate) * 1_000);
         return;
       }
-      credit -= next.signal.aborted ? 0 : next.weight;
+      credit -= next.signal.aborted ? 0 : next.weight();
       running += 1;
       waiting.shift();
       next.start();
@@ -98,38 +111,51 @@ export function createPace(
       release();
     });
   };
-  const enter = async (weight: number, signal: AbortSignal, isUrgent: boolean): Promise<void> => {
+  const enter = async (weight: () => number, signal: AbortSignal, isUrgent: boolean): Promise<void> => {
     const turn = new Promise<void>((start) => waiting[isUrgent ? "unshift" : "push"]({ weight, signal, start }));
     release();
     await turn;
   };
-  const slowDown = (waitMs: number | undefined, signal: AbortSignal): void => {
+  const slowDown = (waitMs: number | undefined, isSearch: boolean, signal: AbortSignal): void => {
     const seen = Math.min(rate, sent / Math.max(1, (now() - sentAt) / 1_000));
-    rate = Math.min(
-      rate,
-      Math.max(1, seen > SLOWER.lowAt ? SLOWER.high * seen : SLOWER.low * Math.min(rate, SLOWER.lowAt)),
-    );
-    credit = 0;
+    const gently = seen > SLOWER.lowAt ? SLOWER.high * seen : SLOWER.low * Math.min(rate, SLOWER.lowAt);
+    // Refused again within a second: what the node answered meanwhile is what it takes.
+    const isFarOff = rest !== undefined && now() - sentAt < 1_000;
+    const next = Math.min(rate, Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * SLOWER.most)) : gently));
+    // Where searches alone are too many, they count for more, and other calls keep their rate. Where others are, searches keep theirs.
+    const cut = Number.isFinite(rate) ? rate / next : 1;
+    const before = searchCost;
+    searchCost = isSearch ? Math.min(MOST_SEARCH_COST, before * cut) : Math.max(1, before / cut);
+    rate = isSearch ? (next * searchCost) / before : next;
+    isResting = true;
+    recoverAt = now() + (waitMs ?? 0) + RECOVERY_MS.after;
     rest = wait(waitMs ?? RATE_REST_MS, signal).then(() => {
-      [credit, creditAt, sent, sentAt] = [0, now(), 0, now()];
+      [isResting, credit, creditAt, sent, taken, sentAt] = [false, 0, now(), 0, 0, now()];
+      release();
     });
   };
 
   return {
     answered: () => succeeded,
-    async take(call, { signal = new AbortController().signal, weight = 1, isUrgent = false } = {}) {
+    async take(call, { signal = new AbortController().signal, weight = 1, isSearch = false, isUrgent = false } = {}) {
+      const cost = (): number => (isSearch ? Math.max(weight, Math.min(2 * rate, weight * searchCost)) : weight);
       for (let tries = 1; ; tries += 1) {
-        await enter(weight, signal, isUrgent || tries > 1);
+        await enter(cost, signal, isUrgent || tries > 1);
         const [wereAlone, refusalsThen] = [areAlone, refusals];
         try {
           await rest;
           signal.throwIfAborted();
-          sent += weight;
+          sent += cost();
           const result = await call(wereAlone);
+          taken += cost();
           succeeded += 1;
           if (succeeded % CALLS_PER_STEP === 0) {
             size = Math.min(most, size + 1);
             rate = Math.min(fastest, rate * (refusals === 0 ? FASTER.untried : FASTER.tried));
+          }
+          if (waiting.length > 0 && now() >= recoverAt) {
+            if (rate === fastest) searchCost = 1;
+            [rate, recoverAt] = [Math.min(fastest, rate * FASTER.recovering), now() + RECOVERY_MS.step];
           }
           return result;
         } catch (error) {
@@ -139,7 +165,7 @@ export function createPace(
           // One refusal meets all calls that went together.
           if (refusals === refusalsThen) {
             refusals += 1;
-            if (refusal.kind === "rate") slowDown(refusal.waitMs, signal);
+            if (refusal.kind === "rate") slowDown(refusal.waitMs, isSearch, signal);
             else if (size === 1) [areAlone, size] = [true, Math.min(most, CALLS_ALONE)];
             else size = Math.max(1, Math.min(refusal.most ?? size, Math.floor(size / 2)));
           }

@@ -140,7 +140,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
     return pace.take(
       (isAlone) => (isAlone ? alone : together).request({ method, params }, signal === undefined ? {} : { signal }),
-      { signal, weight: weightOf(method) },
+      { signal, weight: weightOf(method), isSearch: method === "eth_getLogs" },
     );
   };
 
