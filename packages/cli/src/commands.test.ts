@@ -315,5 +315,5 @@ test("a node that takes long is named while a command waits for it", async (t) =
   const output = createOutput({ json: true, stdout: sink, stderr: sink });
   t.mock.timers.enable({ apis: ["setTimeout"] });
   await createContext({ home: state, json: true }, output, new AbortController().signal).publicClient();
-  assert.equal(said, `… waiting for ${node.url} to answer\n`);
+  assert.equal(said, `… waiting for ${new URL(node.url).host} to answer\n`);
 });

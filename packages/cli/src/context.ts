@@ -5,6 +5,7 @@ import type { MarketClient } from "@quorate/sdk";
 import {
   createKeystore,
   createLogger,
+  endpointName,
   type FileSendingStore,
   fileSendingStore,
   type KeyAccount,
@@ -285,7 +286,7 @@ function transportOf({ rpc, rpcLimits: limits }: Nodes, output: Output): ReturnT
   const patiently =
     (url: string): typeof fetch =>
     async (...request) => {
-      const timer = setTimeout(() => output.progress(`waiting for ${url} to answer`), SILENCE_MS);
+      const timer = setTimeout(() => output.progress(`waiting for ${endpointName(url)} to answer`), SILENCE_MS);
       try {
         return await fetch(...request);
       } finally {
@@ -324,15 +325,28 @@ export async function connect(network: Nodes, output: Output): Promise<PublicCli
   } catch (error) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `No node of ${network.rpc.join(", ")} answers. Check the URLs and whether the node runs.`,
+      `No node of ${network.rpc.map(endpointName).join(", ")} answers. ${keyProblem(error) ?? "Check the URLs and whether the node runs."}`,
       { cause: error },
     );
   }
   if (chainId !== network.chainId) {
     throw new FatalError(
       "CONFIG_WRONG_CHAIN",
-      `${network.rpc[0]} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
+      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
     );
   }
   return client;
+}
+
+/**
+ * What to do about a node that refuses to serve somebody; undefined after any other failure.
+ *
+ * @param error - What asking it threw.
+ */
+export function keyProblem(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
+  const isRefused =
+    status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
+  return isRefused ? "The node refused your API key. Copy its URL again." : keyProblem(error.cause);
 }

@@ -101,7 +101,12 @@ export async function readToken(context: Context, address: Address): Promise<Tok
   const file = isLocal(network) ? undefined : tokenFile(context.home, network.chainId);
   const famous = tokensOf(network.chainId);
   const itself = famous.find((token) => isAddressEqual(token.address, address));
-  const tokenOf = ({ symbol, decimals }: TokenUnit): Token => {
+  const tokenOf = ({ symbol: told, decimals }: TokenUnit): Token => {
+    // A token's own text adds no lines, and hides no difference.
+    const symbol = told
+      .replace(/[\s\p{C}]+/gu, " ")
+      .trim()
+      .slice(0, 32);
     const namesake = itself === undefined ? famous.find(isCalled(symbol)) : undefined;
     if (namesake !== undefined)
       context.output.warn(`${address} calls itself ${symbol}, but the well-known one is ${namesake.address}.`);
@@ -120,13 +125,19 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     file?.keep(address, { symbol, decimals });
     return tokenOf({ symbol, decimals });
   } catch (error) {
-    if (isQuorateError(error, "NODES_DISAGREE")) throw error;
+    if (isQuorateError(error, "NODES_DISAGREE") || isSilence(error)) throw error;
     throw new FatalError(
       "USAGE_TOKEN",
-      `${address} doesn't look like an ERC-20 token on this chain. Check the address and the network.`,
-      { cause: error },
+      `${address} doesn't look like an ERC-20 token on this chain: it doesn't tell its symbol as text and its decimals. Check the address and the network.`,
     );
   }
+}
+
+/** Whether the node failed, and not the token. */
+function isSilence(error: unknown): boolean {
+  return (
+    error instanceof Error && (["HttpRequestError", "TimeoutError"].includes(error.name) || isSilence(error.cause))
+  );
 }
 
 /** What is said of balances that are too low, by code. */

@@ -103,6 +103,8 @@ test("nothing is sent with a wrong token, a folder that is no ceremony, too litt
   );
   assert.equal((await deploy("--token", testAddress(0x7777), "-y")).error.code, "USAGE_TOKEN");
   assert.equal((await deploy("--ceremony", folder, "-y")).error.code, "USAGE_CEREMONY");
+  const elsewhere = await quorate("founder", "network", "deploy", "base", "--rpc", `${node.url}/secret`);
+  assert.match(elsewhere.error.message, /^127\.0\.0\.1:\d+ serves chain 137/);
   const { error } = await deploy("-y");
   assert.match(error.message, /needs [\d.]+ POL more/);
   founder = error.details.account;
@@ -137,21 +139,27 @@ test("others join by the file, which sets neither their trust nor their fees, an
     return quorate(who, "network", "add", "ours", "--file", join(folder, "changed.json"), "--rpc", node.url);
   };
   const { market, queryMarket, deployments } = published();
-  const joined = await joinWith("guest", { agreement: 1, maxFeeGwei: 1e9, confirmations: 1 });
+  const joined = await joinWith("guest", { agreement: 1, maxFeeGwei: 1e9, confirmations: 1, fromBlock: 1e8 });
+  assert.equal(joined.fromBlock, published().fromBlock);
   assert.deepEqual(
     [joined.market, joined.agreement, joined.maxFeeGwei, joined.confirmations],
     [market, undefined, undefined, 5],
   );
   assert.equal((await joinWith("guest", { market: queryMarket })).error.code, "USAGE_NETWORK");
   for (const changes of [
-    { market: queryMarket },
+    { market: impostor.address, deployments: undefined },
+    { market: impostor.address, deployments: { market: keccak256("0x") } },
+    { deployments: { market: deployments.queryMarket } },
     { market: queryMarket, deployments: { market: deployments.queryMarket } },
     { queryMarket: market, deployments: { ...deployments, queryMarket: deployments.market } },
     { verifierAddresses: { scorecard: market } },
   ])
     assert.equal((await joinWith("victim", changes)).error.code, "BYTECODE_DIFFERS");
   assert.deepEqual((await quorate("victim", "network", "list")).networks, {});
-  assert.match((await joinWith("victim", { deployments: undefined, token: impostor.address })).said, /Couldn't check/);
+  assert.match(
+    (await joinWith("victim", { deployments: undefined, token: impostor.address })).said,
+    /don't pay in.*calls itself USDC, but/s,
+  );
   assert.equal((await quorate("victim", "network", "verify-bytecode")).error.code, "BYTECODE_UNCHECKED");
   assert.match((await quorate("victim", "account", "show", founder)).said, /calls itself USDC, but/);
   assert.equal((await quorate("victim", "account", "show", founder, "--token", "usdc")).token, addressOf("USDC"));

@@ -336,7 +336,14 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.test.mine({ blocks: 1 });
     const client = clientOf({ sending: memorySendingStore() });
     const finishing = finishTransaction(client, { transactions: [...transactions], signedAt: 0, onSigned });
-    await until(() => transactions.length > 1, { timeoutMs: 20_000, what: "a version with today's fee" });
+    // It's noted before it's sent.
+    const isOut = async (): Promise<boolean> => {
+      const [, raised] = transactions;
+      return (
+        raised !== undefined && (await chain.public.getTransaction({ hash: raised.hash }).then(Boolean, () => false))
+      );
+    };
+    await until(isOut, { timeoutMs: 20_000, what: "a version with today's fee" });
     await chain.test.mine({ blocks: 1 });
     const ended = await finishing;
     assert.equal(ended?.hash, transactions.at(-1)?.hash);

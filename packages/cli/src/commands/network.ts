@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { writeConfig } from "../config.ts";
-import type { Context } from "../context.ts";
+import { type Context, createContext } from "../context.ts";
 import { given } from "../given.ts";
 import type { DeployOptions } from "../network/deploy.ts";
 import { networkFileOf, requireUrls, webConfigOf } from "../network/file.ts";
@@ -96,7 +96,7 @@ export function networkCommand(command: Command): void {
     .option("--web", "print the web app's config.json instead")
     .action(
       action(async (typed, name: string | undefined, options: { publicRpc?: string[]; web?: boolean }) => {
-        const context = await on(typed, name);
+        const context = on(typed, name);
         const { publicRpc, web } = options;
         requireUrls(publicRpc, "--public-rpc");
         const file = web ? await webConfigOf(context, publicRpc) : networkFileOf(context.network().network, publicRpc);
@@ -112,7 +112,7 @@ export function networkCommand(command: Command): void {
       action(async (context, name: string | undefined, { rpc }: Pick<NetworkOptions, "rpc">) => {
         const { doubtOf, verifyBytecode } = await import("../network/verify.ts");
         requireUrls(rpc, "--rpc");
-        const network = { ...(await on(context, name)).network().network, ...given({ rpc }) };
+        const network = { ...on(context, name).network().network, ...given({ rpc }) };
         const findings = await verifyBytecode(context, network);
         const doubt = doubtOf(network, findings);
         if (doubt !== undefined) throw new FatalError("BYTECODE_UNCHECKED", `${doubt}`);
@@ -133,8 +133,7 @@ export function networkCommand(command: Command): void {
 const PUBLIC_RPC = "nodes to name in the file. Anybody will see and use them (default: none)";
 
 /** The same command on the network that it names. */
-async function on(context: Context, network: string | undefined): Promise<Context> {
-  const { createContext } = await import("../context.ts");
+function on(context: Context, network: string | undefined): Context {
   return createContext({ ...context.options, ...given({ network }) }, context.output, context.signal);
 }
 

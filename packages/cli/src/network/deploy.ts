@@ -169,7 +169,7 @@ async function requireFit(context: Context): Promise<readonly string[]> {
         `This node has no ${symbol} at ${address}. Nothing was sent. If it's a test chain, name one of its tokens with --token ADDRESS.`,
       );
     }
-    symbols.push(symbol);
+    symbols.push(symbols.includes(symbol) ? `${symbol} (${address})` : symbol);
   }
   return symbols;
 }

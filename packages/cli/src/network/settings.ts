@@ -1,10 +1,11 @@
 import { addresses } from "@quorate/abi";
 import { chainOf, isLocalChain, nodeTransport, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
+import { endpointName } from "@quorate/service";
 import { createPublicClient, isAddressEqual } from "viem";
 import * as z from "zod";
 import { NETWORK_NAME, type Network, networkSchema, writeConfig } from "../config.ts";
-import type { Context } from "../context.ts";
+import { type Context, keyProblem } from "../context.ts";
 import { given } from "../given.ts";
 import { readJsonFile } from "../json-file.ts";
 import { loadQueries } from "../queries.ts";
@@ -49,16 +50,12 @@ export async function addNetwork(
   const described = await describeNetwork(context, name, options);
   const tokens = described.token === undefined ? tokensOf(described.chainId).map(({ address }) => address) : [];
   const network = tokens.length === 0 ? described : { ...described, token: tokens[0], tokens };
-  if (options.file !== undefined) {
-    const { doubtOf, verifyBytecode } = await import("./verify.ts");
-    const doubt = doubtOf(network, await verifyBytecode(context, network));
-    if (doubt === undefined) context.output.step("checked the bytecode of its contracts");
-    else context.output.warn(doubt);
-    if (options.rpc === undefined && !Object.hasOwn(context.config.networks, name))
-      context.output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
-  }
-  saveNetwork(context, name, network);
-  return network;
+  const checked =
+    options.file === undefined
+      ? network
+      : await (await import("./join.ts")).checkJoined(context, name, network, options);
+  saveNetwork(context, name, checked);
+  return checked;
 }
 
 /**
@@ -106,7 +103,9 @@ export async function describeNetwork(
   if (named !== undefined && chainId !== named.chainId && saved === undefined) {
     throw new FatalError(
       "USAGE_NETWORK",
-      `${options.file === undefined ? `${first} serves` : `${options.file} is for`} chain ${chainId}, and ${named.title} is chain ${named.chainId}. Name another endpoint, or call the network something else.`,
+      options.file === undefined
+        ? `${endpointName(first)} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. Name another endpoint, or call the network something else.`
+        : `${options.file} is for chain ${chainId}, not ${named.title}. Use a node of that chain and the name ${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
     );
   }
   // Whoever names the id of a chain that isn't known may be offline.
@@ -255,7 +254,7 @@ async function askChainId(url: string, limits: NodeLimits | undefined, signal: A
     signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `${url} does not say which chain it serves. Check the URL and whether the node runs, or add --chain-id.`,
+      `${endpointName(url)} does not say which chain it serves. ${keyProblem(error) ?? "Check the URL and whether the node runs, or add --chain-id."}`,
       { cause: error },
     );
   }

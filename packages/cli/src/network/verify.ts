@@ -92,10 +92,10 @@ export async function verifyBytecode(
 export function doubtOf({ deployments }: Network, findings: readonly Finding[]): string | undefined {
   const open = findings.filter(({ confirmedBy }) => confirmedBy === 0).map(({ contract }) => `the ${contract}`);
   if (open.length === 0) return undefined;
-  return `Couldn't check ${new Intl.ListFormat("en").format(open)}. ${
+  return `Couldn't check ${new Intl.ListFormat("en").format(open)} in full, so don't pay in unless you trust whoever deployed it. ${
     deployments === undefined
-      ? "That takes the network file that quorate network deploy wrote."
-      : "Your nodes don't show the deployment. Before you pay in, ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
+      ? "A full check takes the network file that quorate network deploy wrote."
+      : "Your nodes don't show the deployment. Ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
   }`;
 }
 
@@ -114,22 +114,31 @@ async function nodesOf(network: Network, output: Context["output"]): Promise<Rea
   return nodes;
 }
 
+const OTHER_CODE = "has other code than this version deploys";
+
+/** Whether code is that of a build, but for what its constructor wrote: the build pushes a word of zeros there. */
+function isLike(code: Hex, built: Hex): boolean {
+  return code === built.replace(/7f0{64}/g, (word, at: number) => `7f${code.slice(at + 2, at + word.length)}`);
+}
+
 function checksOf({ market, queryMarket, deployments, verifiers, verifierAddresses = {} }: Network): readonly Check[] {
   const made = (
     contract: string,
     address: Address,
+    runtime: Hex,
     hash: Hex | undefined,
     isOurs: (input: Hex, node: PublicClient) => Promise<boolean>,
   ): Check => ({
     contract,
     address,
-    async judge(node) {
+    async judge(node, code) {
+      if (!isLike(code, runtime)) return OTHER_CODE;
       if (hash === undefined) return undefined;
       const { to, input } = await node.getTransaction({ hash });
       const { status, contractAddress } = await node.getTransactionReceipt({ hash });
       if (to || status !== "success" || !contractAddress || !isAddressEqual(contractAddress, address))
         return `wasn't made by transaction ${hash}`;
-      return !(await isOurs(input, node)) && "has other code than this version deploys";
+      return !(await isOurs(input, node)) && OTHER_CODE;
     },
   });
   const isQueryMarket = async (input: Hex, node: PublicClient): Promise<boolean> => {
@@ -140,8 +149,24 @@ function checksOf({ market, queryMarket, deployments, verifiers, verifierAddress
     );
   };
   return [
-    made("job market", market, deployments?.market, async (input) => input === creations.market()),
-    ...(queryMarket === undefined ? [] : [made("query market", queryMarket, deployments?.queryMarket, isQueryMarket)]),
+    made(
+      "job market",
+      market,
+      jobMarketArtifact.deployedBytecode,
+      deployments?.market,
+      async (input) => input === creations.market(),
+    ),
+    ...(queryMarket === undefined
+      ? []
+      : [
+          made(
+            "query market",
+            queryMarket,
+            queryMarketArtifact.deployedBytecode,
+            deployments?.queryMarket,
+            isQueryMarket,
+          ),
+        ]),
     ...Object.entries(verifierAddresses).map(
       ([circuit, address]): Check => ({
         contract: `verifier of ${circuit}`,

@@ -368,7 +368,10 @@ class DomainAgent implements Domain {
         pending: this.#records.pending(id),
         chain: this.#onChain.get(id),
       })),
-      caughtUp: follower?.caughtUp ?? false,
+      // After a long poll the follower looks again at once, though it has read all that it saw.
+      caughtUp:
+        follower?.head !== undefined &&
+        (follower.caughtUp || (follower.lastError === undefined && follower.cursor?.hash === follower.head.hash)),
       headTime: this.#chain.headTime(),
       leastWindowS: this.#leastWindowS(),
       lastPollAt: follower?.lastPollAt,

@@ -1,0 +1,43 @@
+import { FatalError } from "@quorate/core";
+import type { Network } from "../config.ts";
+import { type Context, createContext } from "../context.ts";
+import { readToken, tokensOfNetwork } from "../token.ts";
+import { doubtOf, verifyBytecode } from "./verify.ts";
+
+/**
+ * Holds what a network file says against the chain, and tells what a person is about to rely on.
+ *
+ * @param typed - Context of the command.
+ * @param name - Of the network.
+ * @param network - As file and options describe it.
+ * @param options - What the person named themselves.
+ * @returns The network, beginning at the block of its deployment.
+ * @throws FatalError `USAGE_NETWORK`, `USAGE_TOKEN`, and what {@link verifyBytecode} throws.
+ */
+export async function checkJoined(
+  { config, home, output, signal }: Pick<Context, "config" | "home" | "output" | "signal">,
+  name: string,
+  network: Network,
+  options: { readonly rpc?: readonly string[]; readonly fromBlock?: string },
+): Promise<Network> {
+  const context = createContext({ home, json: output.json }, output, signal, { name, network });
+  const doubt = doubtOf(network, await verifyBytecode(context, network));
+  if (doubt === undefined) output.step("checked the bytecode of its contracts");
+  else output.warn(doubt);
+  if (options.rpc === undefined && !Object.hasOwn(config.networks, name))
+    output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
+  for (const address of tokensOfNetwork(network))
+    output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
+  if (network.relays.length > 0) output.step(`relays: ${network.relays.join(", ")}`);
+  else output.warn(`The file names no relays, and jobs need one. Add it: quorate network add ${name} --relay URL`);
+
+  const node = await context.publicClient();
+  const hash = options.fromBlock === undefined ? network.deployments?.market : undefined;
+  const receipt = hash && (await node.getTransactionReceipt({ hash }).catch(() => undefined));
+  if (receipt !== undefined) return { ...network, fromBlock: Number(receipt.blockNumber) };
+  if (network.fromBlock <= (await node.getBlockNumber().catch(() => network.fromBlock))) return network;
+  throw new FatalError(
+    "USAGE_NETWORK",
+    `The market can't have begun at block ${network.fromBlock}: the chain isn't there yet. Name the right one with --from-block.`,
+  );
+}
