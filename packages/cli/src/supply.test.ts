@@ -39,7 +39,7 @@ test("who has too little to set up a server hears how much, where to send it and
   assert.ok(isQuorateError(refused, "MONEY_MISSING"), String(refused));
   assert.equal(
     refused.message,
-    `Your account ${provider} needs 200 QTD and 0.5005 POL more to pay in 200 QTD for bonds, let the agent ${needs.agent} sign for you, and send the agent 0.5 POL for gas. Nothing was sent. Send it there, then run this command again. --deposit chooses another sum for bonds.`,
+    `Your account ${provider} needs 200 QTD and 0.51 POL more to pay in 200 QTD for bonds, let the agent ${needs.agent} sign for you, and send the agent 0.5 POL for gas. Nothing was sent. Send it there, then run this command again. --deposit chooses another sum for bonds.`,
   );
 });
 

@@ -15,6 +15,7 @@ import type { Context, SigningClient } from "./context.ts";
 import { confirm, requireYes } from "./job/panel.ts";
 import { payMissing } from "./pay-once.ts";
 import { makeToken, type Token } from "./token.ts";
+import { roundUp } from "./units.ts";
 
 /** Gas of all that an organization sends while it is set up, with room for rising fees. */
 const OWN_GAS = 500_000n;
@@ -202,7 +203,7 @@ export async function supply(
   ]);
   const missing = [
     ...(own.tokens === 0n ? [] : [token.format(own.tokens)]),
-    ...(own.ether === 0n ? [] : [money(own.ether)]),
+    ...(own.ether === 0n ? [] : [money(roundUp(own.ether))]),
   ].join(" and ");
   if (missing !== "" && !isLocal({ chainId })) {
     throw new RetryableError(

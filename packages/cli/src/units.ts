@@ -160,3 +160,13 @@ export function formatDuration(seconds: number): string {
   if (left < 7_200) return `${Math.round(left / 60)} min`;
   return left < 172_800 ? `${Math.round(left / 3_600)} h` : `${Math.round(left / 86_400)} d`;
 }
+
+/**
+ * An estimate as a person would send it: the next amount with two leading digits.
+ *
+ * @param amount - Base units.
+ */
+export function roundUp(amount: bigint): bigint {
+  const unit = 10n ** BigInt(Math.max(0, String(amount).length - 2));
+  return ((amount + unit - 1n) / unit) * unit;
+}

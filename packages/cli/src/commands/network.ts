@@ -4,8 +4,8 @@ import { action } from "../action.ts";
 import { writeConfig } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
 import { given } from "../given.ts";
-import type { DeployOptions } from "../network/deploy.ts";
 import { networkFileOf, requireUrls, webConfigOf } from "../network/file.ts";
+import type { DeployOptions } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 
 /** `quorate network`: which chain, market and relays the commands work on. */

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
-import { chainOf, formatGasMoney, tokensOf } from "@quorate/chain";
-import { FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
+import { chainOf, formatGasMoney } from "@quorate/chain";
+import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
 import { isLocal, type Network, readConfig, rememberKey } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
@@ -10,32 +9,14 @@ import { ask } from "../guided.ts";
 import { confirm, requireYes } from "../job/panel.ts";
 import { keyFile, keyNames } from "../key-files.ts";
 import { shellWord } from "../shell-word.ts";
-import { readToken, tokensOfNetwork } from "../token.ts";
-import { parseWhole } from "../units.ts";
+import { roundUp } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
-import { type Ceremony, readCeremony } from "./ceremony.ts";
+import type { Ceremony } from "./ceremony.ts";
 import { type Deployments, deploymentsOf } from "./deployments.ts";
-import { networkFileOf, readNetworkFile, requireUrls } from "./file.ts";
-import { describeNetwork, type NetworkOptions, saveNetwork } from "./settings.ts";
+import { networkFileOf, readNetworkFile } from "./file.ts";
+import { canAsk, type DeployOptions, makePlan, read, titleOf } from "./plan.ts";
+import { saveNetwork } from "./settings.ts";
 import { creations, doubtOf, verifyBytecode } from "./verify.ts";
-
-/** Options of `network deploy`. */
-export type DeployOptions = Pick<
-  NetworkOptions,
-  "rpc" | "rpcBatch" | "rpcRate" | "rpcBlocks" | "token" | "relay" | "maxFee" | "confirmations"
-> & {
-  readonly ceremony?: string;
-  readonly publicRpc?: readonly string[];
-  readonly out?: string;
-  readonly startRelay?: string;
-  readonly yes?: boolean;
-};
-
-/** Where a relay listens unless it's told. */
-const RELAY_PORT = "7400";
-
-/** Uses `TSTORE` and `MCOPY`, as the markets do long after their constructors. */
-const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";
 
 /**
  * Puts a market on a chain, checks it, and writes the file that others join with. Run again, it does what is missing.
@@ -47,7 +28,7 @@ const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";
  */
 export async function deploy(typed: Context, named: string | undefined, options: DeployOptions): Promise<void> {
   const { home, output, signal } = typed;
-  const { name, draft, ceremony, relayPort } = await askAll(typed, named, options);
+  const { name, draft, symbols, ceremony, relayPort } = await makePlan(typed, named, options);
   const hasKey = keyNames(home).length > 0;
   const account = typed.options.account ?? (hasKey ? undefined : "deployer");
   const chosen = { ...typed.options, network: name, ...given({ account }) };
@@ -55,7 +36,6 @@ export async function deploy(typed: Context, named: string | undefined, options:
   const deployments = deploymentsOf(context);
   const out = options.out ?? `${name}.network.json`;
   const published = requireRoom(context, deployments, out);
-  const symbols = await requireFit(context);
   if (!hasKey && account !== undefined) {
     const address = await context.createKey(account);
     rememberKey(context, account);
@@ -85,43 +65,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
   else await (await import("../commands/relay.ts")).runRelay(done, { port: relayPort }, tell);
 }
 
-const titleOf = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
 const isOwnMachine = (url: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
-
-/** All questions come first. What an earlier run saved isn't asked again. */
-async function askAll(context: Context, named: string | undefined, options: DeployOptions) {
-  const words = (text: string): string[] => text.split(/[\s,]+/);
-  const name =
-    named ?? context.options.network ?? (await ask(context, "Name for the network, for example base", "--network"));
-  const known = Object.hasOwn(context.config.networks, name) ? context.config.networks[name] : undefined;
-  requireUrls(options.publicRpc, "--public-rpc");
-  const rpc = options.rpc ?? known?.rpc ?? words(await ask(context, "URL of a node of the chain", "--rpc"));
-  const chain = { ...options, rpc, ...(known === undefined ? { market: zeroAddress, fromBlock: "0" } : {}) };
-  const { chainId, confirmations, token: usual, relays } = await describeNetwork(context, name, chain);
-  const all = tokensOf(chainId).map(({ symbol }) => symbol);
-  const token =
-    usual === undefined
-      ? await ask(context, "Tokens to pay with, separated by commas", "--token", all.join(",") || undefined)
-      : undefined;
-  const folder =
-    options.ceremony ??
-    (known?.queryMarket === undefined
-      ? await ask(context, "Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", "")
-      : "");
-  const ceremony = folder === "" ? undefined : await readCeremony(folder);
-  const port =
-    options.startRelay ??
-    (known === undefined && options.yes !== true
-      ? await ask(context, `Port for a relay on this machine, such as ${RELAY_PORT}, or nothing`, "--start-relay", "")
-      : "");
-  const relayPort = port === "" ? undefined : String(parseWhole(port, "--start-relay", 1, 65_535));
-  const here = relayPort && `http://127.0.0.1:${relayPort}`;
-  const relay =
-    relays.length > 0 ? relays : words(await ask(context, "URL where others will reach the relay", "--relay", here));
-  const found = { chainId: String(chainId), confirmations: String(confirmations) };
-  const draft = await describeNetwork(context, name, { ...chain, ...found, ...given({ token }), relay });
-  return { name, draft, ceremony, relayPort };
-}
 
 /** Neither the settings nor the file of another market are written over. Returns the public nodes of an earlier file. */
 function requireRoom(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
@@ -145,36 +89,6 @@ function requireRoom(context: Context, deployments: Deployments, out: string): r
     `${out} already exists and isn't about this market. Nothing was sent. Name another file with --out.`,
   );
 }
-
-/** Refuses a chain or token that the market couldn't work with. Returns the symbols of the tokens. */
-async function requireFit(context: Context): Promise<readonly string[]> {
-  const { network } = context.network();
-  const node = await context.publicClient();
-  const lacking = (what: string): FatalError =>
-    new FatalError("CHAIN_UNSUPPORTED", `A market can't work on ${titleOf(network)}: ${what}. Nothing was sent.`, {
-      docsPath: "guides/deploy.md#what-has-to-be-on-the-chain",
-    });
-  if ((await read(node.getBlock())).baseFeePerGas === null) throw lacking("its blocks have no base fee (EIP-1559)");
-  await read(node.call({ data: CANCUN_PROBE })).catch((error: unknown) => {
-    throw isQuorateError(error, "NODE_UNREACHABLE")
-      ? error
-      : lacking("its node doesn't run code of the Cancun upgrade");
-  });
-  const symbols: string[] = [];
-  for (const address of tokensOfNetwork(network)) {
-    const { symbol } = await readToken(context, address);
-    if ((await read(node.getCode({ address }))) === undefined) {
-      throw new FatalError(
-        "USAGE_TOKEN",
-        `This node has no ${symbol} at ${address}. Nothing was sent. If it's a test chain, name one of its tokens with --token ADDRESS.`,
-      );
-    }
-    symbols.push(symbols.includes(symbol) ? `${symbol} (${address})` : symbol);
-  }
-  return symbols;
-}
-
-const read = <T>(asked: Promise<T>): Promise<T> => asked.catch((error) => Promise.reject(toContractError(error)));
 
 /** Says what is missing and what it costs, and asks before money moves. */
 async function agreeOnCost(
@@ -201,10 +115,7 @@ async function agreeOnCost(
   const leastTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
   const price = await read(node.getGasPrice());
   const cost = gas * (price > leastTip ? price : price + leastTip);
-  const money = (wei: bigint): string => {
-    const unit = 10n ** BigInt(Math.max(0, String(wei).length - 2));
-    return formatGasMoney(network.chainId, ((wei + unit - 1n) / unit) * unit);
-  };
+  const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
   if (ceremony !== undefined) output.step(`keys of a ceremony by ${ceremony.contributors.join(", ")}`);
   output.step(
     `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ${titleOf(network)}, for about ${money(cost)} of gas`,
@@ -213,6 +124,10 @@ async function agreeOnCost(
   const balance = await read(node.getBalance({ address: account }));
   const lacks = balance < (cost * 8n) / 5n ? 2n * cost - balance : 0n;
   if (lacks > 0n && !isLocal(network)) {
+    if (canAsk(context) && options.yes !== true) {
+      await ask(context, `Send ${money(lacks)} to your account ${account}, then press Enter`, "--yes", "");
+      return await agreeOnCost(context, deployments, ceremony, options);
+    }
     throw new RetryableError(
       "MONEY_MISSING",
       `Your account ${account} needs ${money(lacks)} more on ${titleOf(network)}, with room for rising fees. Nothing was sent. Send it there, then run this command again.`,

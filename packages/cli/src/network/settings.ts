@@ -54,6 +54,10 @@ export async function addNetwork(
     options.file === undefined
       ? network
       : await (await import("./join.ts")).checkJoined(context, name, network, options);
+  if (options.rpc?.length === 1 && network.agreement !== 1 && !isLocalChain(network.chainId))
+    context.output.warn(
+      "You rely on one node. Providers can lose bonds while it's down. Name two or three after --rpc, or add --agreement 1 if it's your own.",
+    );
   saveNetwork(context, name, checked);
   return checked;
 }
@@ -81,12 +85,7 @@ export async function describeNetwork(
   name: string,
   options: NetworkOptions,
 ): Promise<Network> {
-  if (!NETWORK_NAME.test(name)) {
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
-    );
-  }
+  parseNetworkName(name);
   requireUrls(options.relay, "--relay");
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
@@ -143,6 +142,22 @@ export async function describeNetwork(
     );
   }
   return parsed.data;
+}
+
+/**
+ * The name of a network, if it can be one.
+ *
+ * @param name - As typed.
+ * @throws FatalError `USAGE_NETWORK`
+ */
+export function parseNetworkName(name: string): string {
+  if (!NETWORK_NAME.test(name)) {
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `"${name}" isn't a valid network name. Use up to 32 lowercase letters, digits and dashes.`,
+    );
+  }
+  return name;
 }
 
 /** A newer file may bring relays, tokens and questions. One's own nodes and default token stay, and so do the markets that hold one's money. */

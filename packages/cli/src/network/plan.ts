@@ -1,0 +1,167 @@
+import { chainOf, tokensOf } from "@quorate/chain";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { toContractError } from "@quorate/sdk";
+import { zeroAddress } from "viem";
+import type { Network } from "../config.ts";
+import { type Context, createContext } from "../context.ts";
+import { ask } from "../guided.ts";
+import { readToken, tokensOfNetwork } from "../token.ts";
+import { type Ceremony, readCeremony } from "./ceremony.ts";
+import { requireUrls } from "./file.ts";
+import { describeNetwork, type NetworkOptions, parseNetworkName } from "./settings.ts";
+
+/** Options of `network deploy`. */
+export type DeployOptions = Pick<
+  NetworkOptions,
+  "rpc" | "rpcBatch" | "rpcRate" | "rpcBlocks" | "token" | "relay" | "maxFee" | "confirmations"
+> & {
+  readonly ceremony?: string;
+  readonly publicRpc?: readonly string[];
+  readonly out?: string;
+  readonly startRelay?: string;
+  readonly yes?: boolean;
+};
+
+/** What is to be deployed. */
+export type Plan = {
+  readonly name: string;
+  /** The network, with the zero address for a market that isn't there yet. */
+  readonly draft: Network;
+  /** Of its tokens. */
+  readonly symbols: readonly string[];
+  readonly ceremony: Ceremony | undefined;
+  /** Of a relay on this machine. */
+  readonly relayPort: string | undefined;
+};
+
+/**
+ * Asks what options and an earlier run leave open, and checks each answer. Nothing is written or sent.
+ *
+ * @param context - Of the command.
+ * @param named - Name of the network.
+ * @param options - As typed.
+ */
+export async function makePlan(context: Context, named: string | undefined, options: DeployOptions): Promise<Plan> {
+  const { output, signal } = context;
+  /** A person whose answer can't be used is asked again. */
+  async function take<T>(
+    said: string | undefined,
+    question: readonly [text: string, option: string, otherwise?: string | undefined],
+    parse: (answer: string) => T | Promise<T>,
+  ): Promise<T> {
+    for (;;) {
+      const answer = said ?? (await ask(context, ...question));
+      try {
+        return await parse(answer);
+      } catch (error) {
+        if (said !== undefined || !canAsk(context) || signal.aborted || !isQuorateError(error)) throw error;
+        output.warn(error.message);
+      }
+    }
+  }
+  const words = (text: string): string[] => text.split(/,?\s+|,(?=http)/);
+  requireUrls(options.publicRpc, "--public-rpc");
+  const usage = "quorate network deploy NAME --rpc URL --relay URL --yes";
+  const name = await take(
+    named ?? context.options.network,
+    ["Name for the network, for example base", usage],
+    parseNetworkName,
+  );
+  const known = Object.hasOwn(context.config.networks, name) ? context.config.networks[name] : undefined;
+  const on = (network: Network): Context => createContext(context.options, output, signal, { name, network });
+  const first = { ...options, ...(known === undefined ? { market: zeroAddress, fromBlock: "0" } : {}) };
+
+  const chain = await take(
+    (options.rpc ?? known?.rpc)?.join(" "),
+    ["URL of a node of the chain", "--rpc"],
+    async (text) => {
+      const network = await describeNetwork(context, name, { ...first, rpc: words(text) });
+      await requireFit(on(network));
+      return network;
+    },
+  );
+  const found = {
+    ...first,
+    rpc: chain.rpc,
+    chainId: String(chain.chainId),
+    confirmations: String(chain.confirmations),
+  };
+  const usual = tokensOf(chain.chainId).map(({ symbol }) => symbol);
+  const { network, symbols } = await take(
+    tokensOfNetwork(chain).join(",") || undefined,
+    ["Tokens to pay with, separated by commas", "--token", usual.join(",") || undefined],
+    async (token) => {
+      const network = await describeNetwork(context, name, { ...found, token });
+      return { network, symbols: await symbolsOf(on(network)) };
+    },
+  );
+  const ceremony = await take(
+    options.ceremony ?? (known?.queryMarket === undefined && options.yes !== true ? undefined : ""),
+    ["Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", ""],
+    (folder) => (folder === "" ? undefined : readCeremony(folder)),
+  );
+  const relayPort = await take(
+    options.startRelay ?? (known === undefined && options.yes !== true ? undefined : ""),
+    ["Port for a relay on this machine, such as 7400, or nothing", "--start-relay", ""],
+    (port) => {
+      if (/^([1-9]\d*)?$/.test(port) && Number(port) <= 65_535) return port || undefined;
+      throw new FatalError("USAGE_NETWORK", `"${port}" isn't a port for the relay. Use a number from 1 to 65535.`);
+    },
+  );
+  const relays = await take(
+    network.relays.join(" ") || undefined,
+    ["URL where others will reach the relay", "--relay", relayPort && `http://127.0.0.1:${relayPort}`],
+    (text) => {
+      requireUrls(words(text), "The relay");
+      return words(text);
+    },
+  );
+  return { name, draft: { ...network, relays }, symbols, ceremony, relayPort };
+}
+
+/** Whether a person is there. */
+export const canAsk = ({ output }: Context): boolean => process.stdin.isTTY && !output.json;
+
+/** What people call a network's chain. */
+export const titleOf = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
+
+/** Uses `TSTORE` and `MCOPY`, as the markets do long after their constructors. */
+const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";
+
+/** Refuses a chain that the market couldn't work on. */
+async function requireFit(context: Context): Promise<void> {
+  const { network } = context.network();
+  const node = await context.publicClient();
+  const lacking = (what: string): FatalError =>
+    new FatalError("CHAIN_UNSUPPORTED", `A market can't work on ${titleOf(network)}: ${what}. Nothing was sent.`, {
+      docsPath: "guides/deploy.md#what-has-to-be-on-the-chain",
+    });
+  if ((await read(node.getBlock())).baseFeePerGas === null) throw lacking("its blocks have no base fee (EIP-1559)");
+  await read(node.call({ data: CANCUN_PROBE })).catch((error: unknown) => {
+    throw isQuorateError(error, "NODE_UNREACHABLE")
+      ? error
+      : lacking("its node doesn't run code of the Cancun upgrade");
+  });
+}
+
+/** Symbols of the network's tokens, once each is found on the chain. */
+async function symbolsOf(context: Context): Promise<readonly string[]> {
+  const { network } = context.network();
+  const node = await context.publicClient();
+  const symbols: string[] = [];
+  for (const address of tokensOfNetwork(network)) {
+    const { symbol } = await readToken(context, address);
+    if ((await read(node.getCode({ address }))) === undefined) {
+      throw new FatalError(
+        "USAGE_TOKEN",
+        `This node has no ${symbol} at ${address}. Nothing was sent. If it's a test chain, name one of its tokens with --token ADDRESS.`,
+      );
+    }
+    symbols.push(symbols.includes(symbol) ? `${symbol} (${address})` : symbol);
+  }
+  return symbols;
+}
+
+/** A node's answer, or its failure with a code. */
+export const read = <T>(asked: Promise<T>): Promise<T> =>
+  asked.catch((error) => Promise.reject(toContractError(error)));
