@@ -98,7 +98,10 @@ export async function tryJobs(
   options: Options,
 ): Promise<readonly Trial[]> {
   const { onStep } = options;
-  const { site, nodes, loss, stop } = await startMarket(profile, options);
+  const market = await startMarket(profile, options).catch(String);
+  if (typeof market === "string")
+    return [{ chain: profile.name, endpoint: "the start of a market", behind: 0, seconds: 0, problem: market }];
+  const { site, nodes, loss, stop } = market;
   const trials: Trial[] = [];
   try {
     const left = [...endpoints];

@@ -46,6 +46,6 @@ test("a provider adds a token at a price that it names, and its policy keeps the
 test("a run of many jobs doesn't go on in another token", () => {
   const own = { chainId: 8_453, market, work: "same", token: usdc.address };
   writeMap(home, { ...own, perJob: 2, jobs: new Map() });
-  assert.equal(readMap(home, own)?.perJob, 2);
-  assert.throws(() => readMap(home, { ...own, token: weth.address }), /paid in another token/);
+  assert.equal(readMap(home, own, false)?.perJob, 2);
+  assert.throws(() => readMap(home, { ...own, token: weth.address }, false), /paid in another token/);
 });
