@@ -102,9 +102,9 @@ function Pages(): ReactNode {
 function NotFound(): ReactNode {
   return (
     <div className="stack">
-      <h1>There is no such page</h1>
+      <h1>Page not found</h1>
       <p>
-        Nothing is at this address. <a href="#/">Go to the first page</a>.
+        There's nothing at this address. <a href="#/">Go to the home page</a>.
       </p>
     </div>
   );

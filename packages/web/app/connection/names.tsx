@@ -104,7 +104,7 @@ export function NamesProvider({ children }: { readonly children: ReactNode }): R
       known.set(address.toLowerCase(), { name: symbol, proof: "known" });
     known.set(network.market.toLowerCase(), { name: "Job market", proof: "known" });
     if (network.queryMarket !== undefined)
-      known.set(network.queryMarket.toLowerCase(), { name: "Query market", proof: "known" });
+      known.set(network.queryMarket.toLowerCase(), { name: "Question market", proof: "known" });
     if (account !== undefined) known.set(account.address.toLowerCase(), { name: "You", proof: "own" });
     return (address) => known.get(address.toLowerCase()) ?? { name: undefined, proof: undefined };
   }, [profiles, domains, account, network]);
@@ -120,7 +120,7 @@ export function useNames(): Names {
 
 const proofWords = {
   signed: "The account signed a profile with this name.",
-  claimed: "The provider's agent gives this name; the account did not sign it.",
+  claimed: "The provider's server gives this name. Its account hasn't signed it.",
   own: "The connected account.",
   known: "From the configuration of this app.",
 } as const;

@@ -35,7 +35,7 @@ async function fetchSite(): Promise<ReturnType<typeof parseSiteConfig>> {
   } catch (cause) {
     throw new FatalError(
       "SITE_CONFIG_MISSING",
-      "The file config.json beside this app cannot be read, so it does not know any market. Put one there, then load this page again.",
+      "This app can't read its config.json, so it doesn't know any market. Put that file beside the app, then reload the page.",
       { cause, docsPath: "web.md#configuration" },
     );
   }

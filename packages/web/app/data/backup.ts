@@ -102,7 +102,7 @@ export async function exportBackup(records: Records, passphrase: string): Promis
  * @throws FatalError `BACKUP_UNREADABLE` for other files and versions, `BACKUP_PASSPHRASE_WRONG`.
  */
 export async function openBackup(file: Blob, passphrase: string): Promise<Records> {
-  if (file.size > MOST_BYTES) throw unreadable("it is larger than any that this app makes");
+  if (file.size > MOST_BYTES) throw unreadable("it's too large to be from this app");
   const { salt, iv, data, ...header } = readFile(await file.text());
   const key = await keyOf(passphrase, salt, header.iterations);
   let plain: ArrayBuffer;
@@ -125,11 +125,11 @@ function readContent(plain: Uint8Array): Records {
     records = readJson(plain);
   } catch {
     // No cause: a parser's message repeats what it could not parse, and that is somebody's secret.
-    throw unreadable("what it holds is damaged");
+    throw unreadable("its contents are damaged");
   }
   const storeOf = (store: BackedUp): Readonly<Record<string, string>> => {
     const found: unknown = (records as Partial<Records> | null)?.[store] ?? {};
-    if (typeof found !== "object" || Array.isArray(found)) throw unreadable("what it holds is damaged");
+    if (typeof found !== "object" || Array.isArray(found)) throw unreadable("its contents are damaged");
     return found as Readonly<Record<string, string>>;
   };
   return { jobs: storeOf("jobs"), queries: storeOf("queries"), subjects: storeOf("subjects") };
@@ -153,10 +153,10 @@ function readFile(text: string): Sealed {
   try {
     json = readJson(text) as Record<string, unknown>;
   } catch (cause) {
-    throw unreadable("it is no file of this app", cause);
+    throw unreadable("it isn't from this app", cause);
   }
   if (json === null || typeof json !== "object" || json.format !== FORMAT)
-    throw unreadable("it is no file of this app");
+    throw unreadable("it isn't from this app");
   if (json.version !== VERSION || json.kdf !== "PBKDF2-SHA-256" || json.cipher !== "AES-256-GCM")
     throw unreadable(`its version ${JSON.stringify(json.version)?.slice(0, 20)} belongs to another version of the app`);
   const { iterations } = json;
@@ -186,7 +186,7 @@ function readFile(text: string): Sealed {
 function unreadable(why: string, cause?: unknown): FatalError {
   return new FatalError(
     "BACKUP_UNREADABLE",
-    `The backup cannot be read: ${why}. Choose the file that this app exported.`,
+    `The backup can't be read: ${why}. Choose the file that this app exported.`,
     {
       cause,
     },

@@ -67,7 +67,7 @@ async function open(): Promise<Database> {
 export function unavailable(cause: unknown): FatalError {
   return new FatalError(
     "STORAGE_UNAVAILABLE",
-    "This browser did not keep what has to be kept: keys would be lost with the page, so nothing was sent. Leave private browsing, allow storage for this site or free some space, then try again.",
+    "This browser couldn't save your keys, so nothing was sent. Leave private browsing, allow storage for this site or free some space, then try again.",
     { cause },
   );
 }

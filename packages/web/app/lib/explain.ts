@@ -31,7 +31,7 @@ export function explain(error: unknown): Explained {
   if (isRejection(error)) {
     return {
       code: "REJECTED",
-      message: "You declined in the wallet. Nothing was signed and nothing was sent; try again when you are ready.",
+      message: "You declined in the wallet. Nothing was signed or sent. Try again when you're ready.",
       isRejection: true,
     };
   }

@@ -35,7 +35,7 @@ function headerAt(number: number): BlockHeader {
   };
 }
 
-/** A node of that chain, or an index that tells other events. */
+/** A node of that chain, or an index that reports different events. */
 function sourceOf(logs: readonly RawLog[] = events, changes: Partial<BlockSource> = {}): BlockSource {
   return {
     name: "index.example",
@@ -169,7 +169,7 @@ describe("an index that lies is refused", () => {
       sourceOf([eventAt(3), { ...second, topics: [testHash(5)] }]),
     ],
     "with other words of the same event": [
-      /tells other events/,
+      /reports different events/,
       sourceOf([{ ...first, data: testHash(5) }, ...events.slice(1)]),
     ],
     "with an event twice": [/out of order/, sourceOf([first, first])],

@@ -173,7 +173,7 @@ async function compareInPlaces(options: HistoryOptions, logs: readonly RawLog[])
     const theirs = await askNodes(options, (source) => source.logsRange(from, to, filter, signal));
     const told = logs.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to);
     if (JSON.stringify(told.map(entryOf)) !== JSON.stringify(theirs.map(entryOf)))
-      throw refused(index, `of the blocks ${from} to ${to} it tells other events than your nodes`);
+      throw refused(index, `of the blocks ${from} to ${to} it reports different events than your nodes`);
   }
   return starts.size;
 }
@@ -207,7 +207,7 @@ async function askNodes<T>({ sources, signal }: HistoryOptions, ask: (source: Bl
 function refused(index: BlockSource, why: string): FatalError {
   return new FatalError(
     "INDEX_REFUSED",
-    `The index at ${index.name} is of no use here: ${why}. Read older history from the chain, or name another index in the settings.`,
+    `The index at ${index.name} can't be used: ${why}. Read older history from the chain, or name another index in the settings.`,
     { docsPath: "web.md#older-history" },
   );
 }

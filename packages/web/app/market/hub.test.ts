@@ -190,7 +190,7 @@ describe("older history from an index", () => {
   test("is left where it differs from the chain, in words, and the market is read without it", async () => {
     const chain = new Chain(200);
     for (const [index, why] of [
-      [chain.source("index.example", { logsRange: async () => [] }), /tells other events than your nodes/],
+      [chain.source("index.example", { logsRange: async () => [] }), /reports different events than your nodes/],
       [chain.source("index.example", { chainId: () => Promise.reject(new Error("nobody there")) }), /nobody there/],
     ] as const) {
       const options = network(chain, { index });

@@ -97,7 +97,7 @@ function Checked({
               ))}
             </ul>
             <p className="soft">
-              This doesn't prove that the data are true, or that these providers are independent of each other.
+              This doesn't prove that the data is true, or that these providers are independent of each other.
             </p>
           </div>
         </Card>
@@ -159,7 +159,7 @@ function ProgramCard({
             </Note>
           )}
           {result === undefined ? (
-            <p>This is the very program of the job. The data it read stay secret, so it can't be run again.</p>
+            <p>This is the exact program the job ran. Its data stays secret, so it can't be run again.</p>
           ) : (
             <RunAgain shown={shown} result={result} />
           )}
@@ -200,7 +200,7 @@ function RunAgain({ shown, result }: { readonly shown: Package; readonly result:
   });
   return (
     <>
-      <p>These are the very program and data of the job. Run them here, and compare.</p>
+      <p>This is exactly the program and data the job ran. Run them here, and compare.</p>
       <div className="row">
         <Button kind="primary" isDisabled={again.isFetching} onPress={() => void again.refetch()}>
           <Play size={16} aria-hidden />
@@ -216,12 +216,12 @@ function RunAgain({ shown, result }: { readonly shown: Package; readonly result:
           </Note>
         ) : (
           <Note tone="bad">
-            <p>Another result here. Don't rely on this certificate.</p>
+            <p>A different result here. Don't rely on this certificate.</p>
           </Note>
         )
       ) : (
         <Note tone="warn">
-          <p>This browser couldn't run it to its end, which says nothing about the result.</p>
+          <p>This browser couldn't finish the run, which says nothing about the result.</p>
         </Note>
       )}
     </>

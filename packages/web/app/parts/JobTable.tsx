@@ -19,7 +19,7 @@ export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
       </div>
       {until === undefined ? undefined : (
         <span className="soft small">
-          <Countdown until={until} now={now} over="time is over" /> {waitsFor}
+          <Countdown until={until} now={now} over="time's up" /> {waitsFor}
         </span>
       )}
     </div>

@@ -151,7 +151,7 @@ function Tabular({ table, text }: { readonly table: ResultTable; readonly text: 
                 />
                 {isCut ? (
                   <p className="soft small">
-                    The first {MOST_ROWS} of {count(table.rows.length, "row")}; the download has all.
+                    The first {MOST_ROWS} of {count(table.rows.length, "row")}. Download it to see everything.
                   </p>
                 ) : undefined}
               </div>
@@ -226,7 +226,7 @@ function TextView({ text }: { readonly text: string }): ReactNode {
       </section>
       {isCut ? (
         <p className="soft small">
-          The first {count(MOST_CHARACTERS, "character")} of {count(text.length, "character")}; the download has all.
+          The first {count(MOST_CHARACTERS, "character")} of {count(text.length, "character")}. Download it to see everything.
         </p>
       ) : undefined}
     </div>

@@ -90,7 +90,7 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
     <>
       <TextField
         label="Contract that pays"
-        hint="Take its address from the project itself, not from who sent you this link."
+        hint="Take its address from the project itself, not from whoever sent you this link."
         value={contract}
         onChange={setContract}
       />

@@ -12,7 +12,7 @@ const QrCode = lazy(() => import("./QrCode.tsx"));
 
 const choices = [
   { id: "result", title: "The result alone", note: "Program and data stay secret." },
-  { id: "program", title: "The program too", note: "Others can read how it was computed. The data stay secret." },
+  { id: "program", title: "The program too", note: "Others can read how it was computed. The data stays secret." },
   { id: "everything", title: "Everything", note: "Result, program and data. Others can run it again." },
 ] as const;
 

@@ -21,8 +21,8 @@ const forOthers: readonly (readonly [name: string, title: string, note: string])
 
 const everyday: typeof forOthers = [
   ["totals", "Totals by group", "Add up one column for each value of another."],
-  ["compare", "Compare two lists", "What stands in both, and what in one alone."],
-  ["statistics", "Statistics", "Average, middle and spread of a column."],
+  ["compare", "Compare two lists", "What's on both, and what's on only one."],
+  ["statistics", "Statistics", "Average, median and spread of a column."],
   ["chart", "Chart", "One bar for each name."],
 ];
 

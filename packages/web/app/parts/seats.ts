@@ -168,7 +168,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
       return {
         title: "Dissent",
         tone: "warn",
-        why: "It gave another answer than the accepted one. It isn't paid. This job had no bonds.",
+        why: "Its answer wasn't the accepted one. It isn't paid. This job had no bonds.",
         bond: "returned",
         paid,
       };
@@ -176,7 +176,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
       return {
         title: "Wrong answer",
         tone: "bad",
-        why: "More than half gave another answer. It isn't paid, its bond is on hold, and it's on probation.",
+        why: "More than half gave a different answer. It isn't paid, its bond is on hold, and it's on probation.",
         bond: "quarantined",
         paid,
       };

@@ -84,7 +84,7 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
       {burner === undefined ? undefined : (
         <Note>
           <p>
-            Here, nothing is worth anything. A test wallet is ready at once, with 5,000 test dollars. This browser keeps
+            This is a test market. A test wallet comes with 5,000 test dollars. This browser keeps
             its key, unprotected.
           </p>
           <Button isSmall isDisabled={isPending || step !== undefined} onPress={() => void choose(burner)}>

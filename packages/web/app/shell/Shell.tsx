@@ -142,7 +142,7 @@ function Footer(): ReactNode {
         <span className="row">
           <a href={routes.help()}>Help</a>
           <a href={routes.settings}>Networks and settings</a>
-          <a href="./licences.md">Licences</a>
+          <a href="./licences.md">Licenses</a>
           {languages.map((code) =>
             document.documentElement.lang === code ? undefined : (
               <UiButton key={code} kind="quiet" isSmall onPress={() => chooseLanguage(code)}>

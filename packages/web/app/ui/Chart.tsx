@@ -68,7 +68,7 @@ export function Legend({
   readonly entries: readonly (readonly [name: string, colour: string])[];
 }): ReactNode {
   return (
-    <ul className={styles.legend} aria-label="Colours of the chart">
+    <ul className={styles.legend} aria-label="Chart legend">
       {entries.map(([name, colour]) => (
         <li key={name}>
           <span className={styles.swatch} style={{ background: colour }} aria-hidden="true" />

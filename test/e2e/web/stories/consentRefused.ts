@@ -28,7 +28,7 @@ export async function consentRefused(stage: Stage): Promise<void> {
   };
 
   await subject.open(await requestOf("Somebody Else"));
-  await subject.page.getByText("The asker typed other ID details than the ones in your record.").waitFor();
+  await subject.page.getByText("The asker typed ID details that don't match your record.").waitFor();
   await subject.page.getByText("CONSENT_REFUSED_PERSON").waitFor();
   assert.equal(await subject.page.getByRole("button", { name: "I agree" }).count(), 0);
 

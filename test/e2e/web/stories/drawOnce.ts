@@ -25,7 +25,7 @@ export async function drawOnce(stage: Stage): Promise<void> {
   await winners.fill("2");
   await page.getByText("This is a trial.").waitFor();
   const before = await count("latest");
-  const fix = page.getByRole("button", { name: "Fix the list and draw", disabled: false });
+  const fix = page.getByRole("button", { name: "Lock the list and draw", disabled: false });
   await setBlockTime(0);
   try {
     await fix.click();
@@ -33,7 +33,7 @@ export async function drawOnce(stage: Stage): Promise<void> {
     await page.reload();
     assert.equal(await count("latest"), before, "no block has it");
     await fix.click();
-    await page.getByText("Fixing the list, then waiting for the block that decides").waitFor();
+    await page.getByText("Locking the list, then waiting for the block that decides").waitFor();
   } finally {
     await setBlockTime(1_000);
   }

@@ -42,7 +42,7 @@ export async function manyInputs(stage: Stage): Promise<void> {
   await page.getByText("You declined in the wallet.").waitFor();
   await answer(page, "accept");
   await page.getByRole("button", { name: "Try again" }).click();
-  await page.getByText("Looking for providers and paying them").waitFor();
+  await page.getByText("Looking for companies and paying them").waitFor();
   const prompts = await visitor.prompts();
   assert.deepEqual(
     prompts.slice(-3),
@@ -88,7 +88,7 @@ async function findMoney(stage: Stage, privateKey: Hex): Promise<void> {
   await connect();
   await page.getByRole("button", { name: "Look for it" }).click();
   await page.getByRole("button", { name: "Take it back" }).click();
-  await page.getByText("There's none that this browser doesn't know of.").waitFor();
+  await page.getByText("No forgotten money found.").waitFor();
   assert.ok((await client.getBalance({ address: purse })) < parseEther("0.01"));
 }
 

@@ -31,7 +31,7 @@ export async function olderHistory(stage: Stage): Promise<void> {
   const lying = await visit(stage, () => []);
   const other = lying.visitor.page;
   await other.getByText("The index for older history isn't used.").waitFor();
-  await other.getByText(/it tells other events than your nodes/).waitFor();
+  await other.getByText(/it reports different events than your nodes/).waitFor();
   await other.getByText(/Read since block \d+; the market began at block \d+\./).waitFor();
   await other.getByRole("button", { name: "Read all of it" }).click();
   await other.locator(job).waitFor();

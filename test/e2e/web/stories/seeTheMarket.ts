@@ -45,7 +45,7 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await page.evaluate(() => {
     location.hash = "#/trust";
   });
-  await page.getByText("Only the 1 provider on your list may be seated.").waitFor();
+  await page.getByText("Only the 1 provider on your list may run your jobs.").waitFor();
   await page.getByRole("button", { name: "Add a provider" }).click();
   await page.getByText(/The trust policy cannot be used/).waitFor();
   assert.equal(await page.getByRole("button", { name: "Save" }).isDisabled(), true);
@@ -68,7 +68,7 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   }
   await second.close();
   await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
-  await page.getByRole("button", { name: "Take all of it", disabled: false }).click();
+  await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
   await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
   await page.getByText("120.5 tUSD are in your wallet now.").waitFor();
   await page.getByText("300 tUSD", { exact: true }).first().waitFor();

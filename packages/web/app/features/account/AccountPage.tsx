@@ -35,14 +35,14 @@ export default function AccountPage(): ReactNode {
       title="Account"
       lead={
         account === undefined ? (
-          "Your money in the markets, and the keys that this browser keeps."
+          "Your money, and the keys saved in this browser."
         ) : (
           <AddressName address={account.address} isLinked={false} />
         )
       }
       actions={
         <>
-          <ButtonLink href={routes.trust}>Whom you trust</ButtonLink>
+          <ButtonLink href={routes.trust}>Who you trust</ButtonLink>
           <ButtonLink href={routes.settings}>Settings</ButtonLink>
         </>
       }
@@ -85,7 +85,7 @@ function Owner({ account }: { readonly account: ConnectedAccount }): ReactNode {
       <Spending account={account.address} />
       <Card title="Money in and out">
         {movements.length === 0 ? (
-          <Empty>Nothing was deposited or withdrawn by this account yet.</Empty>
+          <Empty>You haven't deposited or withdrawn anything yet.</Empty>
         ) : (
           <LongTable
             label="Money in and out"
@@ -180,7 +180,7 @@ function Quarantine({ token, account }: { readonly token: Address; readonly acco
       {error ? <ErrorNote error={error} /> : undefined}
       <Note>
         <p>
-          How a probation ends: <a href={routes.provider(provider)}>your standing</a>.
+          How a probation ends: <a href={routes.provider(provider)}>your track record</a>.
         </p>
       </Note>
     </Card>

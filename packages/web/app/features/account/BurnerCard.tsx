@@ -46,12 +46,12 @@ export function BurnerCard(): ReactNode {
         {isSure ? (
           <Note tone="bad">
             <p>
-              What the old key owns is lost with it: tokens, deposits, open jobs and bonds. Withdraw first, or copy the
+              You'll lose everything the old key owns: tokens, deposits, open jobs and bonds. Withdraw first, or copy the
               key.
             </p>
             <div className="row">
               <Button kind="danger" isSmall onPress={() => void replace()}>
-                Forget the old key for ever
+                Delete the old key forever
               </Button>
               <Button isSmall onPress={() => setSure(false)}>
                 Keep it

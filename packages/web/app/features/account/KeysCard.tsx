@@ -44,9 +44,7 @@ export function KeysCard(): ReactNode {
     <Card title="Keys in this browser">
       <div className="stack-wide">
         <p>
-          Results and answers are encrypted to keys that lie in this browser. A key in a browser is as safe as the
-          browser: who can use it can read them, and who clears its data loses them. Money is not among them: that
-          belongs to your wallet.
+          The keys to your results and answers are saved in this browser. Anyone who uses it can read them. If you clear its data, you lose them. Your money isn't affected, because it belongs to your wallet.
         </p>
         {error ? <ErrorNote error={error} /> : undefined}
         {data === undefined ? (
@@ -61,8 +59,7 @@ export function KeysCard(): ReactNode {
         {bad.length === 0 ? undefined : (
           <Note tone="bad">
             <p>
-              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup; without them
-              these results cannot be opened.
+              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup, or you can't open these results.
             </p>
             <ul className="small">
               {bad.map((words) => (
@@ -74,10 +71,10 @@ export function KeysCard(): ReactNode {
           </Note>
         )}
         <Unlock />
-        <Disclosure title="Take them along: one encrypted file">
+        <Disclosure title="Back them up to an encrypted file">
           <Export />
         </Disclosure>
-        <Disclosure title="Bring them back from a file">
+        <Disclosure title="Restore them from a file">
           <Import />
         </Disclosure>
       </div>
@@ -92,9 +89,9 @@ function Unlock(): ReactNode {
   if (account === undefined || account.isContract === true) return;
   return (
     <div className="stack-tight">
-      <h3>Keys that can be made again</h3>
+      <h3>Keys from your wallet</h3>
       <p className="soft">
-        Did you request a job with keys that your wallet can derive again? Then its result opens in this browser too.
+        Did you let your wallet open a job in other browsers? Then you can read its result here too.
         Your wallet signs the same words twice, for free. Never sign these words on another site: it could read all of
         these jobs, past and future ones.
       </p>
@@ -136,21 +133,21 @@ function Export(): ReactNode {
   };
   return (
     <div className="stack">
-      <p>The file opens with the passphrase alone, and nobody can give you another one.</p>
+      <p>Only this passphrase opens the file, and nobody can reset it.</p>
       <div className="grid-2">
         <TextField
-          label="Passphrase of the file"
+          label="Passphrase for the file"
           type="password"
           value={passphrase}
           onChange={setPassphrase}
-          hint={`${LEAST_PASSPHRASE} characters at least; several words are best.`}
+          hint={`${LEAST_PASSPHRASE} characters or more. Several words are best.`}
         />
         <TextField
-          label="The same passphrase again"
+          label="Repeat the passphrase"
           type="password"
           value={again}
           onChange={setAgain}
-          error={again !== "" && again !== passphrase ? "This is not the same." : undefined}
+          error={again !== "" && again !== passphrase ? "The passphrases don't match." : undefined}
         />
       </div>
       <div className="row">
@@ -163,8 +160,7 @@ function Export(): ReactNode {
       {isDone ? (
         <Note tone="good">
           <p>
-            quorate-keys.json was handed to your browser's downloads. Keep it with its passphrase in mind, not beside
-            it.
+            quorate-keys.json is in your downloads. Keep the passphrase somewhere else.
           </p>
         </Note>
       ) : undefined}
@@ -237,8 +233,8 @@ function Plan({
       <Facts
         rows={[
           ["New here", count(add.length, "record")],
-          ["The same is here", count(same.length, "record")],
-          ["Differs from what is here", count(differs.length, "record")],
+          ["Already here", count(same.length, "record")],
+          ["Different here", count(differs.length, "record")],
           ["Cannot be read", count(damaged.length, "record")],
         ]}
       />
@@ -251,9 +247,7 @@ function Plan({
       {differs.length === 0 ? undefined : (
         <Note tone="warn">
           <p>
-            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} in another state than
-            here; the one here may be newer. A job that was opened since then would be forgotten to be open. Replace
-            only what you know to be older here.
+            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} different from what's here. If you replace a newer record, this browser may forget that you paid for a job. Only go ahead if you know the file is newer.
           </p>
           <ul className="small">
             {differs.map(({ store, key }) => (

@@ -25,7 +25,7 @@ export function MoneyCard({
   return (
     <Card
       title={`${unit.symbol}`}
-      aside={unit.isConfigured ? undefined : <span className="soft small">not of this app's list</span>}
+      aside={unit.isConfigured ? undefined : <span className="soft small">not on this app's list</span>}
     >
       <div className="stack-wide">
         {error ? <ErrorNote error={error} /> : undefined}
@@ -37,21 +37,21 @@ export function MoneyCard({
           <div className="grid-3">
             <Stat label="In your wallet" value={<Amount value={balances.wallet} token={token} />} />
             <Stat
-              label="In the job market"
+              label="Balance for jobs"
               value={<Amount value={balances.jobs.free} token={token} />}
               note={
                 <>
-                  free; <Amount value={balances.jobs.locked} token={token} /> locked in bonds
+                  available, and <Amount value={balances.jobs.locked} token={token} /> locked in bonds
                 </>
               }
             />
             {balances.questions === undefined ? undefined : (
               <Stat
-                label="In the query market"
+                label="Balance for questions"
                 value={<Amount value={balances.questions.free} token={token} />}
                 note={
                   <>
-                    free; <Amount value={balances.questions.locked} token={token} /> locked in bonds
+                    available, and <Amount value={balances.questions.locked} token={token} /> locked in bonds
                   </>
                 }
               />
@@ -59,8 +59,7 @@ export function MoneyCard({
           </div>
         )}
         <p className="soft small">
-          Nothing has to be deposited before: a job or a question takes what is missing from the wallet when it is
-          opened. What comes back lies free in the market, until you withdraw it.
+          You don't have to deposit first. Jobs and questions take what's missing from your wallet. Money that comes back stays in your balance until you withdraw it.
         </p>
         <Transfer token={token} account={account} hasQuestions={questions !== undefined} />
         <Faucet token={token} account={account} />
@@ -95,7 +94,7 @@ function Transfer({
   const amount = typed?.value;
   const problem = problemOf(typed, most, (value) => formatAmount(value, unit), action);
   const client = market === "jobs" ? jobs : questions;
-  const place = market === "jobs" ? "job market" : "query market";
+  const place = market === "jobs" ? "job market" : "question market";
   const isReady = amount !== undefined && problem === undefined && client?.wallet !== undefined;
 
   const send = async (target: MarketClient, value: bigint): Promise<void> => {
@@ -126,7 +125,7 @@ function Transfer({
         onChange={setAction}
         options={[
           { id: "deposit", title: "Deposit", note: "from your wallet into a market" },
-          { id: "withdraw", title: "Withdraw", note: "what is free in a market, to your wallet" },
+          { id: "withdraw", title: "Withdraw", note: "your available balance, to your wallet" },
         ]}
       />
       {hasQuestions ? (
@@ -135,8 +134,8 @@ function Transfer({
           value={market}
           onChange={setMarket}
           options={[
-            { id: "jobs", title: "Job market", note: "pays for jobs, holds bonds of providers" },
-            { id: "questions", title: "Query market", note: "pays for answers, holds bonds of domain providers" },
+            { id: "jobs", title: "Job market", note: "pays for jobs, holds providers' bonds" },
+            { id: "questions", title: "Question market", note: "pays for answers, holds data providers' bonds" },
           ]}
         />
       ) : undefined}
@@ -163,10 +162,10 @@ function Transfer({
           isDisabled={most === undefined || most === 0n || step !== undefined}
           onPress={() => setText(amountText(most ?? 0n, unit.decimals))}
         >
-          Take all of it
+          Use the maximum
         </Button>
         {account.isOnWrongNetwork ? (
-          <span className="soft small">Your wallet is on another network: switch it first.</span>
+          <span className="soft small">Your wallet is on another network. Switch it first.</span>
         ) : client?.wallet === undefined ? (
           <span className="soft small">Waiting for your wallet to be ready.</span>
         ) : amount === undefined ? (
@@ -199,11 +198,11 @@ function problemOf(
 ): string | undefined {
   if (typed === undefined) return undefined;
   if (typed.problem !== undefined) return `This ${typed.problem}`;
-  if (typed.value === 0n) return "Write more than zero.";
+  if (typed.value === 0n) return "Enter an amount above 0.";
   if (most !== undefined && typed.value > most) {
     return action === "deposit"
       ? `Your wallet has ${words(most)}.`
-      : `Only ${words(most)} are free; bonds stay locked.`;
+      : `Only ${words(most)} are available. Bonds stay locked.`;
   }
   return undefined;
 }
@@ -263,7 +262,7 @@ function Faucet({ token, account }: { readonly token: Address; readonly account:
         {isAsking ? (
           <Wait>Waiting for the local chain to send gas money and test tokens</Wait>
         ) : (
-          <span className="soft small">5000 {configured.symbol} and gas money of this local chain, worth nothing.</span>
+          <span className="soft small">5000 {configured.symbol} and some gas money, all worth nothing.</span>
         )}
       </div>
       {error ? <ErrorNote error={error} /> : undefined}

@@ -41,11 +41,10 @@ export function RunMoney({
     await look();
   };
   return (
-    <Card title="Money of earlier runs">
+    <Card title="Money left from earlier runs">
       <div className="stack">
         <p>
-          Where you paid once for several jobs, an account of that run held the money. If this browser has lost the run,
-          your wallet alone finds it: it signs once, for free.
+          When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if this browser has lost the run. It signs once, for free.
         </p>
         {found === undefined || isBusy ? (
           <div className="row">
@@ -56,7 +55,7 @@ export function RunMoney({
           </div>
         ) : found.length === 0 ? (
           <Note tone="good">
-            <p>There's none that this browser doesn't know of.</p>
+            <p>No forgotten money found.</p>
           </Note>
         ) : (
           found.map((purse) => (

@@ -38,7 +38,7 @@ export function Spending({ account }: { readonly account: Address }): ReactNode 
       }
     >
       {expenses.length === 0 ? (
-        <Empty>Nothing yet. Jobs and questions stand here once they're done.</Empty>
+        <Empty>Nothing yet. Jobs and questions show up here once they're done.</Empty>
       ) : (
         <LongTable
           label="What you spent"

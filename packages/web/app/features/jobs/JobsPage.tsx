@@ -189,7 +189,7 @@ function OwnRuns(): ReactNode {
               <a href={routes.tasks(run.id)}>{run.label}</a>
               <span className="soft small">
                 {Math.min(Object.keys(run.costs).length * run.perJob, run.count)} of {count(run.count, "result")}
-                {paid < all ? ", waits for you to go on" : ""}; started <Age at={Math.floor(run.createdAt / 1000)} />
+                {paid < all ? ", waiting for you" : ""}; started <Age at={Math.floor(run.createdAt / 1000)} />
               </span>
             </li>
           );

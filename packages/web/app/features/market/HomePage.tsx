@@ -58,7 +58,7 @@ export default function HomePage(): ReactNode {
           </li>
           <li>
             <Way href={routes.check} title="Check a result" icon={<SearchCheck size={22} aria-hidden />}>
-              Somebody showed you a result or a receipt? See for yourself whether it's true.
+              Did someone show you a result or a receipt? See for yourself whether it's true.
             </Way>
           </li>
         </ul>

@@ -48,8 +48,8 @@ export default function ProvidersPage(): ReactNode {
   return (
     <Page
       title="Companies"
-      lead="Who computes jobs and who answers questions here, what they ask, and how they did so far."
-      actions={<ButtonLink href={routes.trust}>Whom you trust</ButtonLink>}
+      lead="Who computes jobs and who answers questions here, what they charge, and how they've done so far."
+      actions={<ButtonLink href={routes.trust}>Who you trust</ButtonLink>}
     >
       {error ? <ErrorNote error={error} /> : undefined}
       <Card title="They compute jobs">
@@ -80,7 +80,7 @@ const columns: readonly Column<Row>[] = [
         </span>
       ),
   },
-  { title: "Asks from", cell: ({ profile }) => <Prices profile={profile} /> },
+  { title: "Starting price", cell: ({ profile }) => <Prices profile={profile} /> },
   {
     title: "History",
     cell: ({ record, standing }) => (
@@ -177,7 +177,7 @@ function Domain({ domain: { url, info, error } }: { readonly domain: KnownDomain
         return (
           <div key={dataset.dataset} className="stack-tight">
             <div className="row">
-              <strong>{words?.name ?? "Data that this version cannot describe"}</strong>
+              <strong>{words?.name ?? "Data this version can't describe"}</strong>
               <Hash value={dataset.dataset} label="dataset id" />
               {words?.isOnChain ? (
                 <Badge tone="good">Registered on chain</Badge>

@@ -20,7 +20,7 @@ export function useTrustState(): (provider: Address) => TrustState {
 export function TrustBadge({ provider }: { readonly provider: Address }): ReactNode {
   const state = useTrustState()(provider);
   if (state === "allowed") return <Badge tone="good">Trusted by you</Badge>;
-  return state === "denied" ? <Badge tone="bad">Never chosen by you</Badge> : <Badge>Not on your list</Badge>;
+  return state === "denied" ? <Badge tone="bad">Blocked by you</Badge> : <Badge>Not on your list</Badge>;
 }
 
 /** Puts a provider on the trust list, or takes it off. */

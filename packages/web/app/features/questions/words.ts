@@ -147,7 +147,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     advice: "It has no real content, or it's about a day or a value the data doesn't cover.",
   },
   CONSENT_REFUSED_PERSON: {
-    title: "The asker typed other ID details than the ones in your record",
+    title: "The asker typed ID details that don't match your record",
     advice: "It may be a typo. Ask them to check name, birth date and document number.",
   },
   CONSENT_REFUSED_RECORD: {

@@ -68,10 +68,10 @@ export function Advanced({
               {...field("quorum")}
             />
             <TextField
-              label="Bond of each company"
+              label="Bond per company"
               unit={symbol}
               inputMode="decimal"
-              hint="Money that it can lose: all of it if it's late, and if its answer is proved wrong."
+              hint="Money it can lose. It's lost if the company is late, and put on hold if its answer is wrong."
               {...field("bond")}
             />
             <TextField
@@ -92,7 +92,7 @@ export function Advanced({
             onChange={(acceptProbation) => onChange({ acceptProbation })}
           >
             Allow companies on probation.{" "}
-            <span className="soft">They gave a wrong answer not long ago, by what most others said.</span>
+            <span className="soft">They recently gave an answer that most others contradicted.</span>
           </Checkbox>
         </section>
         <section className="stack">
@@ -165,7 +165,7 @@ function AskingHint({ context }: { readonly context: TermsContext }): ReactNode 
   const [lowest] = context.asking;
   const highest = context.asking.at(-1);
   if (lowest === undefined || highest === undefined) {
-    return "Nobody who's online says what they ask. Enter what the work is worth to you.";
+    return "No company online has published a price. Enter what the work is worth to you.";
   }
   return (
     <>
@@ -180,7 +180,7 @@ function AskingHint({ context }: { readonly context: TermsContext }): ReactNode 
         </>
       )}{" "}
       or more. You pay what they offer, never more than this.
-      {unit.isConfigured ? "" : " The token's unit is its contract's own word."}
+      {unit.isConfigured ? "" : " Nobody has checked this token's name and unit."}
     </>
   );
 }

@@ -20,7 +20,7 @@ export function FindProgram({
     <div className="stack">
       <TextField
         label="Its name"
-        hint="Several people may use the same name: look whose program it is."
+        hint="Several people can use the same name, so check the author."
         value={name}
         onChange={(next) => {
           setName(next);

@@ -52,8 +52,7 @@ export function LaterNumber({
           {isFixed && source !== undefined ? (
             <>
               <p>
-                <strong>Block {source.block.toString()} decided.</strong> Your list and the settings were fixed before,
-                when nobody could know it: <Hash value={source.note} label="transaction" />
+                <strong>Block {source.block.toString()} decided.</strong> Your list and the settings were locked before anyone could know it: <Hash value={source.note} label="transaction" />
               </p>
               <p>They can't change any more. For another draw, bring another list.</p>
               {jobs.wallet === undefined ? undefined : (
@@ -74,19 +73,19 @@ export function LaterNumber({
       ) : (
         <Note>
           <p>
-            <strong>Who chooses the winners? Nobody.</strong> First your list and the settings are fixed on the chain.
+            <strong>Who chooses the winners? Nobody.</strong> First your list and the settings are locked in on the chain.
             Then a later block decides, which nobody can know yet. One list is drawn once, and everybody can see there
-            how many lists you fixed.
+            how many lists you locked.
           </p>
           {drawing.isPending ? (
-            <Wait>Fixing the list, then waiting for the block that decides</Wait>
+            <Wait>Locking the list, then waiting for the block that decides</Wait>
           ) : account === undefined ? (
             <Connect />
           ) : account.isContract === true ? (
             <p>Connect an ordinary account for this. The chain doesn't show who wrote for a contract account.</p>
           ) : (
             <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => drawing.mutate({ given: files })}>
-              Fix the list and draw
+              Lock the list and draw
             </Button>
           )}
         </Note>

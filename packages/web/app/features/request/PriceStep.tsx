@@ -57,7 +57,7 @@ export function PriceStep({
     <div className="stack-wide">
       {wishes === undefined ? (
         <Card title="The price">
-          <p className="soft">Fill in what's marked below, and the price stands here.</p>
+          <p className="soft">Fill in what's marked below to see the price.</p>
         </Card>
       ) : (
         <PriceCard
@@ -96,7 +96,7 @@ export function PriceStep({
               <li>Your program and data leave this browser encrypted. Only the companies you choose can read them.</li>
               <li>Everybody can see the price, who takes part, and whether they agreed.</li>
               <li>The result comes back encrypted, and only this browser can open it.</li>
-              {hasRun ? undefined : <li>You haven't run the program here to its end. You pay even if it fails.</li>}
+              {hasRun ? undefined : <li>You haven't finished a trial run here. You pay even if it fails.</li>}
             </ul>
           </Disclosure>
           {advanced}
@@ -158,7 +158,7 @@ function PriceCard({
           </p>
         )}
         <p className="soft">
-          {quorum} of them must agree, else there's no result. The contract holds your money until then, and you get
+          {quorum} of them must agree, or there's no result. The contract holds your money until then, and you get
           back what they don't earn.{isLocal ? " This market has test dollars, which are worth nothing." : ""}
         </p>
         {many === undefined ? undefined : (
@@ -170,8 +170,8 @@ function PriceCard({
         {isShort ? (
           <Note tone="warn">
             <p>
-              You have <Amount value={owned} token={context.token} />. Companies don't answer if you couldn't pay{" "}
-              <Amount value={most} token={context.token} />, the most that they may ask.
+              You have <Amount value={owned} token={context.token} />. Companies won't answer unless you can pay{" "}
+              <Amount value={most} token={context.token} />, the most they may charge.
             </p>
           </Note>
         ) : undefined}

@@ -73,7 +73,7 @@ export function ProgramStep({
     <div className="stack-wide">
       <DataCard stored={stored} prepared={prepared} />
       <Card
-        title={files.program === undefined ? "What should happen with it?" : title}
+        title={files.program === undefined ? "What do you want to do with it?" : title}
         aside={
           files.program === undefined ? undefined : (
             <Button
@@ -151,8 +151,8 @@ function Options({
             label="Arguments"
             hint={
               draft.each === undefined
-                ? "One a line. Python finds them in sys.argv, JavaScript as args."
-                : `One a line. ${draft.each === "lines" ? "{column} stands for a cell" : "{file} stands for the file's name"}.`
+                ? "One per line. Python finds them in sys.argv, JavaScript as args."
+                : `One per line. ${draft.each === "lines" ? "{column} stands for a cell" : "{file} stands for the file's name"}.`
             }
             rows={3}
             value={draft.args}
@@ -201,7 +201,7 @@ function Limits({
         label="Memory"
         unit="MiB"
         inputMode="numeric"
-        hint="Of the program and what runs it."
+        hint="For the program and its interpreter."
         value={limits.memoryMiB}
         onChange={(memoryMiB) => onChange({ memoryMiB })}
         error={problems.memoryMiB}

@@ -59,7 +59,7 @@ export function PublishButton({
   const send = async (): Promise<void> => {
     setFailure(undefined);
     if (draft.source === "ready" && !(ready && hasOwnNumber(ready.program, draft.later, parts))) {
-      setFailure(new Error("Go back and fix this list first, so that nobody can choose the winners."));
+      setFailure(new Error("Go back and lock this list first, so nobody can choose the winners."));
       return;
     }
     setStep("packing");

@@ -62,7 +62,7 @@ export default function ReadyProgram({
       {author === undefined ? undefined : (
         <Note>
           <p>
-            {program.title} {program.version} is by <AddressName address={author} />. Nobody else has looked at it: read
+            {program.title} {program.version} is by <AddressName address={author} />. Nobody else has looked at it, so read
             it below before you rely on it.
           </p>
         </Note>
@@ -99,7 +99,7 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
         {columns.map(({ name, about, isOptional }) => (
           <li key={name}>
             <strong>{name}</strong>
-            {isOptional ? " (if you like)" : ""}: {about}
+            {isOptional ? " (optional)" : ""}: {about}
           </li>
         ))}
       </ul>

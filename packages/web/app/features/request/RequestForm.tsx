@@ -70,14 +70,14 @@ export function RequestForm({
   // What is missing before it can run, and before it can be sent.
   const waitsFor =
     stored.files.program === undefined
-      ? "Choose what should happen with your data, and the result appears here."
+      ? "Choose what to do with your data, and the result appears here."
       : !hasTable
         ? "Drop your table, and the result appears here."
         : known.kind === "missing"
           ? known.problem
           : (ready?.problem ?? built?.problems?.program);
   const stopsAt =
-    waitsFor ?? (ready?.isTrial ? "First fix the list, so that nobody can choose the winners." : undefined);
+    waitsFor ?? (ready?.isTrial ? "Lock the list first, so nobody can choose the winners." : undefined);
 
   const isReading = known.kind === "reading" || (parts !== undefined && key === undefined) || built === undefined;
   const canPrice = parts !== undefined && tried !== undefined && stopsAt === undefined;
@@ -143,7 +143,7 @@ export function RequestForm({
             </div>
             {areProblemsShown && !canPrice && !isReading ? (
               <Note tone="warn">
-                <p>{stopsAt ?? "Run it here to its end first. Then you know that it works."}</p>
+                <p>{stopsAt ?? "Run it here first, so you know it works."}</p>
                 {stopsAt === undefined && key !== undefined ? (
                   <Checkbox isSelected={false} onChange={() => change({ tried: { key, how: "skipped" } })}>
                     Send it without a run here. <span className="soft">I know I pay even if it fails.</span>

@@ -18,7 +18,7 @@ export default function RequestPage(): ReactNode {
   return (
     <Page
       title="New job"
-      lead="Bring your data, choose what should happen with it, and see the result at once. Then let companies check it."
+      lead="Bring your data, choose what to do with it, and see the result at once. Then let companies check it."
     >
       {error === undefined ? undefined : <ErrorNote error={error} />}
       {stored?.aside === undefined ? undefined : (

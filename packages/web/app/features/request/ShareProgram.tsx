@@ -20,7 +20,7 @@ export function ShareProgram({ stored: { draft, files } }: { readonly stored: St
       kind="quiet"
       text={addressOf(`${routes.request}?${link}`)}
       label="Copy a link to this program"
-      done="Copied. Your data aren't in it"
+      done="Copied. Your data isn't in it"
     />
   );
 }

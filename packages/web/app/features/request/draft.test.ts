@@ -67,7 +67,7 @@ describe("the parts of a package", () => {
     };
     const { problems } = buildParts(draft, { program: undefined, data }, engines);
     assert.ok(problems !== undefined);
-    assert.match(problems.program ?? "", /Choose what should happen/);
+    assert.match(problems.program ?? "", /Choose what to do/);
     assert.match(problems.stdin ?? "", /isn't one of the data files/);
     assert.deepEqual(Object.keys(problems.limits), ["fuelMillions", "memoryMiB", "outputKiB", "wallTimeS"]);
   });

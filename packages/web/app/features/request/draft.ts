@@ -235,7 +235,7 @@ const CORE_MODULE = [0x01, 0x00, 0x00, 0x00];
  */
 export function programProblem(file: DraftFile): string | undefined {
   if (engineNameOf(file.name) === undefined) {
-    return `${file.name} can't run here. Take a file of ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")} or JavaScript (.js), or a .wasm file compiled for WASI preview 1.`;
+    return `${file.name} can't run here. Use ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")} or JavaScript (.js), or a .wasm file compiled for WASI preview 1.`;
   }
   if (isSource(file.name)) {
     return isText(file.bytes) ? undefined : `${file.name} isn't text in UTF-8. Save it as UTF-8, and drop it again.`;
@@ -322,7 +322,7 @@ export function buildParts(
   const engine = program === undefined ? undefined : engines.find(({ name }) => name === engineNameOf(program.name));
   const programWords =
     program === undefined
-      ? "Choose what should happen with your data."
+      ? "Choose what to do with your data."
       : (programProblem(program) ??
         (engine === undefined ? `This version of the app has no engine for ${program.name}.` : undefined) ??
         (program.bytes.length === 0 ? "The program is empty." : undefined));

@@ -42,7 +42,7 @@ describe("terms without typing", () => {
   it("ask for a price when nobody says what it asks", () => {
     const { problems, wishes } = readTerms({}, { ...context, asking: [] });
     assert.equal(wishes, undefined);
-    assert.match(problems.priceCeiling ?? "", /Say how much/);
+    assert.match(problems.priceCeiling ?? "", /Enter an amount/);
   });
 
   it("let the quorum follow the seats", () => {
@@ -111,7 +111,7 @@ describe("endings", () => {
 
   it("without a majority to spare have no dissent that leaves an answer", () => {
     assert.equal(
-      endingsOf(wishesOf({ seats: "2", spares: "0" })).some(({ title }) => title === "One gives another answer"),
+      endingsOf(wishesOf({ seats: "2", spares: "0" })).some(({ title }) => title === "One gives a different answer"),
       false,
     );
   });

@@ -76,7 +76,7 @@ export function readTerms(terms: DraftTerms, context: TermsContext): ReadTerms {
   const amount = (field: keyof TermsFields, text: string): bigint => {
     const { value, problem } = readAmount(text, { symbol, decimals });
     if (problem !== undefined) {
-      problems[field] = text.trim() === "" ? `Say how much, in ${symbol}.` : `This ${problem}`;
+      problems[field] = text.trim() === "" ? `Enter an amount in ${symbol}.` : `This ${problem}`;
     }
     return value ?? 0n;
   };
@@ -94,7 +94,7 @@ export function readTerms(terms: DraftTerms, context: TermsContext): ReadTerms {
   const shadowsText = terms.shadows ?? "0";
   const shadows = whole("shadows", shadowsText, 0, MAX_PLACES);
   if (seats + spares + shadows > MAX_PLACES) {
-    problems.spares = `All companies together are at most ${MAX_PLACES}.`;
+    problems.spares = `The total number of companies can't exceed ${MAX_PLACES}.`;
   }
 
   const suggested = suggestCeiling(context.asking, Number.isNaN(seats + spares) ? 4 : seats + spares);
@@ -173,7 +173,7 @@ export function readTerms(terms: DraftTerms, context: TermsContext): ReadTerms {
   if (problems.priceCeiling === undefined && context.asking.length > 0 && affordable < seats) {
     warnings.push(
       affordable === 0
-        ? `Nobody who's online asks so little. Prices begin at ${plain(context.asking[0] ?? 0n)} ${symbol}.`
+        ? `No company online charges that little. Prices start at ${plain(context.asking[0] ?? 0n)} ${symbol}.`
         : `Only ${affordable} of ${context.asking.length} companies ask no more than this, and you need ${seats}.`,
     );
   }
@@ -310,7 +310,7 @@ export function endingsOf(wishes: JobWishes): readonly Ending[] {
     spares > 0
       ? "A spare company takes over."
       : enough
-        ? "The others still are enough."
+        ? "The others are still enough."
         : "Without it, and without spares, there's no result.";
   const cases: readonly (readonly [string, string, SettlementFacts])[] = [
     ["All agree", "You get the result, and everybody is paid.", base],
@@ -327,14 +327,14 @@ export function endingsOf(wishes: JobWishes): readonly Ending[] {
     ...(quorum < seats
       ? ([
           [
-            "One gives another answer",
+            "One gives a different answer",
             "It isn't paid. If more than half agree against it, its bond is put on hold.",
             { ...base, openings: opened(all, (place) => (place === 0 ? `0x${"22".repeat(32)}` : ANY_HASH)) },
           ],
         ] as const)
       : []),
     [
-      "Everybody gives another answer",
+      "Everybody gives a different answer",
       "There's no result, and each gets the no-result fee.",
       { ...base, openings: opened(all, (place) => `0x${(place + 16).toString(16).padStart(2, "0").repeat(32)}`) },
     ],

@@ -48,7 +48,7 @@ function Networks(): ReactNode {
     <Card title="Network">
       <div className="stack">
         <Choices
-          label="Market that this app shows"
+          label="Market to show"
           value={selected}
           onChange={(key) => run(networks.select(key))}
           options={networks.all.map((network) => ({
@@ -126,21 +126,21 @@ function NetworkEditor({
         {field("name", "Name")}
         {field("chainId", "Chain id")}
         {field("market", "Address of the job market")}
-        {field("queryMarket", "Address of the query market", { hint: "Empty where questions are not asked." })}
-        {field("fromBlock", "First block", { hint: "Of the deployment: nothing before it is read." })}
+        {field("queryMarket", "Address of the question market", { hint: "Leave it empty if there's none." })}
+        {field("fromBlock", "First block", { hint: "The block the market was deployed in. Nothing earlier is read." })}
         {field("confirmations", "Confirmations", { hint: "Blocks after which an event counts, its own included." })}
-        {field("firstVisitBlocks", "Blocks of a first visit", {
+        {field("firstVisitBlocks", "Blocks to read on a first visit", {
           hint: "The newest ones. What is older comes from an index.",
         })}
         {field("index", "Index", {
           hint: "Endpoint that answers eth_getLogs for long ranges. Older history is read there. May be empty.",
         })}
       </div>
-      {field("rpc", "RPC endpoints", { rows: 2, hint: "One a line, the preferred first." })}
+      {field("rpc", "RPC endpoints", { rows: 2, hint: "One per line, the preferred first." })}
       {field("rpcBatch", "Calls in one request", { hint: "As many as your nodes take. Empty if you don't know." })}
-      {field("relays", "Relays", { rows: 2, hint: "One a line." })}
-      {field("domains", "Domain providers", { rows: 2, hint: "One address of an agent a line." })}
-      {field("tokens", "Tokens", { rows: 2, hint: "One a line: address, symbol, digits after the point." })}
+      {field("relays", "Relays", { rows: 2, hint: "One per line." })}
+      {field("domains", "Data providers", { rows: 2, hint: "One web address per line." })}
+      {field("tokens", "Tokens", { rows: 2, hint: "One per line: address, symbol, decimals." })}
       <div className="row">
         <Button kind="primary" onPress={() => attempt(() => judgeNetwork(draft, base))}>
           Save and use
@@ -182,11 +182,11 @@ function Endpoints(): ReactNode {
           rows={[
             ["Job market", <Hash key="j" value={network.market} label="address of the job market" />],
             [
-              "Query market",
+              "Question market",
               network.queryMarket === undefined ? (
                 "none"
               ) : (
-                <Hash key="q" value={network.queryMarket} label="address of the query market" />
+                <Hash key="q" value={network.queryMarket} label="address of the question market" />
               ),
             ],
             ["Confirmations", count(network.confirmations, "block")],
@@ -233,7 +233,7 @@ function NodeTest({ url }: { readonly url: string }): ReactNode {
       ) : (
         <Note tone="bad">
           <p>
-            This node is of chain {data.chainId}, and {network.name} is chain {network.chainId}. It cannot be used.
+            This node is on chain {data.chainId}, and {network.name} is chain {network.chainId}. It cannot be used.
           </p>
         </Note>
       )}
@@ -269,7 +269,7 @@ function RelayTest(): ReactNode {
                 <Badge tone="good">Answers</Badge>
               ) : (
                 <span className="small">
-                  <Badge tone="bad">Does not answer</Badge> {state.error.message}
+                  <Badge tone="bad">Not responding</Badge> {state.error.message}
                 </span>
               )}
             </li>
@@ -277,8 +277,7 @@ function RelayTest(): ReactNode {
         })}
       </ul>
       <p className="soft small">
-        Relays carry messages and encrypted packages. None of them can read or change them, and money does not depend on
-        them.
+        Relays pass on messages and encrypted data. They can't read your data or change it, and your money doesn't depend on them.
       </p>
     </div>
   );
@@ -293,7 +292,7 @@ function Theme(): ReactNode {
         value={choice}
         onChange={choose}
         options={[
-          { id: "system", title: "As the system" },
+          { id: "system", title: "Match my system" },
           { id: "light", title: "Light" },
           { id: "dark", title: "Dark" },
         ]}
@@ -331,7 +330,7 @@ function Storage(): ReactNode {
         ) : (
           <Facts
             rows={[
-              [`Read of ${network.name}`, `${count(data.logs, "event")} up to block ${Math.max(cursor, 0)}`],
+              [`Loaded from ${network.name}`, `${count(data.logs, "event")} up to block ${Math.max(cursor, 0)}`],
               [
                 "This site keeps",
                 data.usage === undefined ? "the browser does not say how much" : formatBytes(data.usage),
@@ -340,12 +339,12 @@ function Storage(): ReactNode {
           />
         )}
         <p className="soft small">
-          What was read of the chain can be forgotten and is read again, older history from the index if there is one.
+          You can clear the market history saved here. The app then loads it again, using the index if there is one.
           Keys, networks and your trust list stay.
         </p>
         <div>
           <Button isSmall onPress={() => void forget()}>
-            Forget what was read of the chain
+            Clear the saved history
           </Button>
         </div>
         {error ? <ErrorNote error={error} /> : undefined}

@@ -29,8 +29,8 @@ export default function TrustPage(): ReactNode {
   const { network } = useSession();
   return (
     <Page
-      title="Whom you trust"
-      lead="Everybody who gets a place in your job can read its data. This list, kept in this browser, decides who may."
+      title="Who you trust"
+      lead="Every company in your job can read its data. Choose which ones may. Your list stays in this browser."
     >
       {isLoaded ? (
         <Editor
@@ -80,9 +80,9 @@ function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly toke
           {plan === undefined ? undefined : <p>{planWords(plan)}</p>}
         </Note>
       )}
-      <Card title="Who may be seated">
+      <Card title="Who may run your jobs">
         <Choices
-          label="Accept offers of"
+          label="Accept offers from"
           value={draft.accept}
           onChange={(accept) => change({ accept })}
           options={[
@@ -93,10 +93,10 @@ function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly toke
             },
             {
               id: "history",
-              title: "Also good histories",
-              note: "Strangers that answered well beside those you know.",
+              title: "Also good track records",
+              note: "Strangers that have agreed with companies you know.",
             },
-            { id: "anyone", title: "Anyone", note: "For data that may be public. One person may hold every seat." },
+            { id: "anyone", title: "Anyone", note: "For data that may be public. One person could be behind every company." },
           ]}
         />
       </Card>
@@ -117,7 +117,7 @@ function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly toke
           </Button>
           <span className="soft small" role="status">
             {judged.policy === undefined
-              ? "Correct what is said above first."
+              ? "Fix the problem above first."
               : isChanged
                 ? "Not saved yet."
                 : "Saved in this browser."}
@@ -207,8 +207,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
               ))}
             </ul>
             <p className="soft small">
-              A name is the provider's own word. Add who you know by another way: a contract, a site that names the
-              account.
+              Anyone can pick any name. Check the account against a contract or the company's website first.
             </p>
           </section>
         )}
@@ -221,13 +220,13 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["deny"][number]>): void =>
     onChange({ deny: deny.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Never seated">
+    <Card title="Blocked providers">
       <div className="stack">
         {deny.length === 0 ? <p className="soft">Nobody. This list beats every other rule.</p> : undefined}
         {deny.map(({ provider, reason }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
           <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Denied provider {index + 1}</legend>
+            <legend className="visually-hidden">Blocked provider {index + 1}</legend>
             <TextField
               label="Account"
               value={provider}
@@ -237,7 +236,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
             <TextField label="Reason" value={reason} onChange={(value) => set(index, { reason: value })} />
             <Button
               isSmall
-              aria-label={`Remove denied provider ${index + 1}`}
+              aria-label={`Remove blocked provider ${index + 1}`}
               onPress={() => onChange({ deny: deny.filter((_, at) => at !== index) })}
             >
               Remove
@@ -246,7 +245,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ deny: [...deny, { provider: "", reason: "" }] })}>
-            Deny a provider
+            Block a provider
           </Button>
         </div>
       </div>
@@ -272,41 +271,41 @@ function Numbers({ draft, onChange, symbol }: Part & { readonly symbol: string }
   return (
     <>
       {draft.accept === "history" ? (
-        <Card title="What a good history is">
+        <Card title="What counts as a good track record">
           <div className="stack">
             <div className="grid-2">
-              {field("leastAligned", "Aligned answers, at least")}
-              {field("mostFaults", "Faults, at most")}
-              {field("mostMissed", "Late or declined, at most", { unit: "% of its places" })}
-              {field("leastKnownCoPanelists", "Trusted organizations beside it, at least", {
-                hint: "A stranger's job counts only when so many of your list came to the same answer.",
+              {field("leastAligned", "Minimum right answers")}
+              {field("mostFaults", "Maximum wrong answers")}
+              {field("mostMissed", "Late or declined, at most", { unit: "% of its jobs" })}
+              {field("leastKnownCoPanelists", "Minimum trusted companies in the same job", {
+                hint: "A stranger's job counts only if this many companies on your list gave the same answer.",
               })}
             </div>
             <TextField
-              label="Requesters whose jobs always count"
+              label="Customers whose jobs always count"
               value={draft.knownRequesters}
               onChange={(knownRequesters) => onChange({ knownRequesters })}
               rows={2}
-              hint="Accounts, one a line; your own always count."
+              hint="One account per line. Your own jobs always count."
             />
           </div>
         </Card>
       ) : undefined}
-      <Card title="Limits of a job">
+      <Card title="Limits for each job">
         <div className="stack">
           <Checkbox
             isSelected={draft.onePlacePerOrganization}
             onChange={(onePlacePerOrganization) => onChange({ onePlacePerOrganization })}
           >
-            Accounts of one organization share one place
+            Use only one account per organization
           </Checkbox>
           <div className="grid-2">
-            {field("leastBond", "Bond of a place, at least", { unit: symbol, hint: "Empty for no limit." })}
-            {field("highestPrice", "Price of a place, at most", { unit: symbol, hint: "Empty for no limit." })}
-            {field("target", "Chance of an accepted answer, at least", { unit: "%" })}
-            {field("leastSeats", "Seats, at least", { unit: "seats" })}
-            {field("mostSeats", "Seats, at most", { unit: "seats" })}
-            {field("mostSpares", "Spares, at most", { unit: "spares" })}
+            {field("leastBond", "Minimum bond per company", { unit: symbol, hint: "Empty for no limit." })}
+            {field("highestPrice", "Highest price per company", { unit: symbol, hint: "Empty for no limit." })}
+            {field("target", "Minimum chance of a result", { unit: "%" })}
+            {field("leastSeats", "Fewest companies", { unit: "seats" })}
+            {field("mostSeats", "Most companies", { unit: "seats" })}
+            {field("mostSpares", "Most spare companies", { unit: "spares" })}
           </div>
         </div>
       </Card>
@@ -355,7 +354,7 @@ function Files({
         {error ? <ErrorNote error={error} /> : undefined}
         {found === undefined ? undefined : (
           <Note tone="warn">
-            <p>{policyWords(found)} It takes the place of what is saved here.</p>
+            <p>{policyWords(found)} This replaces your saved list.</p>
             <Button isSmall onPress={() => onImport(found)}>
               Use this file
             </Button>

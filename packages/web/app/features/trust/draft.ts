@@ -87,10 +87,10 @@ export function judgeDraft(draft: TrustDraft, decimals: number): Judged {
     text.trim() === "" ? {} : readAmount(text, { symbol: "the token", decimals });
   const { value: leastBond, problem: bondProblem } = amountOf(draft.leastBond);
   const { value: highestPrice, problem: priceProblem } = amountOf(draft.highestPrice);
-  if (bondProblem !== undefined) return { policy: undefined, error: `The least bond ${bondProblem}` };
+  if (bondProblem !== undefined) return { policy: undefined, error: `The minimum bond ${bondProblem}` };
   if (priceProblem !== undefined) return { policy: undefined, error: `The highest price ${priceProblem}` };
   const twice = twiceNamed([...draft.allow, ...draft.deny].map(({ provider }) => provider));
-  if (twice !== undefined) return { policy: undefined, error: `${twice} stands on the lists twice. Keep one of them.` };
+  if (twice !== undefined) return { policy: undefined, error: `${twice} is listed twice. Keep one of them.` };
   try {
     return {
       error: undefined,
@@ -153,13 +153,13 @@ function twiceNamed(addresses: readonly string[]): string | undefined {
  * @param policy - The policy.
  */
 export function policyWords({ accept, allow, deny }: TrustPolicy): string {
-  const never = deny.length === 0 ? "" : `; never the ${count(deny.length, "provider")} you denied`;
-  if (accept === "anyone") return `Everybody may be seated and read your data${never}.`;
-  if (allow.length === 0 && accept === "allow-list") return "Nobody may be seated: your list names no provider yet.";
+  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "provider")} you blocked`;
+  if (accept === "anyone") return `Everybody may run your jobs and read your data${never}.`;
+  if (allow.length === 0 && accept === "allow-list") return "Nobody is on your list yet. You choose companies for each job.";
   const named = `the ${count(allow.length, "provider")} on your list`;
   return accept === "history"
-    ? `Seated are ${allow.length === 0 ? "" : `${named}, and `}those whose history in jobs that you can believe passes your rule${never}.`
-    : `Only ${named} may be seated${never}.`;
+    ? `Your jobs can go to ${allow.length === 0 ? "" : `${named}, and `}any whose track record meets your rules${never}.`
+    : `Only ${named} may run your jobs${never}.`;
 }
 
 /**
@@ -171,6 +171,6 @@ export function planWords({ seats, quorum, spares, chance, belowTarget }: Replic
   const share = `${(chance * 100).toFixed(1)} %`;
   const needed = `${count(seats, "company", "companies")}, of which ${quorum} have to agree, and ${count(spares, "spare")}`;
   return belowTarget
-    ? `From what's known of companies so far, the most that you allow is too little: with ${needed}, the chance of an accepted answer is ${share}.`
-    : `From what's known of companies so far, a job needs ${needed}. The chance of an accepted answer is then ${share}.`;
+    ? `Based on track records, your limits are too tight. With ${needed}, the chance of an accepted answer is ${share}.`
+    : `Based on track records, a job needs ${needed}. The chance of an accepted answer is then ${share}.`;
 }

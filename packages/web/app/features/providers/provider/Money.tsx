@@ -89,7 +89,7 @@ export function Money({
         </div>
         {quarantine.error ? <ErrorNote error={quarantine.error} /> : undefined}
         {events.length === 0 ? (
-          <Empty>Nothing was earned in {unit.symbol} yet.</Empty>
+          <Empty>No income in {unit.symbol} yet.</Empty>
         ) : (
           <TimeBars
             events={events}

@@ -23,9 +23,9 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
             body.engines.map(({ name, version }) => `${engineTitle(name)} (${name} ${version})`).join(", ") || "none",
           ],
           [
-            "Asks from",
+            "Starting price",
             (body.prices ?? []).length === 0
-              ? "not said"
+              ? "not given"
               : (body.prices ?? []).map(({ token, from }) => <Amount key={token} value={from} token={token} />),
           ],
           [
@@ -38,7 +38,7 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
                   </div>
                 )),
           ],
-          ["Relays", body.endpoints.join(", ") || "not said"],
+          ["Relays", body.endpoints.join(", ") || "not given"],
           ["Site", body.url ?? "not named"],
         ]}
       />

@@ -62,7 +62,7 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
   return (
     <>
       <p>
-        If you requested it with keys that your wallet can derive again, it opens here too. Your wallet signs the same
+        If you let your wallet open it in other browsers, you can read it here. Your wallet signs the same
         words twice, for free.
       </p>
       {error === undefined ? undefined : <ErrorNote error={error} />}

@@ -33,7 +33,7 @@ export function OffersView({ record, opening }: { readonly record: JobRecord; re
           title={`${state.rows.length === 0 ? "Offers" : count(state.rows.length, "offer")}`}
           aside={
             <span className="soft small">
-              {isExpired ? "Time is over" : <Countdown until={request.expiry} now={now} over="time is over" />}
+              {isExpired ? "Time's up" : <Countdown until={request.expiry} now={now} over="time's up" />}
             </span>
           }
         >

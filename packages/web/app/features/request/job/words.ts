@@ -135,8 +135,8 @@ export function eventWords(event: JobEvent): EventWords {
     case "CallbackCalled":
       return {
         text: event.args.success
-          ? "The contract of the job was told."
-          : "The contract of the job was told, and failed.",
+          ? "The job's contract was notified."
+          : "The job's contract was notified, and failed.",
       };
     default:
       return event satisfies never;

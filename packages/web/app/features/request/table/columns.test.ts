@@ -48,8 +48,8 @@ it("somebody's own program gets the whole table as CSV in UTF-8, under a name th
 
 it("how a table was read is said by an example, and only where it isn't as usual", async () => {
   assert.deepEqual(howRead(sheet), [
-    "Letters: read as windows-1252.",
-    "Columns: divided by semicolons.",
+    "Text encoding: windows-1252.",
+    "Columns: separated by semicolons.",
     "Decimal commas: 10,5 was read as 10.5.",
   ]);
   assert.deepEqual(howRead(await readSheet({ name: "a.csv", bytes: Buffer.from("name,n\nAda,1.5\n") })), []);

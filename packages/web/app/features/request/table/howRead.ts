@@ -16,8 +16,8 @@ export function howRead({ rows, understood }: Sheet): readonly string[] {
   const divided = delimiterWords[delimiter];
   return [
     ...(sheets.length > 1 ? [`Sheet: ${sheet}.`] : []),
-    ...(encoding === undefined || encoding === "utf-8" ? [] : [`Letters: read as ${encoding}.`]),
-    ...(divided === undefined ? [] : [`Columns: divided by ${divided}.`]),
+    ...(encoding === undefined || encoding === "utf-8" ? [] : [`Text encoding: ${encoding}.`]),
+    ...(divided === undefined ? [] : [`Columns: separated by ${divided}.`]),
     ...(headerLine === 1 ? [] : [`Names of the columns: ${headerLine === 0 ? "none" : `in line ${headerLine}`}.`]),
     ...(decimal !== ","
       ? []

@@ -37,8 +37,7 @@ export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all:
         {failed.length === 0 || !isDone ? undefined : (
           <Note tone="warn">
             <p>
-              <strong>The program failed for {count(failed.length, "input")}.</strong> The table says why. Mend the
-              program or the inputs, and run these again.
+              <strong>The program failed for {count(failed.length, "input")}.</strong> The table says why. Fix the program or the inputs, and run these again.
             </p>
             <Button
               isSmall

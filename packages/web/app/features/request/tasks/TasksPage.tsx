@@ -35,9 +35,9 @@ export default function TasksPage(): ReactNode {
   if (!isLoaded || !trust.isLoaded) return <Wait>Looking for it in this browser</Wait>;
   if (run !== undefined) return <Run key={run.id} run={run} />;
   return (
-    <Page title="This browser doesn't know it">
+    <Page title="This run isn't in this browser">
       <Empty>
-        <p>Results of many inputs are kept by the browser that asked for them, by network.</p>
+        <p>Open it in the browser where you started it, on the same network.</p>
         <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
       </Empty>
     </Page>
@@ -61,7 +61,7 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
 
 const steps: Readonly<Record<RunStep, string>> = {
   paying: "Waiting for your wallet. Look for its window",
-  working: "Providers are working on it",
+  working: "Companies are working on it",
   returning: "Sending back what's left",
 };
 
@@ -84,13 +84,13 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
       <div className="stack">
         <Progress label="Results" value={done} max={run.count} note={`${done} of ${run.count}`} />
         {step === undefined ? undefined : (
-          <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
+          <Wait>{step === "working" && opened < jobs ? "Looking for companies and paying them" : steps[step]}</Wait>
         )}
         {isDone ? undefined : (
           <p className="soft">
             {opened === jobs
               ? "Everything is paid for. You may close this page, and come back for the results."
-              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this page open until all are. If you close it, you go on here later, and nothing is paid twice.`}
+              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this page open until all are. If you close it, you can continue later without paying twice.`}
           </p>
         )}
         {problems.map((words) => (

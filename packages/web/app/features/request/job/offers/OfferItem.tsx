@@ -82,7 +82,7 @@ export function OfferItem({
               </span>,
             ],
             ["Would be", roleWords(offer.roles)],
-            ["Offer stands", <Countdown key="stands" until={offer.expiry} now={now} over="no longer" />],
+            ["Offer valid", <Countdown key="stands" until={offer.expiry} now={now} over="no longer" />],
           ]}
         />
       </Disclosure>

@@ -46,14 +46,14 @@ export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts)
       return {
         code,
         title: "Nobody is here",
-        text: "The relays of this network know no company. Add other relays in the settings.",
+        text: "This network's relays don't know any company. Add other relays in the settings.",
         isWait: false,
       };
     case "NO_PROVIDER_ONLINE":
       return {
         code,
         title: "Nobody is online",
-        text: "No company is online right now. Wait, or come back before the time is over.",
+        text: "No company is online right now. Wait, or come back before time runs out.",
         isWait: true,
       };
     case "NO_ENGINE":
@@ -80,13 +80,13 @@ export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts)
         title: "You don't have enough money",
         text: `The job can cost up to ${facts.format(facts.needed)}${
           facts.available === undefined ? "" : `, and you have ${facts.format(facts.available)}`
-        }. Companies don't answer if you couldn't pay that. Get more, or request it for less.`,
+        }. Companies won't answer unless you can pay that. Get more, or request it for less.`,
         isWait: false,
       };
     case "REQUEST_EXPIRED":
       return {
         code,
-        title: "Time is over",
+        title: "Time's up",
         text: "Too few companies answered in time. You haven't paid. Request it again.",
         isWait: false,
       };

@@ -29,7 +29,7 @@ export function Progression({ view }: { readonly view: JobView }): ReactNode {
               note:
                 rank === 1 ? (
                   <>
-                    {committed} of {seats} have an answer, <Countdown until={revealAt} now={now} over="time is over" />
+                    {committed} of {seats} have an answer, <Countdown until={revealAt} now={now} over="time's up" />
                   </>
                 ) : (
                   `${committed} of ${seats} have an answer`
@@ -41,7 +41,7 @@ export function Progression({ view }: { readonly view: JobView }): ReactNode {
               note:
                 rank === 2 ? (
                   <>
-                    {opened} of {committed} shown, <Countdown until={revealDeadline} now={now} over="time is over" />
+                    {opened} of {committed} shown, <Countdown until={revealDeadline} now={now} over="time's up" />
                   </>
                 ) : rank === 1 ? (
                   "Until then, nobody can copy from another"

@@ -9,7 +9,7 @@ export function TallyCard({ view }: { readonly view: JobView }): ReactNode {
   const { tally, terms } = view;
   if (terms === undefined || tally.length === 0) return;
   return (
-    <Card title="Answers so far" aside={<span className="soft small">{terms.quorum} equal answers win</span>}>
+    <Card title="Answers so far" aside={<span className="soft small">{terms.quorum} matching answers win</span>}>
       <ul className="stack-tight">
         {tally.map(({ outcome, resultHash, votes }) => (
           <li key={`${outcome}${resultHash}`} className="row">

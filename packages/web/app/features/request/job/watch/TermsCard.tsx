@@ -23,7 +23,7 @@ export function TermsCard({
           ["Requested by", <AddressName key="requester" address={terms.requester} />],
           ...(openedAt === undefined ? [] : [["Started", <Moment key="opened" at={openedAt} />] as const]),
           ["Held by the contract", <Amount key="escrow" value={view.money.escrow} token={terms.token} />],
-          ["Bond of each company", <Amount key="bond" value={terms.bond} token={terms.token} />],
+          ["Bond per company", <Amount key="bond" value={terms.bond} token={terms.token} />],
           ["Settlement fee", <Amount key="fee" value={terms.carrierFee} token={terms.token} />],
           ["No-result fee", `${terms.calloutBps / 100} % of the price`],
           ["Standby fee", `${terms.standbyBps / 100} % of the price`],
@@ -31,7 +31,7 @@ export function TermsCard({
           ["Time to reveal answers", formatDuration(terms.revealWindow)],
           ...(terms.callback === ZERO_ADDRESS
             ? []
-            : [["Contract that is told", <AddressName key="callback" address={terms.callback} />] as const]),
+            : [["Contract to notify", <AddressName key="callback" address={terms.callback} />] as const]),
           ...(facts === undefined
             ? []
             : [["Program and data", <code key="package">{shortHex(facts.request.packageHash)}</code>] as const]),
