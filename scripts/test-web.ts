@@ -1,6 +1,5 @@
 // `npm run test:web`: the web app in a browser, apart from the other tests.
 import { spawn } from "node:child_process";
-import { globSync } from "node:fs";
 import { resolve } from "node:path";
 import { readOptions } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
@@ -27,13 +26,13 @@ if (line !== undefined) {
   );
   process.exitCode = 1;
 } else {
-  const files = globSync("test/e2e/web/*.test.ts", { cwd: root });
   const pattern = only === undefined ? [] : ["--test-name-pattern", only];
-  const child = spawn(process.execPath, ["--test", "--test-concurrency=1", ...pattern, ...files], {
+  const child = spawn(process.execPath, ["--test", "--test-concurrency=1", ...pattern, "test/e2e/web/*.test.ts"], {
     cwd: root,
     stdio: "inherit",
     env: {
       ...process.env,
+      QUORATE_WEB_LOOKS: "all",
       ...(full && { QUORATE_WEB_FULL: "1" }),
       ...(screenshots && { QUORATE_SCREENSHOTS: resolve(screenshots) }),
     },

@@ -11,7 +11,7 @@ export { type DateOrder, type DateReadings, dateReadings, hasDots } from "./inte
 export { createEvidence, type Notation } from "./internal/evidence.ts";
 export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./internal/numbers.ts";
 export type { Bytes } from "./internal/source.ts";
-export { MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/splitCsv.ts";
+export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/splitCsv.ts";
 export { type OpenText, openText } from "./internal/text.ts";
 export { type OpenTable, openTable } from "./openTable.ts";
 export { readOfficeTable } from "./readOfficeTable.ts";

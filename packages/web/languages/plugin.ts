@@ -5,6 +5,8 @@ import type { Plugin } from "vite";
 import { rewriteTexts } from "./texts.ts";
 
 const app: string = join(dirname(import.meta.dirname), "app", sep);
+/** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
+const PROGRAMS = /\/programs\/src\/(index|catalogue|descriptions\/.+)\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 
@@ -28,7 +30,8 @@ export const languages: Plugin = {
     const [mark] = MARK.exec(importer ?? "") ?? [];
     if (mark === undefined) return;
     const resolved = await this.resolve(source, importer, { ...options, skipSelf: true });
-    if (!resolved?.id.startsWith(app) || !/\.tsx?$/.test(resolved.id)) return resolved;
+    if (!resolved || !(resolved.id.startsWith(app) || PROGRAMS.test(resolved.id)) || !/\.tsx?$/.test(resolved.id))
+      return resolved;
     return { ...resolved, id: `${resolved.id}${mark}` };
   },
   load: {

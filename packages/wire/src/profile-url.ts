@@ -2,7 +2,7 @@ import { type Address, FatalError, isQuorateError, type QuorateError } from "@qu
 import { isAddressEqual } from "viem";
 import * as z from "zod";
 import { exchangeBytes, parseJson } from "./client/transport.ts";
-import { address, describeIssues, uint } from "./internal/primitives.ts";
+import { address, describeIssues, line, uint } from "./internal/primitives.ts";
 import type { Profile } from "./profile.ts";
 
 /** Path of the document by which a site names its providers (RFC 8615). */
@@ -16,12 +16,16 @@ export type ProofDocument = {
   readonly version: 1;
   /** Providers that belong to the organization behind the site; on every chain, or on one. */
   readonly providers: readonly { readonly address: Address; readonly chainId?: number | undefined }[];
+  /** How customers reach the organization, such as an email address. One line of up to 200 characters. */
+  readonly contact?: string | undefined;
 };
 
 /** Schema of a {@link ProofDocument}. */
 export const proofDocumentSchema: z.ZodType<ProofDocument, unknown> = z.object({
   version: z.literal(1),
   providers: z.array(z.object({ address, chainId: uint(53).optional() })).max(256),
+  // Any other form is ignored, like an unknown key.
+  contact: line(200).optional().catch(undefined),
 });
 
 /** How to check a profile's URL. */
@@ -38,7 +42,7 @@ export type VerifyProfileUrlOptions = {
 
 /** What came of the check. */
 export type ProfileUrlVerdict =
-  | { readonly proved: true; readonly origin: string }
+  | { readonly proved: true; readonly origin: string; readonly contact?: string }
   | { readonly proved: false; readonly error: QuorateError };
 
 /**
@@ -89,7 +93,8 @@ export async function verifyProfileUrl(
       isAddressEqual(entry.address, profile.provider) &&
       (entry.chainId === undefined || entry.chainId === options.chainId),
   );
-  if (isNamed) return { proved: true, origin: url.origin };
+  const { contact } = document.data;
+  if (isNamed) return { proved: true, origin: url.origin, ...(contact !== undefined && { contact }) };
   return refused("PROFILE_URL_NOT_NAMED", `${target} does not name ${profile.provider} on chain ${options.chainId}.`);
 }
 

@@ -92,7 +92,7 @@ describe("profile URL", () => {
     (json: unknown, init?: ResponseInit): typeof fetch =>
     async () =>
       new Response(typeof json === "string" ? json : JSON.stringify(json), init);
-  const naming = { version: 1, providers: [{ address: provider.address }], contact: "ignored" };
+  const naming = { version: 1, providers: [{ address: provider.address }], motto: "ignored" };
   const verdict = async (
     fetch_: typeof fetch,
     changes: Partial<Profile["body"]> = {},
@@ -111,6 +111,14 @@ describe("profile URL", () => {
     };
     assert.equal(await verdict(fetch_, { url: "https://labs.example/about/us?x=1" }), "https://labs.example");
     assert.deepEqual(asked, ["https://labs.example/.well-known/quorate.json error"]);
+  });
+
+  it("tells the site's contact, if that is one line of text", async () => {
+    const told = (contact: unknown) =>
+      verifyProfileUrl(profile, { fetch: answering({ ...naming, contact }), chainId: 31337 });
+    const proved = { proved: true, origin: "https://labs.example" };
+    assert.deepEqual(await told("help@labs.example"), { ...proved, contact: "help@labs.example" });
+    for (const odd of [undefined, { mail: "a" }, "a\nb", "a".repeat(201)]) assert.deepEqual(await told(odd), proved);
   });
 
   it("is not proved by a document that names others, or the provider on another chain", async () => {

@@ -1,5 +1,6 @@
 // The web app in Debian's Chromium, against a local market with real agents and real proofs. Stories come first; what they leave
 // behind is what the pictures of all pages show.
+
 import { after, afterEach, before, describe, test } from "node:test";
 import { ensureBuilt } from "../../../scripts/web.ts";
 import { askAndCheck } from "./stories/askAndCheck.ts";
@@ -9,7 +10,7 @@ import { consentRefused } from "./stories/consentRefused.ts";
 import { batchingWallet, contractAccount } from "./stories/contractAccount.ts";
 import { drawOnce } from "./stories/drawOnce.ts";
 import { firstScreen } from "./stories/firstScreen.ts";
-import { firstVisit, firstVisitInGerman } from "./stories/firstVisit.ts";
+import { bringAWorkbook, firstVisitInGerman, otherPrograms, seeTheExample } from "./stories/firstVisit.ts";
 import { manyInputs } from "./stories/manyInputs.ts";
 import { nobodyOffers } from "./stories/nobodyOffers.ts";
 import { olderHistory } from "./stories/olderHistory.ts";
@@ -22,6 +23,7 @@ import { seeTheMarket } from "./stories/seeTheMarket.ts";
 import { showToOthers } from "./stories/showToOthers.ts";
 import { tryAlone } from "./stories/tryAlone.ts";
 import { assertPlain, lookAtPage } from "./support/looks.ts";
+import { type Look, type Newcomer, newcomer } from "./support/newcomer.ts";
 import { fragmentOf, type PictureOf, pictures } from "./support/pages.ts";
 import { type Stage, setStage, type Visitor } from "./support/stage.ts";
 
@@ -30,7 +32,19 @@ const folder = process.env.QUORATE_SCREENSHOTS;
 /** The long version. */
 const isFull = process.env.QUORATE_WEB_FULL === "1";
 
+/** `npm run test:web` plays each newcomer on every screen. Among all other tests, each has one. */
+const hasEveryLook = process.env.QUORATE_WEB_LOOKS === "all";
+const LOOKS = (["desktop", "phone"] as const).flatMap((size) =>
+  (["light", "dark"] as const).map((colorScheme) => ({ size, colorScheme })),
+);
+
 let stage: Stage;
+
+function asNewcomer(claim: string, usual: Look, story: (person: Newcomer) => Promise<void>): void {
+  for (const look of hasEveryLook ? LOOKS : [usual])
+    test(`a newcomer ${claim}: ${look.size}, ${look.colorScheme}, keyboard alone`, async () =>
+      story(await newcomer(stage, look, folder)));
+}
 
 before(
   async () => {
@@ -40,14 +54,20 @@ before(
   { timeout: 400_000 },
 );
 after(() => stage?.close());
-afterEach(() => stage.endStory());
+afterEach(async (context) => {
+  // A timeout alone doesn't say what went wrong.
+  if ("passed" in context && !context.passed) console.error(await stage.shown());
+  await stage.endStory();
+});
 
 test("the first screen can be used within two seconds of the first visit, on a usual line", () => firstScreen(stage));
 test("a job is tried in the browser, published, opened with two prompts, watched, and its result opened", () =>
   requestAndWatch(stage));
 test("a stranger opens a link, sees what three providers agreed on, and gets the same result in its own browser", () =>
   showToOthers(stage));
-test("a newcomer sees a result at once, and three companies compute one from their own table", () => firstVisit(stage));
+asNewcomer("sees a result at once", { size: "phone", colorScheme: "light" }, seeTheExample);
+asNewcomer("has three companies check a workbook", { size: "phone", colorScheme: "dark" }, bringAWorkbook);
+test("a program says what's wrong with a table, and a stranger's program runs too", () => otherPrograms(stage));
 test("a list is drawn once, though its page was closed before any block had it", () => drawOnce(stage));
 test("a browser that asks for German gets it, and goes on in English when told", () => firstVisitInGerman(stage));
 test("a Python program runs for each line of a table, is paid for at once, and goes on after the page was closed", () =>
@@ -70,8 +90,7 @@ test("the market shows its figures, jobs, providers and reasons; money goes in a
 test("older history comes from an index that holds against the chain, and from no other", () => olderHistory(stage));
 test("a question is asked with its subject's consent, answered with a proof, and its receipt checked", () =>
   askAndCheck(stage));
-test("somebody alone asks about a person who doesn't exist, answers for them, and reads a proven answer", () =>
-  tryAlone(stage));
+asNewcomer("asks about the demo person and reads a proven answer", { size: "desktop", colorScheme: "dark" }, tryAlone);
 test("a site gets a proof about somebody, who asks about themselves and returns with it", () => proveToASite(stage));
 if (isFull) {
   test("a question whose provider stays silent is paid back", () => overdueQuestion(stage));

@@ -115,20 +115,22 @@ export async function fundFromFaucet(
       "This local chain has no unlocked account to pay from. Send ether and test tokens to your address yourself.",
     );
   }
-  const send = async (transaction: { to: Address; value?: Hex; data?: Hex }): Promise<void> => {
+  const send = async (transaction: { to: Address; value?: Hex; data?: Hex }): Promise<Hex> => {
     const params = [{ from, ...transaction }];
-    const hash = (await client.request({ method: "eth_sendTransaction", params } as never)) as unknown as Hex;
+    return (await client.request({ method: "eth_sendTransaction", params } as never)) as unknown as Hex;
+  };
+  const data = encodeFunctionData({
+    abi: testTokenAbi,
+    functionName: "mint",
+    args: [account, TOKENS * 10n ** BigInt(decimals)],
+  });
+  const hashes = [
+    await send({ to: account, value: numberToHex(parseEther(GAS_ETHER)) }),
+    await send({ to: token, data }),
+  ];
+  for (const hash of hashes) {
     const receipt = await client.waitForTransactionReceipt({ hash, timeout: 30_000 });
     if (receipt.status !== "success")
       throw new FatalError("FAUCET_FAILED", `The transaction ${hash} of the local faucet was reverted.`);
-  };
-  await send({ to: account, value: numberToHex(parseEther(GAS_ETHER)) });
-  await send({
-    to: token,
-    data: encodeFunctionData({
-      abi: testTokenAbi,
-      functionName: "mint",
-      args: [account, TOKENS * 10n ** BigInt(decimals)],
-    }),
-  });
+  }
 }

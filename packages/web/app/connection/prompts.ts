@@ -15,5 +15,5 @@ export function promptsInWords(
   if (missing === 0n) return `once: to ${act}`;
   if (account?.batchesCalls === true) return `once: to pay in what is missing and to ${act}`;
   if (account?.isContract === true) return `three times: to approve what is missing, to pay it in, and to ${act}`;
-  return `twice at most: to let the market take what is missing, and to ${act}`;
+  return `twice: to let the market take what is missing, and to ${act}. Some tokens need one or two more steps`;
 }

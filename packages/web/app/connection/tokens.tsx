@@ -63,7 +63,9 @@ export function useBalances(
   const query = useQuery({
     queryKey: ["balances", networkKey, account, token, head?.number],
     enabled: account !== undefined && head !== undefined,
-    placeholderData: (before) => before,
+    // The last block's balances stay on the page, but never those of another token or account.
+    placeholderData: (before, last) =>
+      [networkKey, account, token].every((part) => last?.queryKey.includes(part)) ? before : undefined,
     gcTime: 10_000,
     queryFn: async (): Promise<Balances> => {
       const owner = account as Address;

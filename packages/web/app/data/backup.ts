@@ -155,8 +155,7 @@ function readFile(text: string): Sealed {
   } catch (cause) {
     throw unreadable("it isn't from this app", cause);
   }
-  if (json === null || typeof json !== "object" || json.format !== FORMAT)
-    throw unreadable("it isn't from this app");
+  if (json === null || typeof json !== "object" || json.format !== FORMAT) throw unreadable("it isn't from this app");
   if (json.version !== VERSION || json.kdf !== "PBKDF2-SHA-256" || json.cipher !== "AES-256-GCM")
     throw unreadable(`its version ${JSON.stringify(json.version)?.slice(0, 20)} belongs to another version of the app`);
   const { iterations } = json;

@@ -89,13 +89,21 @@ test("a trust policy goes through its editor unchanged, and what is wrong is nam
     leastBond: "1500000",
     history: { mostMissedShare: 0.07 },
   });
-  const draft = draftOf(policy, 6);
-  assert.equal(draft.leastBond, "1.5");
-  assert.deepEqual(judgeDraft(draft, 6).policy, policy);
-  assert.match(judgeDraft({ ...draft, leastSeats: "9" }, 6).error ?? "", /leastSeats is more than mostSeats/);
-  assert.match(judgeDraft({ ...draft, highestPrice: "many" }, 6).error ?? "", /highest price/);
+  const token = { ...dollars, address: testAddress(1) };
+  const draft = draftOf(policy, [token]);
+  assert.deepEqual(draft.limits, [{ token, leastBond: "1.5", highestPrice: "" }]);
+  const dai = { token: { address: testAddress(2), symbol: "DAI", decimals: 18 }, leastBond: "1", highestPrice: "5" };
+  assert.deepEqual(judgeDraft({ ...draft, limits: [...draft.limits, dai] }, policy).policy?.tokens, {
+    [testAddress(2)]: { leastBond: 10n ** 18n, highestPrice: 5n * 10n ** 18n },
+  });
+  assert.deepEqual(judgeDraft(draft, policy).policy, policy);
+  assert.match(judgeDraft({ ...draft, leastSeats: "9" }, policy).error ?? "", /leastSeats is more than mostSeats/);
+  assert.match(
+    judgeDraft({ ...draft, limits: [{ ...dai, highestPrice: "many" }] }, policy).error ?? "",
+    /highest price/,
+  );
   const twice = [...draft.allow, { provider: testAddress(6), organization: "", agents: "", note: "" }];
-  assert.match(judgeDraft({ ...draft, allow: twice }, 6).error ?? "", /twice/);
+  assert.match(judgeDraft({ ...draft, allow: twice }, policy).error ?? "", /twice/);
   assert.match(policyWords(parseTrustPolicy({ version: 1 })), /^Nobody/);
   assert.match(policyWords(parseTrustPolicy({ version: 1, accept: "anyone" })), /^Everybody/);
 });
@@ -115,6 +123,11 @@ test("a network goes through its editor unchanged, keeps its verifiers, and is r
     confirmations: 3,
   };
   assert.deepEqual(judgeNetwork(networkDraftOf(network), network), network);
+  const { tokens } = judgeNetwork({ ...networkDraftOf(network), chainId: "1", tokens: "usdc\nDAI" }, network);
+  assert.deepEqual(
+    tokens.map(({ symbol, decimals }) => `${symbol} ${decimals}`),
+    ["USDC 6", "DAI 18"],
+  );
   assert.throws(
     () => judgeNetwork({ ...networkDraftOf(network), chainId: "x", rpc: "ftp://a" }, network),
     /chainId[\s\S]*|rpc/,

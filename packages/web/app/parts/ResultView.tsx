@@ -1,4 +1,4 @@
-import { readProgramResult } from "@quorate/core";
+import { readProgramResult, utf8 } from "@quorate/core";
 import { Download } from "lucide-react";
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";
@@ -47,14 +47,21 @@ export function ResultView({ bytes, name }: ResultProps): ReactNode {
 /** Bytes as what they are: table, chart, text, image. Never as a page: whatever a program wrote stays text. */
 function Content({ bytes, name, file }: ResultProps & { readonly file?: string }): ReactNode {
   const shown = useMemo(() => classifyResult(bytes), [bytes]);
+  const table = "table" in shown ? shown.table : undefined;
   return (
     <div className="stack">
       <Shown bytes={bytes} shown={shown} />
       <div className="row">
-        {shown.kind === "json" && shown.table !== undefined ? (
-          <SheetButtons table={shown.table} name={file?.replace(/\.\w+$/, "") ?? name} />
+        {table !== undefined ? (
+          <SheetButtons
+            table={table}
+            name={file?.replace(/\.\w+$/, "") ?? name}
+            json={shown.kind === "json" ? bytes : undefined}
+          />
         ) : undefined}
-        <DownloadButton bytes={bytes} name={file ?? `${name}.${endingOf(shown)}`} />
+        {table === undefined || file !== undefined ? (
+          <DownloadButton bytes={bytes} name={file ?? `${name}.${endingOf(shown)}`} />
+        ) : undefined}
       </div>
     </div>
   );
@@ -72,6 +79,8 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
       return <ImageView bytes={bytes} type={shown.type} />;
     case "json":
       return shown.table === undefined ? <JsonView shown={shown} /> : <Tabular table={shown.table} text={shown.text} />;
+    case "csv":
+      return <Tabular table={shown.table} text={shown.text} />;
     case "text":
       return <TextView text={shown.text} />;
     case "binary":
@@ -92,7 +101,16 @@ function JsonView({ shown }: { readonly shown: Extract<ShownResult, { kind: "jso
 }
 
 /** For those who go on in a spreadsheet. */
-function SheetButtons({ table, name }: { readonly table: ResultTable; readonly name: string }): ReactNode {
+export function SheetButtons({
+  table,
+  name,
+  json,
+}: {
+  readonly table: Pick<ResultTable, "columns" | "rows">;
+  readonly name: string;
+  /** The result itself, if it's JSON. */
+  readonly json?: Uint8Array | undefined;
+}): ReactNode {
   return (
     <>
       <Button
@@ -105,9 +123,13 @@ function SheetButtons({ table, name }: { readonly table: ResultTable; readonly n
         <Download size={16} aria-hidden />
         Excel
       </Button>
-      <Button isSmall onPress={() => saveBytes(`${name}.csv`, new TextEncoder().encode(csvOf(cellsOf(table))))}>
+      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(csvOf(cellsOf(table))))}>
         <Download size={16} aria-hidden />
         CSV
+      </Button>
+      <Button isSmall onPress={() => saveBytes(`${name}.json`, json ?? utf8(JSON.stringify(table.rows, null, 2)))}>
+        <Download size={16} aria-hidden />
+        JSON
       </Button>
     </>
   );
@@ -226,7 +248,8 @@ function TextView({ text }: { readonly text: string }): ReactNode {
       </section>
       {isCut ? (
         <p className="soft small">
-          The first {count(MOST_CHARACTERS, "character")} of {count(text.length, "character")}. Download it to see everything.
+          The first {count(MOST_CHARACTERS, "character")} of {count(text.length, "character")}. Download it to see
+          everything.
         </p>
       ) : undefined}
     </div>

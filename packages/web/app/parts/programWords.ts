@@ -35,4 +35,10 @@ export const programWords: readonly ProgramWords[] = [
 /** What settings are called where the program's own name for them isn't plain, by program. */
 export const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   draw: { seats: "Winners" },
+  stv: { seats: "People to elect", withdrawn: "Withdrawn candidates", ties: "Order for ties" },
+  tender: { weights: "Weights" },
+  "quadratic-funding": { pool: "Money to share", cap: "Maximum per project" },
+  "retro-funding": { total: "Money to share", quorum: "Minimum votes", least: "Minimum median" },
+  settlement: { price: "Price per unit", total: "Total bill" },
+  chart: { most: "Maximum bars" },
 };

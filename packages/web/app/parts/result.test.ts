@@ -1,7 +1,17 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { unzipSync } from "fflate";
-import { cellsOf, classifyResult, csvOf, drawableOf, endingOf, factsOf, fieldWords, tableOf } from "./result.ts";
+import {
+  cellsOf,
+  cellText,
+  classifyResult,
+  csvOf,
+  drawableOf,
+  endingOf,
+  factsOf,
+  fieldWords,
+  tableOf,
+} from "./result.ts";
 import { workbookOf } from "./workbook.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -80,4 +90,25 @@ it("what a program wrote stays text in spreadsheets, and exact amounts are numbe
     ["sum", "5"],
   ]);
   assert.equal(factsOf({ rows: [] }), undefined);
+});
+
+it("printed CSV is a table whose cells stay as they are, and prose isn't", () => {
+  const shown = classifyResult(utf8('zip,name,total\n01067,"Ada, Ben",1.250\n'));
+  assert.ok(shown.kind === "csv");
+  assert.deepEqual(shown.table.rows, [{ zip: "01067", name: "Ada, Ben", total: "1.250" }]);
+  assert.match(new TextDecoder().decode(unzipSync(workbookOf(cellsOf(shown.table)))["xl/sheet.xml"]), />01067<\/t>/);
+  for (const text of [
+    "Hello, Ada\nBye, Ben\n",
+    "a,b\n",
+    "a,b\n1\n",
+    "1,2\n3,4\n",
+    "a,a\n1,2\n",
+    'a,b\n"1,2\n',
+    "North: 1,200\nSouth: 3,400\n",
+  ])
+    assert.equal(classifyResult(utf8(text)).kind, "text", text);
+});
+
+it("years have no separator, and tiny numbers aren't 0", () => {
+  assert.deepEqual([2012, 12_345.678, 0.000_000_012_3].map(cellText), ["2012", "12,345.678", "0.0000000123"]);
 });

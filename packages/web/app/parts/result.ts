@@ -1,4 +1,4 @@
-import { writeForSpreadsheets } from "@quorate/tables";
+import { CsvSplitter, writeForSpreadsheets } from "@quorate/tables";
 import { locale } from "../lib/locale.ts";
 
 /** A value of JSON. */
@@ -19,6 +19,7 @@ export type ShownResult =
   | { readonly kind: "empty" }
   | { readonly kind: "image"; readonly type: string }
   | { readonly kind: "json"; readonly value: Json; readonly text: string; readonly table: ResultTable | undefined }
+  | { readonly kind: "csv"; readonly text: string; readonly table: ResultTable }
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "binary" };
 
@@ -59,7 +60,23 @@ export function classifyResult(bytes: Uint8Array): ShownResult {
       // Text that begins like JSON.
     }
   }
-  return { kind: "text", text };
+  const table = bytes.length <= MOST_JSON_BYTES ? tableOfCsv(text) : undefined;
+  return table === undefined ? { kind: "text", text } : { kind: "csv", text, table };
+}
+
+/** What pandas, SQLite and others print: names, then lines with as many cells. Cells stay exactly as they were written. */
+function tableOfCsv(text: string): ResultTable | undefined {
+  try {
+    const [columns = [], ...lines] = new CsvSplitter(",").push(text, true).map(({ cells }) => cells);
+    // Sentences have a space after their commas.
+    const hasNames = !/^.*, /.test(text) && !columns.some(isNumeric) && new Set(columns).size === columns.length;
+    if (!hasNames || columns.length < 2 || lines.some(({ length }) => length !== columns.length)) return undefined;
+    const rows = lines.map((cells) => Object.fromEntries(columns.map((name, n) => [name, cells[n] ?? ""])));
+    return rowsOf(rows, undefined, []);
+  } catch {
+    // Text with stray quotes.
+    return undefined;
+  }
 }
 
 function decode(bytes: Uint8Array): string | undefined {
@@ -151,9 +168,9 @@ export function drawableOf({ columns, rows }: ResultTable): Drawable | undefined
   return drawn.length === 0 ? undefined : { label, numbers: drawn };
 }
 
-/** Programs write exact amounts as text. */
+/** Programs write exact amounts as text. Digits with a zero in front are a code, such as a ZIP code. */
 export function isNumeric(value: Json | undefined): boolean {
-  return typeof value === "number" || (typeof value === "string" && /^-?\d+(\.\d+)?$/.test(value));
+  return typeof value === "number" || (typeof value === "string" && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value));
 }
 
 /**
@@ -175,7 +192,7 @@ export function factsOf(value: Json): readonly (readonly [name: string, value: J
  *
  * @param table - Rows.
  */
-export function cellsOf({ columns, rows }: ResultTable): readonly (readonly string[])[] {
+export function cellsOf({ columns, rows }: Pick<ResultTable, "columns" | "rows">): readonly (readonly string[])[] {
   const textOf = (value: Json | undefined): string =>
     value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : String(value);
   return [columns, ...rows.map((row) => columns.map((column) => textOf(row[column])))];
@@ -203,6 +220,14 @@ export function fieldWords(name: string): string {
     .toLowerCase();
 }
 
+/** Years get no separator, and a tiny number isn't shown as 0. */
+const numbers = new Intl.NumberFormat(locale, {
+  maximumFractionDigits: 6,
+  maximumSignificantDigits: 3,
+  roundingPriority: "morePrecision",
+  useGrouping: "min2",
+});
+
 /**
  * A value in a cell.
  *
@@ -210,7 +235,7 @@ export function fieldWords(name: string): string {
  */
 export function cellText(value: Json | undefined): string {
   if (value === undefined || value === null) return "–";
-  if (typeof value === "number") return value.toLocaleString(locale, { maximumFractionDigits: 6 });
+  if (typeof value === "number") return numbers.format(value);
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
@@ -224,7 +249,8 @@ export function endingOf(shown: ShownResult): string {
     case "image":
       return shown.type.slice("image/".length).replace("jpeg", "jpg");
     case "json":
-      return "json";
+    case "csv":
+      return shown.kind;
     case "text":
       return "txt";
     case "empty":

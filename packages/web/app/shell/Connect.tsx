@@ -42,14 +42,20 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
     reset();
     setFailure(undefined);
     try {
-      const { accounts } = await connect({ connector });
-      const [address] = accounts;
+      // The money comes first: companies ignore a request from an empty wallet.
+      const [address] = isBurner(connector) ? await connector.getAccounts() : [];
       const [token] = network.tokens;
-      if (isBurner(connector) && isLocal && address !== undefined && token !== undefined) {
+      if (isLocal && address !== undefined && token !== undefined) {
         setStep("Getting test dollars");
         const hasGas = (await publicClient.getBalance({ address })) > 0n;
-        if (!hasGas) await fundFromFaucet(publicClient, address, token.address, token.decimals);
+        if (!hasGas)
+          await fundFromFaucet(publicClient, address, token.address, token.decimals).catch(async (thrown: unknown) => {
+            // They need its address to fill it themselves.
+            await connect({ connector });
+            throw thrown;
+          });
       }
+      await connect({ connector });
       onDone();
     } catch (thrown) {
       setFailure(thrown);
@@ -61,9 +67,11 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
   return (
     <div className="stack">
       {wallets.length === 0 ? (
-        <Note>
-          <p>There's no wallet in this browser. Install one, unlock it, and load this page again.</p>
-        </Note>
+        burner === undefined && (
+          <Note>
+            <p>There's no wallet in this browser. Install one, unlock it, and load this page again.</p>
+          </Note>
+        )
       ) : (
         <ul className="stack-tight" aria-label="Wallets in this browser">
           {wallets.map((connector) => (
@@ -84,8 +92,7 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
       {burner === undefined ? undefined : (
         <Note>
           <p>
-            This is a test market. A test wallet comes with 5,000 test dollars. This browser keeps
-            its key, unprotected.
+            This is a test market. A test wallet comes with 5,000 test dollars. This browser keeps its key, unprotected.
           </p>
           <Button isSmall isDisabled={isPending || step !== undefined} onPress={() => void choose(burner)}>
             Use a test wallet

@@ -78,17 +78,21 @@ export function Stat({
 }
 
 /** Names and values, one a row. */
-export function Facts({ rows }: { readonly rows: readonly (readonly [name: string, value: ReactNode])[] }): ReactNode {
+export function Facts({
+  rows,
+}: {
+  readonly rows: readonly (readonly [name: ReactNode, value: ReactNode])[];
+}): ReactNode {
   return (
     <dl className={styles.facts}>
-      {rows.map(([name, value]) => (
-        <Fact key={name} name={name} value={value} />
+      {rows.map(([name, value], place) => (
+        <Fact key={typeof name === "string" ? name : place} name={name} value={value} />
       ))}
     </dl>
   );
 }
 
-function Fact({ name, value }: { readonly name: string; readonly value: ReactNode }): ReactNode {
+function Fact({ name, value }: { readonly name: ReactNode; readonly value: ReactNode }): ReactNode {
   return (
     <>
       <dt>{name}</dt>

@@ -30,12 +30,14 @@ export async function manyInputs(stage: Stage): Promise<void> {
   await visitor.open("#/request");
   await fillIn(page);
   await answer(page, "hold");
+  const asked = (await visitor.prompts()).length;
   await page.getByRole("button", { name: "Start 4 runs" }).click();
   // The signature is given, the payment isn't.
-  await page.waitForFunction(() => window.testWallet.prompts().at(-1) === "eth_signTypedData_v4");
+  await page.waitForFunction((next) => window.testWallet.prompts()[next] === "eth_signTypedData_v4", asked);
   await page.evaluate(async () => {
     window.testWallet.release();
-    await new Promise((resolve) => setTimeout(resolve));
+    // One turn for the prompt that was held, and none for the next.
+    await Promise.resolve();
     window.testWallet.mode = "reject";
   });
   await page.waitForURL(/#\/tasks\//);
@@ -57,7 +59,7 @@ export async function manyInputs(stage: Stage): Promise<void> {
   await results.getByText("could not convert string to float: 'much'").first().waitFor();
   const [download] = await Promise.all([
     page.waitForEvent("download"),
-    page.getByRole("button", { name: "Download results.csv" }).click(),
+    page.getByRole("button", { name: "CSV", exact: true }).click(),
   ]);
   assert.equal(
     readFileSync(await download.path(), "utf8"),

@@ -9,6 +9,7 @@ export async function nobodyOffers(stage: Stage): Promise<void> {
   await visitor.open("#/request");
   await visitor.connect();
   await fillInRequest(page, "5");
+  await page.getByText("It would with: Maximum price per company: 80 tUSD.").waitFor();
   await publishRequest(page);
   const note = page.getByRole("status").filter({ hasText: "The price is too low." });
   await note.waitFor();

@@ -40,8 +40,7 @@ export async function takeExample(page: Page, title: string): Promise<void> {
  * @param ceiling maximum price per company, whole test dollars
  */
 export async function goToPrice(page: Page, ceiling: string): Promise<void> {
-  // It says how it ran once it has.
-  await page.getByRole("button", { name: "How it ran" }).waitFor();
+  // Pressed before the trial run is over, it waits for it.
   await page.getByRole("button", { name: "Next: the price" }).click();
   await page.getByRole("button", { name: "Advanced" }).click();
   await page.getByLabel("Maximum price per company").fill(ceiling);
@@ -127,7 +126,7 @@ export async function requestAndWatch(stage: Stage): Promise<void> {
     const cells = await row.getByRole("cell").allInnerTexts();
     assert.equal(Number(cells[3]).toFixed(1), volatility, `${symbol}: ${cells.join(" ")}`);
   }
-  assert.match(await page.title(), /^✓ Done: Risk and return of five stocks$/);
+  await page.waitForFunction(() => document.title === "✓ Done: Risk and return of five stocks");
   await page.getByRole("button", { name: "Details" }).click();
   const money = page.getByRole("img", { name: /^Payment: / });
   await money.waitFor();

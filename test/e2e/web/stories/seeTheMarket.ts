@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../support/stage.ts";
+import { fillInRequest } from "./requestAndWatch.ts";
 
 /**
  * Figures and charts of the market, jobs by filter, a provider with its history and the reasons of what it was paid; money into the
@@ -8,11 +9,26 @@ import type { Stage } from "../support/stage.ts";
  * @param stage - Where it is played.
  */
 export async function seeTheMarket(stage: Stage): Promise<void> {
-  const { page, open, connect, tab, prompts } = await stage.visitor({ wallet: "funded", dollars: 300 });
+  const { context, page, open, connect, tab, prompts } = await stage.visitor({ wallet: "funded", dollars: 300 });
+  const { network } = stage.market;
+  const tokens = [...network.tokens, { address: `0x${"11".repeat(20)}`, symbol: "WETH", decimals: 18 }];
+  await context.route("**/config.json", (route) =>
+    route.fulfill({ json: { version: 1, networks: [{ ...network, tokens }] } }),
+  );
   await open("#/");
   await page.getByRole("img", { name: /^Jobs opened by / }).waitFor();
   await page.getByRole("img", { name: /^Paid by .* for jobs/ }).waitFor();
   await page.getByRole("list", { name: "Companies online" }).getByRole("listitem").first().waitFor();
+
+  // Totals and prices never mix tokens.
+  await page.getByRole("radiogroup", { name: "Show amounts in" }).getByText("WETH").click();
+  await page.getByText("Nobody has paid in WETH yet.").waitFor();
+  await open("#/request");
+  await fillInRequest(page, "150");
+  await page.getByRole("radiogroup", { name: "Pay with" }).getByText("WETH").click();
+  await page.getByText("Enter an amount in WETH.").waitFor();
+  await page.getByLabel("Maximum price per company").fill("0.05");
+  await page.getByText("No company online can run this for WETH.").waitFor();
 
   // Filters live in the address: what is linked is what is seen.
   await open("#/jobs?status=accepted");

@@ -39,6 +39,17 @@ export async function assertAccessible(page: Page, name: string, rules?: string[
   assert.deepEqual(bad, [], `${name} breaks rules of accessibility`);
 }
 
+/**
+ * Checks that nobody has to scroll a page sideways.
+ *
+ * @param page that is open
+ * @param name for the message
+ */
+export async function assertFits(page: Page, name: string): Promise<void> {
+  const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+  assert.ok(overflow <= 0, `${name} is ${overflow} px wider than its window`);
+}
+
 /** Terms of the protocol, which stand in details alone. */
 const TERMS = /\b(panel|escrow|quorum|fuel|shadow|quarantine|opening)s?\b/gi;
 
@@ -78,8 +89,7 @@ export async function lookAtPage(
         () => new Promise<void>((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done)))),
       );
       const title = `${name}, ${size}, ${colorScheme}`;
-      const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-      assert.ok(overflow <= 0, `${title} is ${overflow} px wider than its window`);
+      await assertFits(page, title);
       await assertAccessible(page, title, rules);
       if (!isThorough) rules = RULES_OF_LOOKS;
       if (folder !== undefined) {

@@ -39,6 +39,7 @@ export const pictures: readonly PictureOf[] = [
   { name: "account-of-nobody", fragment: () => "#/account" },
   { name: "trust", fragment: () => "#/trust", as: "requester" },
   { name: "settings", fragment: () => "#/settings" },
+  { name: "help-contents", fragment: () => "#/help" },
   { name: "help", fragment: () => "#/help/concepts" },
   { name: "nowhere", fragment: () => "#/no/such/page" },
 ];

@@ -111,6 +111,8 @@ export type Stage = {
   fund(account: Address, dollars: number): Promise<void>;
   /** Deploys a contract account (ERC-1271) that a key owns. */
   deployAccount(owner: Address): Promise<Address>;
+  /** What every open page says now. */
+  shown(): Promise<string>;
   /** Ends all visitors but those that stay; what stood on a console fails. */
   endStory(): Promise<void>;
   close(): Promise<void>;
@@ -148,6 +150,7 @@ export async function setStage(): Promise<Stage> {
       args: [account, BigInt(dollars) * 10n ** BigInt(token.decimals)],
     });
     const isContract = (await client.getCode({ address: account })) !== undefined;
+    const hashes: Hex[] = [];
     for (const transaction of [
       // A contract account may take no ether, and its owner pays for gas.
       ...(isContract ? [] : [{ from, to: account, value: numberToHex(parseEther("5")) }]),
@@ -157,6 +160,9 @@ export async function setStage(): Promise<Stage> {
         method: "eth_sendTransaction",
         params: [transaction],
       } as never)) as unknown as Hex;
+      hashes.push(hash);
+    }
+    for (const hash of hashes) {
       const { status } = await client.waitForTransactionReceipt({ hash });
       assert.equal(status, "success");
     }
@@ -251,10 +257,23 @@ export async function setStage(): Promise<Stage> {
     comesBack: ({ storage, privateKey }, options) =>
       visitor({ storage, wallet: { privateKey, isConnected: true }, dollars: 0, ...options }),
     fund,
+    async shown() {
+      const pages = visitors.flatMap(({ context }) => context.pages());
+      const texts = pages.map((page) => page.locator("main").ariaSnapshot({ timeout: 5_000 }).catch(String));
+      return (await Promise.all(texts)).map((text) => text.slice(0, 4_000)).join("\n\n");
+    },
     async endStory() {
       const all = visitors;
       visitors = all.filter(({ stays }) => stays);
-      await Promise.all(all.filter(({ stays }) => !stays).map(({ context }) => context.close()));
+      await Promise.all(
+        all
+          .filter(({ stays }) => !stays)
+          .map(async ({ context }) => {
+            // A route that is still answering would fail the next story.
+            await context.unrouteAll({ behavior: "ignoreErrors" });
+            await context.close();
+          }),
+      );
       const complaints = all.flatMap((visitor) => visitor.complaints.splice(0));
       assert.deepEqual(complaints, [], "the console of a browser");
     },

@@ -1,11 +1,12 @@
 import { claimQuarantine, getQuarantine, getStanding } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
-import type { Address } from "viem";
+import { type Address, isAddressEqual } from "viem";
 import { AddressName, Amount, type ConnectedAccount, useSession } from "../../connection/index.ts";
 import { count } from "../../lib/format.ts";
 import { type Movement, spending, useMarket } from "../../market/index.ts";
 import { Age, JobLink } from "../../parts/JobTable.tsx";
+import { TokenChoice, useTokenChoice } from "../../parts/TokenChoice.tsx";
 import { routes } from "../../routes.ts";
 import { Connect } from "../../shell/Connect.tsx";
 import {
@@ -73,16 +74,20 @@ function Owner({ account }: { readonly account: ConnectedAccount }): ReactNode {
     const all = [...network.tokens.map(({ address }) => address), ...movements.map(({ token }) => token)];
     return [...new Map(all.map((token) => [token.toLowerCase(), token])).values()];
   }, [network, movements]);
+  const choice = useTokenChoice();
+  const unlisted = tokens.filter((token) => !network.tokens.some(({ address }) => isAddressEqual(address, token)));
   return (
     <>
-      {tokens.map((token) => (
+      <TokenChoice label="Token" {...choice} />
+      {[choice.token, ...unlisted].map((token) => (
         <MoneyCard key={token} token={token} account={account} />
       ))}
+      <Spending account={account.address} />
       {account.isBurner || account.isContract ? undefined : <RunMoney tokens={tokens} account={account} />}
       {tokens.map((token) => (
         <Quarantine key={token} token={token} account={account} />
       ))}
-      <Spending account={account.address} />
+
       <Card title="Money in and out">
         {movements.length === 0 ? (
           <Empty>You haven't deposited or withdrawn anything yet.</Empty>

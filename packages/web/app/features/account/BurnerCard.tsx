@@ -46,8 +46,8 @@ export function BurnerCard(): ReactNode {
         {isSure ? (
           <Note tone="bad">
             <p>
-              You'll lose everything the old key owns: tokens, deposits, open jobs and bonds. Withdraw first, or copy the
-              key.
+              You'll lose everything the old key owns: tokens, deposits, open jobs and bonds. Withdraw first, or copy
+              the key.
             </p>
             <div className="row">
               <Button kind="danger" isSmall onPress={() => void replace()}>

@@ -44,7 +44,8 @@ export function KeysCard(): ReactNode {
     <Card title="Keys in this browser">
       <div className="stack-wide">
         <p>
-          The keys to your results and answers are saved in this browser. Anyone who uses it can read them. If you clear its data, you lose them. Your money isn't affected, because it belongs to your wallet.
+          The keys to your results and answers are saved in this browser. Anyone who uses it can read them. If you clear
+          its data, you lose them. Your money isn't affected, because it belongs to your wallet.
         </p>
         {error ? <ErrorNote error={error} /> : undefined}
         {data === undefined ? (
@@ -59,7 +60,8 @@ export function KeysCard(): ReactNode {
         {bad.length === 0 ? undefined : (
           <Note tone="bad">
             <p>
-              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup, or you can't open these results.
+              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup, or you can't
+              open these results.
             </p>
             <ul className="small">
               {bad.map((words) => (
@@ -91,9 +93,9 @@ function Unlock(): ReactNode {
     <div className="stack-tight">
       <h3>Keys from your wallet</h3>
       <p className="soft">
-        Did you let your wallet open a job in other browsers? Then you can read its result here too.
-        Your wallet signs the same words twice, for free. Never sign these words on another site: it could read all of
-        these jobs, past and future ones.
+        Did you let your wallet open a job in other browsers? Then you can read its result here too. Your wallet signs
+        the same words twice, for free. Never sign these words on another site: it could read all of these jobs, past
+        and future ones.
       </p>
       {secret === undefined ? (
         <div className="row">
@@ -159,9 +161,7 @@ function Export(): ReactNode {
       {error ? <ErrorNote error={error} /> : undefined}
       {isDone ? (
         <Note tone="good">
-          <p>
-            quorate-keys.json is in your downloads. Keep the passphrase somewhere else.
-          </p>
+          <p>quorate-keys.json is in your downloads. Keep the passphrase somewhere else.</p>
         </Note>
       ) : undefined}
     </div>
@@ -247,7 +247,9 @@ function Plan({
       {differs.length === 0 ? undefined : (
         <Note tone="warn">
           <p>
-            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} different from what's here. If you replace a newer record, this browser may forget that you paid for a job. Only go ahead if you know the file is newer.
+            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} different from what's
+            here. If you replace a newer record, this browser may forget that you paid for a job. Only go ahead if you
+            know the file is newer.
           </p>
           <ul className="small">
             {differs.map(({ store, key }) => (

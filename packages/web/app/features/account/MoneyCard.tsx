@@ -59,7 +59,8 @@ export function MoneyCard({
           </div>
         )}
         <p className="soft small">
-          You don't have to deposit first. Jobs and questions take what's missing from your wallet. Money that comes back stays in your balance until you withdraw it.
+          You don't have to deposit first. Jobs and questions take what's missing from your wallet. Money that comes
+          back stays in your balance until you withdraw it.
         </p>
         <Transfer token={token} account={account} hasQuestions={questions !== undefined} />
         <Faucet token={token} account={account} />

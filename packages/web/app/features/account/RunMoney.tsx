@@ -44,7 +44,8 @@ export function RunMoney({
     <Card title="Money left from earlier runs">
       <div className="stack">
         <p>
-          When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if this browser has lost the run. It signs once, for free.
+          When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if
+          this browser has lost the run. It signs once, for free.
         </p>
         {found === undefined || isBusy ? (
           <div className="row">

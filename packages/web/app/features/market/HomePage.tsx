@@ -49,7 +49,7 @@ export default function HomePage(): ReactNode {
         <ul className={styles.others}>
           <li>
             <Way
-              href={routes.ask}
+              href={routes.questions}
               title="Ask about a person"
               icon={<MessageCircleQuestionMark size={22} aria-hidden />}
             >

@@ -1,5 +1,5 @@
 import { type ReactNode, useMemo } from "react";
-import type { Address } from "viem";
+import { type Address, isAddressEqual } from "viem";
 import { AddressName, Amount, useProfiles, useSession, useToken } from "../../connection/index.ts";
 import { count, formatAmount, formatNumber } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
@@ -16,6 +16,7 @@ import {
 import { JobTable } from "../../parts/JobTable.tsx";
 import { isOnline } from "../../parts/online.ts";
 import { type Series, TimeBars } from "../../parts/TimeBars.tsx";
+import { TokenChoice, useTokenChoice } from "../../parts/TokenChoice.tsx";
 import { routes } from "../../routes.ts";
 import { Card, Empty, ErrorNote, Stat, Wait } from "../../ui/index.ts";
 import styles from "./Market.module.css";
@@ -28,18 +29,19 @@ export default function MarketNow(): ReactNode {
   const { model, head, isCurrent, problem } = useMarket();
   const { network } = useSession();
   const isEmpty = model.jobs.size === 0 && model.questions.size === 0;
-  const [token] = network.tokens;
+  const { token, onChange } = useTokenChoice();
   return (
     <>
       {head === undefined && problem === undefined ? (
         <Wait>Waiting for the first block of {network.name}</Wait>
       ) : undefined}
-      {token === undefined ? undefined : <Figures token={token.address} />}
+      <TokenChoice label="Show amounts in" token={token} onChange={onChange} />
+      <Figures token={token} />
       {isEmpty ? (
         isCurrent && <Empty>Nothing has happened on this market yet. The first job can be yours.</Empty>
       ) : (
         <>
-          {token === undefined ? undefined : <Charts token={token.address} />}
+          <Charts token={token} />
           <div className={styles.sides}>
             <Card title="Newest jobs" aside={<a href={routes.jobs}>All {count(model.jobs.size, "job")}</a>}>
               {model.jobs.size === 0 ? (
@@ -48,7 +50,7 @@ export default function MarketNow(): ReactNode {
                 <JobTable isShort label="Newest jobs" jobs={[...model.jobs.values()].slice(-NEWEST_JOBS).reverse()} />
               )}
             </Card>
-            <Online />
+            <Online token={token} />
           </div>
         </>
       )}
@@ -166,7 +168,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
   );
 }
 
-function Online(): ReactNode {
+function Online({ token }: { readonly token: Address }): ReactNode {
   const { profiles, isLoaded, error } = useProfiles();
   useChainTime();
   const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
@@ -184,11 +186,13 @@ function Online(): ReactNode {
             <li key={profile.provider} className={styles.provider}>
               <AddressName address={profile.provider} />
               <span className="soft small">
-                {(profile.body.prices ?? []).slice(0, 1).map(({ token, from }) => (
-                  <span key={token}>
-                    from <Amount value={from} token={token} />
-                  </span>
-                ))}
+                {(profile.body.prices ?? [])
+                  .filter((price) => isAddressEqual(price.token, token))
+                  .map(({ from }) => (
+                    <span key={token}>
+                      from <Amount value={from} token={token} />
+                    </span>
+                  ))}
               </span>
             </li>
           ))}

@@ -114,7 +114,7 @@ function ProviderName({ provider }: { readonly provider: Address }): ReactNode {
 
 function Prices({ profile }: { readonly profile: ProfileRecord | undefined }): ReactNode {
   const prices = profile?.profile.body.prices ?? [];
-  if (prices.length === 0) return <span className="soft small">not said</span>;
+  if (prices.length === 0) return <span className="soft small">not given</span>;
   return prices.map(({ token, from }) => (
     <div key={token} className={styles.prices}>
       <Amount value={from} token={token} />

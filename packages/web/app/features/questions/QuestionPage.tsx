@@ -3,6 +3,7 @@ import { type Hex, isHex } from "viem";
 import { useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";
+import { useNews } from "../../parts/useNews.tsx";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, Empty, ErrorNote, Page, Stepper, Wait, WithDates } from "../../ui/index.ts";
 import { NoQueryMarket } from "./parts.tsx";
@@ -22,22 +23,30 @@ export default function QuestionPage(): ReactNode {
   const { id = "" } = useParams<{ id: string }>();
   const { network } = useSession();
   const isId = isHex(id) && id.length === 66;
+  if (network.queryMarket === undefined || !isId)
+    return <Frame>{network.queryMarket === undefined ? <NoQueryMarket /> : <Unknown />}</Frame>;
+  return <Loaded key={id} queryId={id.toLowerCase() as Hex} />;
+}
+
+function Frame({ question, children }: { readonly question?: OwnQuestion; readonly children: ReactNode }): ReactNode {
+  const title = question?.record.label || "Your question";
+  const stage = question?.view.stage;
+  const ending = stage === "answered" ? "done" : stage === "overdue" || stage === "expired" ? "failed" : undefined;
+  const news = useNews(title, stage === "asking" || stage === "pending" ? "running" : ending);
   return (
     <Page
-      title="Your question"
+      title={title}
+      tab={news.tab}
       actions={
-        <ButtonLink isSmall kind="quiet" href={routes.questions}>
-          All questions
-        </ButtonLink>
+        <>
+          {news.button}
+          <ButtonLink isSmall kind="quiet" href={routes.questions}>
+            All questions
+          </ButtonLink>
+        </>
       }
     >
-      {network.queryMarket === undefined ? (
-        <NoQueryMarket />
-      ) : isId ? (
-        <Loaded queryId={id.toLowerCase() as Hex} />
-      ) : (
-        <Unknown />
-      )}
+      {children}
     </Page>
   );
 }
@@ -57,10 +66,19 @@ function Unknown(): ReactNode {
 function Loaded({ queryId }: { readonly queryId: Hex }): ReactNode {
   const { question, isLoaded, error } = useOwnQuestion(queryId);
   if (question === undefined) {
-    if (error !== null && error !== undefined) return <ErrorNote error={error} />;
-    return isLoaded ? <Unknown /> : <Wait>Loading the question</Wait>;
+    if (error !== null && error !== undefined)
+      return (
+        <Frame>
+          <ErrorNote error={error} />
+        </Frame>
+      );
+    return <Frame>{isLoaded ? <Unknown /> : <Wait>Loading the question</Wait>}</Frame>;
   }
-  return <Question question={question} />;
+  return (
+    <Frame question={question}>
+      <Question question={question} />
+    </Frame>
+  );
 }
 
 function Question({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {

@@ -1,9 +1,10 @@
 import type { Address } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
 import type { ReactNode } from "react";
-import { Amount, useSession, useToken } from "../../connection/index.ts";
+import { Amount, useToken } from "../../connection/index.ts";
 import { count, formatDuration, wholeNumber } from "../../lib/format.ts";
-import { Checkbox, Disclosure, Select, Table, TextField } from "../../ui/index.ts";
+import { Term } from "../../parts/Term.tsx";
+import { Checkbox, Disclosure, Table, TextField } from "../../ui/index.ts";
 import type { DraftTerms } from "./draft.ts";
 import { endingsOf, type ReadTerms, type TermsContext } from "./terms.ts";
 
@@ -21,7 +22,6 @@ export function Advanced({
   readonly onChange: (terms: Partial<DraftTerms>) => void;
   readonly children: ReactNode;
 }): ReactNode {
-  const { network } = useSession();
   const { fields, problems } = terms;
   const { symbol } = context;
   const field = (
@@ -37,17 +37,6 @@ export function Advanced({
         <section className="stack">
           <h3>Companies</h3>
           <div className="grid-2">
-            {network.tokens.length > 1 ? (
-              <Select
-                label="Token"
-                hint="Everything of this job is paid in it."
-                value={context.token}
-                onChange={(token) =>
-                  onChange({ token, priceCeiling: undefined, bond: undefined, carrierFee: undefined })
-                }
-                options={network.tokens.map(({ address, symbol: label }) => ({ id: address, label }))}
-              />
-            ) : undefined}
             <TextField
               label="Maximum price per company"
               unit={symbol}
@@ -58,32 +47,56 @@ export function Advanced({
             <TextField
               label="Companies"
               inputMode="numeric"
-              hint="Each computes on its own, and takes a seat in this job: 2 to 7."
+              hint={
+                <>
+                  From 2 to 7. Each computes on its own, and has a <Term of="seat">seat</Term> in this job.
+                </>
+              }
               {...field("seats")}
             />
             <TextField
               label="How many must agree"
               inputMode="numeric"
-              hint="The quorum. More than half, so that two answers can't both win. More is safer, but you may get no result."
+              hint={
+                <>
+                  The <Term of="quorum">quorum</Term>. More than half, so two answers can't both win. More is safer, but
+                  you may get no result.
+                </>
+              }
               {...field("quorum")}
             />
             <TextField
               label="Bond per company"
               unit={symbol}
               inputMode="decimal"
-              hint="Money it can lose. It's lost if the company is late, and put on hold if its answer is wrong."
+              hint={
+                <>
+                  A company loses its <Term of="bond">bond</Term> if it's late. After a wrong answer, the bond is{" "}
+                  <Term of="quarantine">put on hold</Term>.
+                </>
+              }
               {...field("bond")}
             />
             <TextField
               label="Spare companies"
               inputMode="numeric"
-              hint="They stand by, and take over from one that's late or declines. They can read your data too."
+              hint={
+                <>
+                  A <Term of="spare">spare</Term> takes over if another company is late or declines. It can read your
+                  data too.
+                </>
+              }
               {...field("spares")}
             />
             <TextField
               label="Non-voting companies"
               inputMode="numeric"
-              hint="Shadows: they're paid to compute, but their answers don't count. So a company can earn back its good name."
+              hint={
+                <>
+                  A <Term of="shadow">shadow</Term> is paid to compute, but its answer doesn't count. That's how a
+                  company on <Term of="probation">probation</Term> earns back trust.
+                </>
+              }
               {...field("shadows")}
             />
           </div>
@@ -134,7 +147,11 @@ export function Advanced({
               label="Settlement fee"
               unit={symbol}
               inputMode="decimal"
-              hint="For whoever finishes the job on the chain, so that everybody gets paid."
+              hint={
+                <>
+                  For whoever <Term of="settle">finishes the job</Term> on the chain, so everybody gets paid.
+                </>
+              }
               {...field("carrierFee")}
             />
             <TextField

@@ -31,11 +31,28 @@ export function DataCard({
     const program = given.find(({ name }) => engineNameOf(name) !== undefined);
     const { draft, files } = latest();
     const isReady = draft.source === "ready";
+    const lists =
+      given.length === 1 && files.data[0]?.name !== "lists.csv" && files.data[0]?.name !== given[0]?.name
+        ? [...files.data, ...given]
+        : given;
+    if (program === undefined && isReady && draft.example?.startsWith("compare@") && lists.length === 2) {
+      const { file, columns } = await (await import("./table/sheet.ts")).sideBySide(lists);
+      changeFiles({ ...files, data: [file] });
+      change({ columns, reading: { header: 1, delimiter: "," } });
+      setSaid(["Your two files are now side by side in one table."]);
+      return;
+    }
     if (program === undefined && (isReady || files.program === undefined)) {
       // One table, by any name: what will read it is chosen next.
       changeFiles({ ...files, data: given.slice(0, 1) });
       change({ columns: isReady ? {} : undefined, reading: undefined });
-      setSaid(given.length > 1 ? [`Only ${given[0]?.name} was taken. Put everything into one table.`] : []);
+      setSaid(
+        given.length > 1
+          ? [
+              `Only ${given[0]?.name} is used. Put everything into one table. To compare two files, choose “Compare two lists” first.`,
+            ]
+          : [],
+      );
       return;
     }
     const isNew = program !== undefined && (isReady || draft.source === "example" || files.program === undefined);

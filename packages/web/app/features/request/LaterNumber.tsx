@@ -52,7 +52,8 @@ export function LaterNumber({
           {isFixed && source !== undefined ? (
             <>
               <p>
-                <strong>Block {source.block.toString()} decided.</strong> Your list and the settings were locked before anyone could know it: <Hash value={source.note} label="transaction" />
+                <strong>Block {source.block.toString()} decided.</strong> Your list and the settings were locked before
+                anyone could know it: <Hash value={source.note} label="transaction" />
               </p>
               <p>They can't change any more. For another draw, bring another list.</p>
               {jobs.wallet === undefined ? undefined : (
@@ -73,9 +74,9 @@ export function LaterNumber({
       ) : (
         <Note>
           <p>
-            <strong>Who chooses the winners? Nobody.</strong> First your list and the settings are locked in on the chain.
-            Then a later block decides, which nobody can know yet. One list is drawn once, and everybody can see there
-            how many lists you locked.
+            <strong>Who chooses the winners? Nobody.</strong> First your list and the settings are locked in on the
+            chain. Then a later block decides, which nobody can know yet. One list is drawn once, and everybody can see
+            there how many lists you locked.
           </p>
           {drawing.isPending ? (
             <Wait>Locking the list, then waiting for the block that decides</Wait>

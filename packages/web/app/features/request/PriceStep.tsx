@@ -1,19 +1,18 @@
-import type { Manifest } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
 import type { ReactNode } from "react";
 import { Amount, useBalances, useSession } from "../../connection/index.ts";
 import { amountText, count, formatDuration } from "../../lib/format.ts";
 import { likelyCost } from "../../parts/price.ts";
+import { TokenChoice } from "../../parts/TokenChoice.tsx";
 import { Card, Disclosure, Note, TextField } from "../../ui/index.ts";
 import { Advanced } from "./Advanced.tsx";
 import { CompaniesCard } from "./companies/CompaniesCard.tsx";
 import { useCompanies } from "./companies/useCompanies.ts";
 import { nameOfJob, type Plan, type RequestDraft } from "./draft.ts";
 import { KeysChoice } from "./KeysChoice.tsx";
-import type { Parts } from "./publish.ts";
 import styles from "./request.module.css";
 import { needsPurse } from "./tasks/paying.ts";
-import { escrowBound, type ReadTerms, type TermsContext } from "./terms.ts";
+import { escrowBound, inToken, type ReadTerms, type TermsContext } from "./terms.ts";
 import type { StoredDraft } from "./useDraft.ts";
 
 /** Tasks and their jobs. */
@@ -22,7 +21,6 @@ type Many = { readonly count: number; readonly jobs: number; readonly plan: Plan
 /** Second step: one price, and who may compute. */
 export function PriceStep({
   stored,
-  parts,
   many,
   terms,
   context,
@@ -30,7 +28,7 @@ export function PriceStep({
   children,
 }: {
   readonly stored: StoredDraft;
-  readonly parts: Parts;
+
   /** Unless the program runs once. */
   readonly many: Many | undefined;
   readonly terms: ReadTerms;
@@ -43,6 +41,7 @@ export function PriceStep({
   const { wishes } = terms;
   const advanced = (
     <Advanced
+      key={context.token}
       terms={terms}
       context={context}
       typed={draft.terms}
@@ -55,18 +54,17 @@ export function PriceStep({
   );
   return (
     <div className="stack-wide">
+      <TokenChoice
+        label="Pay with"
+        token={context.token}
+        onChange={(token) => change({ terms: inToken(draft.terms, token) })}
+      />
       {wishes === undefined ? (
         <Card title="The price">
           <p className="soft">Fill in what's marked below to see the price.</p>
         </Card>
       ) : (
-        <PriceCard
-          wishes={wishes}
-          context={context}
-          many={many}
-          engine={parts.manifest.engine}
-          companies={draft.companies}
-        />
+        <PriceCard wishes={wishes} context={context} many={many} companies={draft.companies} />
       )}
       {terms.warnings.map((words) => (
         <Note key={words} tone="warn">
@@ -75,7 +73,6 @@ export function PriceStep({
       ))}
       {wishes === undefined ? undefined : (
         <CompaniesCard
-          engine={parts.manifest.engine}
           context={context}
           wishes={wishes}
           chosen={many === undefined ? draft.companies : undefined}
@@ -111,13 +108,12 @@ function PriceCard({
   wishes,
   context,
   many,
-  engine,
   companies,
 }: {
   readonly wishes: JobWishes;
   readonly context: TermsContext;
   readonly many: Many | undefined;
-  readonly engine: Manifest["engine"];
+
   readonly companies: RequestDraft["companies"];
 }): ReactNode {
   const { account, isLocal } = useSession();
@@ -125,16 +121,15 @@ function PriceCard({
   const jobs = many?.jobs ?? 1;
   const { seats = 0, quorum = 0 } = wishes;
   const most = escrowBound(wishes) * BigInt(jobs);
-  const { panel } = useCompanies(engine, wishes, companies);
+  const { panel } = useCompanies(context.supply, wishes, companies);
   const cost = many === undefined ? panel?.cost : undefined;
   const likely = cost?.sum ?? likelyCost(wishes, context.asking);
   const plain = (amount: bigint): string => amountText(amount, context.decimals);
   // What is in the market already is the owner's alone.
   const free = account !== undefined && needsPurse(account, jobs) ? 0n : (balances?.jobs.free ?? 0n);
   const owned = free + (balances?.wallet ?? 0n);
-  // A test wallet that has just been made gets its money a moment later.
-  const isNew = account?.isBurner === true && owned === 0n;
-  const isShort = balances !== undefined && !isNew && most > owned;
+
+  const isShort = balances !== undefined && most > owned;
   return (
     <Card>
       <div className="stack">
@@ -158,8 +153,8 @@ function PriceCard({
           </p>
         )}
         <p className="soft">
-          {quorum} of them must agree, or there's no result. The contract holds your money until then, and you get
-          back what they don't earn.{isLocal ? " This market has test dollars, which are worth nothing." : ""}
+          {quorum} of them must agree, or there's no result. The contract holds your money until then, and you get back
+          what they don't earn.{isLocal ? " This market has test dollars, which are worth nothing." : ""}
         </p>
         {many === undefined ? undefined : (
           <p className="soft">

@@ -2,7 +2,15 @@ import { lazy, type ReactNode, Suspense, useState } from "react";
 import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
 import { ChooseProgram } from "./ChooseProgram.tsx";
 import { DataCard } from "./DataCard.tsx";
-import { BLANK_PROGRAMS, type DraftLimits, emptyDraft, limitsFor, once, type PartProblems } from "./draft.ts";
+import {
+  BLANK_PROGRAMS,
+  type DraftLimits,
+  emptyDraft,
+  limitsFor,
+  limitsOfTime,
+  once,
+  type PartProblems,
+} from "./draft.ts";
 import { type Example, loadExample } from "./examples.ts";
 import { OwnProgram, written } from "./OwnProgram.tsx";
 import { chooseProgram } from "./openLink.ts";
@@ -192,7 +200,7 @@ function Limits({
         label="Compute limit"
         unit="million steps"
         inputMode="numeric"
-        hint="The same count everywhere."
+        hint="It follows the time limit. Every company stops at the same step."
         value={limits.fuelMillions}
         onChange={(fuelMillions) => onChange({ fuelMillions })}
         error={problems.fuelMillions}
@@ -221,7 +229,7 @@ function Limits({
         inputMode="numeric"
         hint="After that, a company gives up."
         value={limits.wallTimeS}
-        onChange={(wallTimeS) => onChange({ wallTimeS })}
+        onChange={(wallTimeS) => onChange(limitsOfTime(wallTimeS))}
         error={problems.wallTimeS}
       />
     </div>

@@ -14,7 +14,7 @@ import { hasOwnNumber } from "./fixedList.ts";
 import { begin } from "./job/begun.ts";
 import { findByNonce, freshNonce, type Parts, publish } from "./publish.ts";
 import styles from "./request.module.css";
-import { escrowBound, type readTerms } from "./terms.ts";
+import { escrowBound, type readTerms, type TermsContext } from "./terms.ts";
 import { deleteDraft, keepForm, type StoredDraft } from "./useDraft.ts";
 import type { Ready } from "./useReady.ts";
 
@@ -31,6 +31,7 @@ export function PublishButton({
   stored,
   parts,
   ready,
+  context,
   wishes,
   onStopped,
 }: {
@@ -38,6 +39,7 @@ export function PublishButton({
   readonly parts: Parts;
   /** The program, if it's a ready one. */
   readonly ready: Ready | undefined;
+  readonly context: TermsContext;
   readonly wishes: NonNullable<ReturnType<typeof readTerms>["wishes"]>;
   readonly onStopped: (stopped: Stopped) => void;
 }): ReactNode {
@@ -52,7 +54,7 @@ export function PublishButton({
   const needsSecret = draft.derivedKeys && !isContract && secret === undefined;
   const { seats = 0 } = wishes;
   const chosen = (draft.companies ?? policy.allow).length;
-  const { panel } = useCompanies(parts.manifest.engine, wishes, draft.companies);
+  const { panel } = useCompanies(context.supply, wishes, draft.companies);
   // Whoever has chosen has said yes to the price: what follows needs no further press.
   const isChosen = chosen >= seats;
 

@@ -47,7 +47,7 @@ export default function ReadyProgram({
       {shown.map(({ name, about, otherwise }) => (
         <TextField
           key={name}
-          label={settingTitles[program.name]?.[name] ?? name}
+          label={settingTitles[program.name]?.[name] ?? name.replace(/^./, (letter) => letter.toUpperCase())}
           hint={otherwise === undefined ? about : `${about} If you leave it out: ${otherwise}.`}
           value={settings[name] ?? ""}
           isDisabled={isFixed}
@@ -62,8 +62,8 @@ export default function ReadyProgram({
       {author === undefined ? undefined : (
         <Note>
           <p>
-            {program.title} {program.version} is by <AddressName address={author} />. Nobody else has looked at it, so read
-            it below before you rely on it.
+            {program.title} {program.version} is by <AddressName address={author} />. Nobody else has looked at it, so
+            read it below before you rely on it.
           </p>
         </Note>
       )}

@@ -2,7 +2,7 @@ import { engines } from "@quorate/sandbox";
 import { MOST_PER_JOB } from "@quorate/sdk/tasks";
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
-import { type Address, isAddress } from "viem";
+import type { Address } from "viem";
 import { useSession } from "../../connection/index.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { routes } from "../../routes.ts";
@@ -17,7 +17,7 @@ import { ShareProgram } from "./ShareProgram.tsx";
 import { usePrepared } from "./table/prepare.ts";
 import { StartButton } from "./tasks/StartButton.tsx";
 import { useTasks } from "./tasks/useTasks.ts";
-import { readTerms } from "./terms.ts";
+import { inToken, readTerms } from "./terms.ts";
 import { useContentKey } from "./useContentKey.ts";
 import type { StoredDraft } from "./useDraft.ts";
 import { useLiveRun } from "./useLiveRun.ts";
@@ -59,14 +59,6 @@ export function RequestForm({
   const perJob = trial?.plan?.perJob ?? MOST_PER_JOB;
   const jobs = tasks === undefined ? 1 : Math.ceil(tasks.tasks.length / perJob);
 
-  const token = draft.terms.token !== undefined && isAddress(draft.terms.token) ? draft.terms.token : undefined;
-  const [firstToken] = network.tokens;
-  const context = useTermsContext(token ?? (firstToken?.address as Address), parts);
-  const terms = useMemo(
-    () => (context === undefined ? undefined : readTerms(draft.terms, context)),
-    [draft.terms, context],
-  );
-
   // What is missing before it can run, and before it can be sent.
   const waitsFor =
     stored.files.program === undefined
@@ -76,13 +68,24 @@ export function RequestForm({
         : known.kind === "missing"
           ? known.problem
           : (ready?.problem ?? built?.problems?.program);
-  const stopsAt =
-    waitsFor ?? (ready?.isTrial ? "Lock the list first, so nobody can choose the winners." : undefined);
+  const stopsAt = waitsFor ?? (ready?.isTrial ? "Lock the list first, so nobody can choose the winners." : undefined);
 
   const isReading = known.kind === "reading" || (parts !== undefined && key === undefined) || built === undefined;
   const canPrice = parts !== undefined && tried !== undefined && stopsAt === undefined;
   const wantsPrice = query.get("step") === "price";
   const step = wantsPrice && (canPrice || isReading) ? "price" : "data";
+
+  const token = network.tokens.find(({ address }) => address.toLowerCase() === draft.terms.token?.toLowerCase());
+  const context = useTermsContext(
+    (token ?? network.tokens[0])?.address as Address,
+    step === "price" ? parts : undefined,
+  );
+  // A form may come from another network, whose amounts mean nothing here.
+  const isForeign = token === undefined && draft.terms.token !== undefined;
+  useEffect(() => {
+    if (isForeign) change({ terms: inToken(draft.terms, undefined) });
+  }, [isForeign, draft.terms, change]);
+  const terms = useMemo(() => context && readTerms(draft.terms, context), [draft.terms, context]);
 
   // A form that was left at its price opens there.
   const wasPriced = useRef(draft.step > 2);
@@ -107,12 +110,26 @@ export function RequestForm({
     scrollTo({ top: 0 });
   }, [step, change]);
 
-  const live = useLiveRun(step === "data" && waitsFor === undefined ? parts : undefined, tasks, (plan) => {
-    if (key !== undefined) change({ tried: { key, how: "ran", plan } });
-  });
-  const goOn = (): void => {
+  const live = useLiveRun(
+    step === "data" && waitsFor === undefined && key !== undefined ? parts : undefined,
+    tasks,
+    (plan) => {
+      if (key !== undefined) change({ tried: { key, how: "ran", plan } });
+    },
+  );
+  // Whoever is faster than the trial run goes on as soon as it's done.
+  const [isGoingOn, setGoingOn] = useState(false);
+  const isRunning = isReading || live.state.kind === "loading" || live.state.kind === "running";
+  const mustWait = isRunning && prepared.problem === undefined;
+  useEffect(() => {
+    if (!isGoingOn || (mustWait && !canPrice)) return;
+    setGoingOn(false);
     if (canPrice) location.hash = addresses.price;
-    else setProblemsShown(true);
+  }, [isGoingOn, mustWait, canPrice]);
+  const goOn = (): void => {
+    if (!canPrice && live.state.kind === "idle") live.start();
+    setProblemsShown(!canPrice);
+    setGoingOn(true);
   };
   return (
     <div className="stack-wide">
@@ -141,7 +158,7 @@ export function RequestForm({
                 />
               )}
             </div>
-            {areProblemsShown && !canPrice && !isReading ? (
+            {areProblemsShown && !canPrice && !isRunning ? (
               <Note tone="warn">
                 <p>{stopsAt ?? "Run it here first, so you know it works."}</p>
                 {stopsAt === undefined && key !== undefined ? (
@@ -167,14 +184,20 @@ export function RequestForm({
         ) : (
           <PriceStep
             stored={stored}
-            parts={parts}
             many={tasks === undefined ? undefined : { count: tasks.tasks.length, jobs, plan: trial?.plan }}
             terms={terms}
             context={context}
             hasRun={tried === "ran"}
           >
             {terms.wishes === undefined ? undefined : tasks === undefined ? (
-              <PublishButton stored={stored} parts={parts} ready={ready} wishes={terms.wishes} onStopped={onStopped} />
+              <PublishButton
+                stored={stored}
+                parts={parts}
+                ready={ready}
+                context={context}
+                wishes={terms.wishes}
+                onStopped={onStopped}
+              />
             ) : (
               <StartButton
                 stored={stored}

@@ -35,7 +35,7 @@ export default function RequestPage(): ReactNode {
         </Note>
       )}
       {stored === undefined || left === undefined || isOpening ? (
-        <Wait>Opening the form</Wait>
+        <Wait>Loading the form</Wait>
       ) : stopped !== undefined ? (
         <div className="stack">
           <ErrorNote error={stopped.error} />

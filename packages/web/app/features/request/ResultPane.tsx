@@ -44,7 +44,7 @@ export function ResultPane({
             <p className="soft">{waitsFor ?? "It appears here."}</p>
           ) : (
             <>
-              {isAutomatic && !isBusy ? undefined : (
+              {isAutomatic && state.kind === "done" && state.run.kind === "ok" ? undefined : (
                 <div className="row">
                   {isBusy ? (
                     <>

@@ -184,13 +184,23 @@ const MIB = 1024 * 1024;
  */
 export function limitsFor(program: string): DraftLimits {
   const runtime = runtimeOf(program);
-  if (runtime === undefined) return emptyDraft.limits;
+
   return {
     fuelMillions: String(fuelFor(60_000) / 1_000_000),
-    memoryMiB: String(runtime.limits.memoryBytes / MIB),
+    memoryMiB: runtime === undefined ? "256" : String(runtime.limits.memoryBytes / MIB),
     outputKiB: "4096",
     wallTimeS: "60",
   };
+}
+
+/**
+ * Whoever asks for more time means more work, so the compute limit follows.
+ *
+ * @param wallTimeS - As typed.
+ */
+export function limitsOfTime(wallTimeS: string): Partial<DraftLimits> {
+  const seconds = wholeNumber(wallTimeS);
+  return { wallTimeS, ...(seconds > 0 && { fuelMillions: String(Math.ceil(fuelFor(seconds * 1_000) / 1_000_000)) }) };
 }
 
 /**

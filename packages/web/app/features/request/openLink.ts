@@ -6,9 +6,6 @@ import { type DraftFile, emptyDraft, limitsFor, noFiles, once, type RequestDraft
 import { settingsOfExample } from "./fixedList.ts";
 import type { Draft, StoredDraft } from "./useDraft.ts";
 
-/** Enough for tables of ten thousand lines. */
-const LIMITS = { fuelMillions: "10000", memoryMiB: "256", outputKiB: "4096", wallTimeS: "60" };
-
 /**
  * Puts a ready program into the form; the data stay.
  *
@@ -41,7 +38,7 @@ async function readyForm(
     program,
     draft: {
       ...{ ...emptyDraft, source: "ready", example: `${program.name}@${program.version}`, published },
-      ...{ limits: LIMITS, columns: {}, ...once },
+      ...{ limits: limitsFor(file.name), columns: {}, ...once },
     },
     files: { ...noFiles, program: file },
   };
@@ -65,8 +62,9 @@ export function linkOf(
 ): string | undefined {
   if (program === undefined) return undefined;
   const [name = ""] = (draft.example ?? "").split("@");
-  if (draft.source === "ready" && draft.published === undefined) return `program=${name}`;
-  if (draft.source === "example" || program.name.endsWith(".wasm")) return undefined;
+  if (draft.source === "ready" && draft.published === undefined)
+    return String(new URLSearchParams({ program: name, ...(draft.args !== "" && { settings: draft.args }) }));
+  if (program.name.endsWith(".wasm")) return undefined;
   const shared: SharedProgram = {
     name: program.name,
     text: new TextDecoder().decode(program.bytes),
@@ -96,7 +94,12 @@ export async function formOfLink(query: URLSearchParams): Promise<Draft | undefi
   }
   if (name === null) return undefined;
   const { program, ...form } = await readyForm(name, undefined);
-  if (query.get("example") !== "yes" || name !== story.program) return form;
+  // A link never brings the number that decides a draw.
+  const settings = (query.get("settings") ?? "")
+    .split("\n")
+    .filter((line) => program.options.some((option) => !option.comesLater && line.startsWith(`${option.name}=`)));
+  if (query.get("example") !== "yes" || name !== story.program)
+    return { ...form, draft: { ...form.draft, args: settings.join("\n") } };
   const bytes = utf8(storyTable);
   return {
     draft: {

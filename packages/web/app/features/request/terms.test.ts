@@ -7,7 +7,7 @@ import { endingsOf, escrowBound, readTerms, type TermsContext } from "./terms.ts
 
 const token = `0x${"aa".repeat(20)}` as const;
 const unit = 1_000_000n;
-const context: TermsContext = {
+const context: Omit<TermsContext, "supply"> = {
   token,
   decimals: 6,
   symbol: "tUSD",

@@ -19,6 +19,7 @@ import {
 import { buildRequest, escrowBoundOf, type JobWishes } from "@quorate/sdk";
 import { amountText, formatDuration, wholeNumber } from "../../lib/format.ts";
 import { suggestCeiling } from "../../parts/price.ts";
+import type { Supply } from "./companies/supply.ts";
 import type { DraftTerms } from "./draft.ts";
 
 /** What the form's fields follow where nobody typed. */
@@ -32,6 +33,8 @@ export type TermsContext = {
   readonly plan: { readonly seats: number; readonly spares: number };
   /** What providers ask that could run the program, lowest first; base units. */
   readonly asking: readonly bigint[];
+  /** Companies that are online and not blocked, and what they'd have to run. */
+  readonly supply: Supply;
   /** Wall time of the program, milliseconds. */
   readonly wallTimeMs: number;
 };
@@ -65,7 +68,7 @@ const LEAST_OFFER_WINDOW_S = 30;
  * @param terms - As typed.
  * @param context - What the rest follows.
  */
-export function readTerms(terms: DraftTerms, context: TermsContext): ReadTerms {
+export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply">): ReadTerms {
   const { decimals, symbol, windows, isLocal, plan } = context;
   const problems: Record<string, string> = {};
   const whole = (field: keyof TermsFields, text: string, least: number, most: number): number => {
@@ -197,6 +200,16 @@ export function readTerms(terms: DraftTerms, context: TermsContext): ReadTerms {
     warnings,
     wishes: Object.keys(problems).length === 0 ? wishes : undefined,
   };
+}
+
+/**
+ * The same terms in another token. Typed amounts are dropped, because 100 of one token isn't 100 of another.
+ *
+ * @param terms - As typed.
+ * @param token - Undefined for the network's first.
+ */
+export function inToken(terms: DraftTerms, token: Address | undefined): DraftTerms {
+  return { ...terms, token, priceCeiling: undefined, bond: undefined, carrierFee: undefined };
 }
 
 function bounded(seconds: number, { minWindow, maxWindow }: WindowLimits): number {

@@ -20,7 +20,8 @@ export type LiveRun =
 const PAUSE_MS = 400;
 
 /**
- * Runs a program in this browser: JavaScript by itself after each change, everything else when it's asked for.
+ * Runs a program in this browser: by itself after each change. Other languages than JavaScript wait to be asked the first time,
+ * because their interpreters are large downloads.
  *
  * @param parts - What would be sent; undefined while something is missing.
  * @param tasks - What it runs for, unless it runs once: some of them run here.
@@ -39,7 +40,9 @@ export function useLiveRun(
   const stopper = useRef<AbortController>(undefined);
   const report = useRef(onRan);
   report.current = onRan;
-  const isAutomatic = parts?.manifest.engine.name === "quickjs" && tasks === undefined;
+  const wasAsked = parts !== undefined && shown?.parts.manifest.program === parts.manifest.program;
+  const isAutomatic = tasks === undefined && (parts?.manifest.engine.name === "quickjs" || wasAsked);
+  const isShown = shown !== undefined && shown.parts === parts && shown.tasks === tasks;
 
   const start = useCallback(async (): Promise<void> => {
     if (parts === undefined) return;
@@ -75,14 +78,13 @@ export function useLiveRun(
   }, [parts, tasks]);
 
   useEffect(() => {
-    if (!isAutomatic) return;
+    if (!isAutomatic || isShown) return;
     const timer = setTimeout(() => void start(), PAUSE_MS);
     return () => clearTimeout(timer);
-  }, [isAutomatic, start]);
+  }, [isAutomatic, isShown, start]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: another content makes the run of the last one worthless
   useEffect(() => () => stopper.current?.abort(), [parts, tasks]);
 
-  const isShown = shown !== undefined && shown.parts === parts && shown.tasks === tasks;
   return {
     state: isShown ? shown.state : { kind: isAutomatic ? "loading" : "idle" },
     isAutomatic,

@@ -1,21 +1,29 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { defaultWindowLimits, type WindowLimits } from "@quorate/core";
+import { defaultWindowLimits, encryptedBytes, requirementsOf, type WindowLimits } from "@quorate/core";
+import { listProviders } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
-import type { Address } from "viem";
-import { useProfiles, useRequester, useSession, useToken } from "../../connection/index.ts";
-import { useChainTime } from "../../market/index.ts";
-import { askingPrices } from "../../parts/price.ts";
+import { type Address, isAddressEqual } from "viem";
+import { useRequester, useSession, useToken, useTrust } from "../../connection/index.ts";
+import { companiesFor } from "./companies/supply.ts";
 import type { Parts } from "./publish.ts";
 import type { TermsContext } from "./terms.ts";
 
+const REFRESH_MS = 15_000;
+
 /** Everything that the terms follow. */
 export function useTermsContext(token: Address, parts: Parts | undefined): TermsContext | undefined {
-  const { isLocal, networkKey, publicClient, network } = useSession();
+  const { isLocal, networkKey, publicClient, network, relays } = useSession();
   const { symbol, decimals } = useToken(token);
-  const { profiles, isLoaded } = useProfiles();
+  const { deny } = useTrust().policy;
+  const { data: known, isFetched } = useQuery({
+    queryKey: ["providers", networkKey],
+    queryFn: ({ signal }) => listProviders(relays, { signal }),
+    refetchInterval: REFRESH_MS,
+  });
+  const packageBytes = useMemo(() => (parts === undefined ? 0 : sizeOf(parts)), [parts]);
   const requester = useRequester();
-  const now = useChainTime();
+
   const windows = useQuery({
     queryKey: ["windows", networkKey],
     staleTime: Number.POSITIVE_INFINITY,
@@ -28,11 +36,15 @@ export function useTermsContext(token: Address, parts: Parts | undefined): Terms
       return { minWindow, maxWindow };
     },
   });
-  const minute = now === undefined ? undefined : Math.floor(now / 60) * 60;
+
   const limits = windows.data ?? (windows.isError ? defaultWindowLimits : undefined);
   return useMemo(() => {
-    if (limits === undefined || !isLoaded || parts === undefined) return undefined;
+    if (limits === undefined || !isFetched || parts === undefined) return undefined;
     const plan = requester.plan();
+    const providers = (known ?? []).filter(
+      ({ isOnline, profile }) => isOnline && !deny.some(({ provider }) => isAddressEqual(provider, profile.provider)),
+    );
+    const supply = { providers, requirements: requirementsOf(parts.manifest), packageBytes };
     return {
       token,
       symbol,
@@ -41,8 +53,18 @@ export function useTermsContext(token: Address, parts: Parts | undefined): Terms
       isLocal,
       // Without a history that counts, the plan only says that nothing is known.
       plan: plan.belowTarget ? { seats: 3, spares: 1 } : plan,
-      asking: askingPrices(profiles.values(), parts.manifest.engine, token, minute ?? 0),
+      supply,
+      asking: companiesFor(supply, { token }).flatMap(({ price }) => price ?? []),
       wallTimeMs: parts.manifest.limits.wallTimeMs,
     };
-  }, [limits, isLoaded, parts, requester, token, symbol, decimals, isLocal, profiles, minute]);
+  }, [limits, isFetched, parts, requester, token, symbol, decimals, isLocal, known, deny, packageBytes]);
+}
+
+function sizeOf(parts: Parts): number {
+  try {
+    return encryptedBytes(parts);
+  } catch {
+    // It can't be packed. Sending it says why.
+    return [...parts.files.values()].reduce((sum, { length }) => sum + length, 0);
+  }
 }

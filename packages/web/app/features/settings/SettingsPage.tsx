@@ -140,7 +140,10 @@ function NetworkEditor({
       {field("rpcBatch", "Calls in one request", { hint: "As many as your nodes take. Empty if you don't know." })}
       {field("relays", "Relays", { rows: 2, hint: "One per line." })}
       {field("domains", "Data providers", { rows: 2, hint: "One web address per line." })}
-      {field("tokens", "Tokens", { rows: 2, hint: "One per line: address, symbol, decimals." })}
+      {field("tokens", "Tokens", {
+        rows: 2,
+        hint: "One per line: address, symbol, decimals. On well-known chains, a symbol such as USDC is enough.",
+      })}
       <div className="row">
         <Button kind="primary" onPress={() => attempt(() => judgeNetwork(draft, base))}>
           Save and use
@@ -277,7 +280,8 @@ function RelayTest(): ReactNode {
         })}
       </ul>
       <p className="soft small">
-        Relays pass on messages and encrypted data. They can't read your data or change it, and your money doesn't depend on them.
+        Relays pass on messages and encrypted data. They can't read your data or change it, and your money doesn't
+        depend on them.
       </p>
     </div>
   );

@@ -1,3 +1,4 @@
+import { tokensOf } from "@quorate/chain";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { wholeNumber } from "../../lib/format.ts";
 
@@ -67,9 +68,14 @@ export function judgeNetwork(draft: NetworkDraft, base: NetworkConfig | undefine
     ...(queryMarket === "" ? {} : { queryMarket }),
     ...(base?.verifiers === undefined ? {} : { verifiers: base.verifiers }),
     ...(base?.verificationKeys === undefined ? {} : { verificationKeys: base.verificationKeys }),
+    ...(base?.agreement === undefined || base.rpc.join() !== lines(draft.rpc).join()
+      ? {}
+      : { agreement: base.agreement }),
     ...(base?.demo === undefined ? {} : { demo: base.demo }),
     tokens: lines(draft.tokens).map((line) => {
       const [address, symbol, decimals = ""] = line.split(/[\s,]+/);
+      const known = tokensOf(wholeNumber(draft.chainId)).find((token) => token.symbol === line.toUpperCase());
+      if (known !== undefined) return { address: known.address, symbol: known.symbol, decimals: known.decimals };
       return { address, symbol, decimals: wholeNumber(decimals) };
     }),
     relays: lines(draft.relays),

@@ -1,8 +1,7 @@
 import { decodeText, withoutSpaces } from "@quorate/core";
 import { parseTrustPolicy, planReplication, type TrustPolicy } from "@quorate/sdk";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
-import { zeroAddress } from "viem";
-import { AddressName, trustToJson, useProfiles, useSession, useToken, useTrust } from "../../connection/index.ts";
+import { AddressName, trustToJson, useProfiles, useSession, useTrust } from "../../connection/index.ts";
 import { saveText } from "../../lib/save.ts";
 import { readShared } from "../../lib/share.ts";
 import { useChainTime } from "../../market/index.ts";
@@ -12,6 +11,7 @@ import {
   Card,
   Checkbox,
   Choices,
+  Disclosure,
   Empty,
   ErrorNote,
   FileDrop,
@@ -26,33 +26,25 @@ import styles from "./Trust.module.css";
 /** Whom the visitor trusts with its data and with a vote. */
 export default function TrustPage(): ReactNode {
   const { isLoaded, policy } = useTrust();
-  const { network } = useSession();
+
   return (
     <Page
       title="Who you trust"
       lead="Every company in your job can read its data. Choose which ones may. Your list stays in this browser."
     >
-      {isLoaded ? (
-        <Editor
-          key={JSON.stringify(trustToJson(policy))}
-          policy={policy}
-          token={network.tokens[0]?.address ?? zeroAddress}
-        />
-      ) : (
-        <Wait>Reading your list</Wait>
-      )}
+      {isLoaded ? <Editor key={JSON.stringify(trustToJson(policy))} policy={policy} /> : <Wait>Reading your list</Wait>}
     </Page>
   );
 }
 
-function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly token: `0x${string}` }): ReactNode {
+function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
   const { save, history } = useTrust();
-  const unit = useToken(token);
-  const before = useMemo(() => draftOf(policy, unit.decimals), [policy, unit.decimals]);
+  const { tokens } = useSession().network;
+  const before = useMemo(() => draftOf(policy, tokens), [policy, tokens]);
   const [draft, setDraft] = useState<TrustDraft>(before);
   const [error, setError] = useState<unknown>();
   const change = (changes: Partial<TrustDraft>): void => setDraft({ ...draft, ...changes });
-  const judged = judgeDraft(draft, unit.decimals);
+  const judged = judgeDraft(draft, policy);
   const isChanged = JSON.stringify(draft) !== JSON.stringify(before);
   const seatsNobody = judged.policy?.accept === "allow-list" && judged.policy.allow.length === 0;
   const plan = judged.policy === undefined || seatsNobody ? undefined : planReplication(history, judged.policy);
@@ -96,13 +88,22 @@ function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly toke
               title: "Also good track records",
               note: "Strangers that have agreed with companies you know.",
             },
-            { id: "anyone", title: "Anyone", note: "For data that may be public. One person could be behind every company." },
+            {
+              id: "anyone",
+              title: "Anyone",
+              note: "For data that may be public. One person could be behind every company.",
+            },
           ]}
         />
       </Card>
       <AllowList draft={draft} onChange={change} />
       <DenyList draft={draft} onChange={change} />
-      <Numbers draft={draft} onChange={change} symbol={unit.symbol} />
+      <Disclosure title="Advanced">
+        <div className="stack-wide">
+          <Numbers draft={draft} onChange={change} />
+          <Files policy={policy} onImport={store} />
+        </div>
+      </Disclosure>
       <div className={styles.bar} data-changed={isChanged}>
         <div className="row">
           <Button
@@ -125,7 +126,6 @@ function Editor({ policy, token }: { readonly policy: TrustPolicy; readonly toke
         </div>
         {error ? <ErrorNote error={error} /> : undefined}
       </div>
-      <Files policy={policy} onImport={store} />
     </>
   );
 }
@@ -253,7 +253,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
   );
 }
 
-function Numbers({ draft, onChange, symbol }: Part & { readonly symbol: string }): ReactNode {
+function Numbers({ draft, onChange }: Part): ReactNode {
   type Key = { [K in keyof TrustDraft]: TrustDraft[K] extends string ? K : never }[keyof TrustDraft];
   const field = (
     key: Exclude<Key, "accept">,
@@ -300,12 +300,26 @@ function Numbers({ draft, onChange, symbol }: Part & { readonly symbol: string }
             Use only one account per organization
           </Checkbox>
           <div className="grid-2">
-            {field("leastBond", "Minimum bond per company", { unit: symbol, hint: "Empty for no limit." })}
-            {field("highestPrice", "Highest price per company", { unit: symbol, hint: "Empty for no limit." })}
+            {draft.limits.flatMap((limits, n) =>
+              (["leastBond", "highestPrice"] as const).map((key) => (
+                <TextField
+                  key={limits.token.address + key}
+                  label={
+                    key === "leastBond"
+                      ? `Minimum bond in ${limits.token.symbol}`
+                      : `Maximum price in ${limits.token.symbol}`
+                  }
+                  hint="Per company. Leave it empty for no limit."
+                  inputMode="decimal"
+                  value={limits[key]}
+                  onChange={(value) => onChange({ limits: draft.limits.with(n, { ...limits, [key]: value }) })}
+                />
+              )),
+            )}
             {field("target", "Minimum chance of a result", { unit: "%" })}
-            {field("leastSeats", "Fewest companies", { unit: "seats" })}
-            {field("mostSeats", "Most companies", { unit: "seats" })}
-            {field("mostSpares", "Most spare companies", { unit: "spares" })}
+            {field("leastSeats", "Fewest companies")}
+            {field("mostSeats", "Most companies")}
+            {field("mostSpares", "Most spare companies")}
           </div>
         </div>
       </Card>

@@ -1,5 +1,6 @@
 import { readAmount, readNumber, type Typed, withoutSpaces, writeNumber } from "@quorate/core";
 import { parseTrustPolicy, type ReplicationPlan, type TrustPolicy } from "@quorate/sdk";
+import type { TokenConfig } from "../../../src/config.ts";
 import { explain } from "../../lib/explain.ts";
 import { amountText, count } from "../../lib/format.ts";
 
@@ -28,9 +29,12 @@ export type TrustDraft = {
   /** One address a line. */
   readonly knownRequesters: string;
   readonly onePlacePerOrganization: boolean;
-  /** Display units; empty for none. */
-  readonly leastBond: string;
-  readonly highestPrice: string;
+  /** For each token of the network. Display units; empty for none. */
+  readonly limits: readonly {
+    readonly token: TokenConfig;
+    readonly leastBond: string;
+    readonly highestPrice: string;
+  }[];
   /** Percent. */
   readonly target: string;
   readonly leastSeats: string;
@@ -42,10 +46,11 @@ export type TrustDraft = {
  * A policy as an editor shows it.
  *
  * @param policy - The policy.
- * @param decimals - Of the token in which bond and price are written.
+ * @param tokens - Of the network.
  */
-export function draftOf(policy: TrustPolicy, decimals: number): TrustDraft {
-  const amount = (value: bigint | undefined): string => (value === undefined ? "" : amountText(value, decimals));
+export function draftOf(policy: TrustPolicy, tokens: readonly TokenConfig[]): TrustDraft {
+  const amount = (value: bigint | undefined, { decimals }: TokenConfig): string =>
+    value === undefined ? "" : amountText(value, decimals);
   const { history, replication } = policy;
   return {
     accept: policy.accept,
@@ -62,8 +67,10 @@ export function draftOf(policy: TrustPolicy, decimals: number): TrustDraft {
     leastKnownCoPanelists: String(history.leastKnownCoPanelists),
     knownRequesters: history.knownRequesters.join("\n"),
     onePlacePerOrganization: policy.onePlacePerOrganization,
-    leastBond: amount(policy.leastBond),
-    highestPrice: amount(policy.highestPrice),
+    limits: tokens.map((token) => {
+      const { leastBond, highestPrice } = policy.tokens?.[token.address.toLowerCase()] ?? policy;
+      return { token, leastBond: amount(leastBond, token), highestPrice: amount(highestPrice, token) };
+    }),
     target: percentText(replication.target),
     leastSeats: String(replication.leastSeats),
     mostSeats: String(replication.mostSeats),
@@ -80,15 +87,20 @@ export type Judged =
  * Reads what was typed.
  *
  * @param draft - As typed.
- * @param decimals - Of the token in which bond and price are written.
+ * @param saved - Its limits for all other tokens stay.
  */
-export function judgeDraft(draft: TrustDraft, decimals: number): Judged {
-  const amountOf = (text: string): Partial<Typed<bigint>> =>
-    text.trim() === "" ? {} : readAmount(text, { symbol: "the token", decimals });
-  const { value: leastBond, problem: bondProblem } = amountOf(draft.leastBond);
-  const { value: highestPrice, problem: priceProblem } = amountOf(draft.highestPrice);
-  if (bondProblem !== undefined) return { policy: undefined, error: `The minimum bond ${bondProblem}` };
-  if (priceProblem !== undefined) return { policy: undefined, error: `The highest price ${priceProblem}` };
+export function judgeDraft(draft: TrustDraft, saved: TrustPolicy): Judged {
+  const { leastBond, highestPrice } = saved;
+  const tokens = { ...saved.tokens };
+  for (const { token, ...typed } of draft.limits) {
+    const amountOf = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : readAmount(text, token));
+    const [bond, price] = [amountOf(typed.leastBond), amountOf(typed.highestPrice)];
+    if (bond.problem !== undefined) return { policy: undefined, error: `The minimum bond ${bond.problem}` };
+    if (price.problem !== undefined) return { policy: undefined, error: `The highest price ${price.problem}` };
+    const key = token.address.toLowerCase();
+    if (key in tokens || bond.value !== leastBond || price.value !== highestPrice)
+      tokens[key] = { leastBond: bond.value, highestPrice: price.value };
+  }
   const twice = twiceNamed([...draft.allow, ...draft.deny].map(({ provider }) => provider));
   if (twice !== undefined) return { policy: undefined, error: `${twice} is listed twice. Keep one of them.` };
   try {
@@ -117,6 +129,7 @@ export function judgeDraft(draft: TrustDraft, decimals: number): Judged {
         onePlacePerOrganization: draft.onePlacePerOrganization,
         ...(leastBond === undefined ? {} : { leastBond }),
         ...(highestPrice === undefined ? {} : { highestPrice }),
+        ...(Object.keys(tokens).length === 0 ? {} : { tokens }),
         replication: {
           target: numberOf(draft.target) / 100,
           leastSeats: numberOf(draft.leastSeats),
@@ -155,7 +168,8 @@ function twiceNamed(addresses: readonly string[]): string | undefined {
 export function policyWords({ accept, allow, deny }: TrustPolicy): string {
   const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "provider")} you blocked`;
   if (accept === "anyone") return `Everybody may run your jobs and read your data${never}.`;
-  if (allow.length === 0 && accept === "allow-list") return "Nobody is on your list yet. You choose companies for each job.";
+  if (allow.length === 0 && accept === "allow-list")
+    return "Nobody is on your list yet. You choose companies for each job.";
   const named = `the ${count(allow.length, "provider")} on your list`;
   return accept === "history"
     ? `Your jobs can go to ${allow.length === 0 ? "" : `${named}, and `}any whose track record meets your rules${never}.`

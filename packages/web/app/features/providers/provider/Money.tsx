@@ -7,6 +7,7 @@ import { count, formatAmount } from "../../../lib/format.ts";
 import { bucketFor, useChainTime, useMarket } from "../../../market/index.ts";
 import { type emptyRecord, incomeOf, lockedBonds } from "../../../parts/seats.ts";
 import { type Series, TimeBars } from "../../../parts/TimeBars.tsx";
+import { TokenChoice, useTokenChoice } from "../../../parts/TokenChoice.tsx";
 import { Card, Empty, ErrorNote, Stat } from "../../../ui/index.ts";
 
 const incomeSeries: readonly Series<"jobs" | "answers" | "carrying">[] = [
@@ -28,60 +29,55 @@ export function Money({
   readonly standing: GetStandingReturnType | undefined;
 }): ReactNode {
   const { model } = useMarket();
-  const { network, jobs, networkKey } = useSession();
+  const { jobs, networkKey } = useSession();
   const now = useChainTime() ?? 0;
-  const [token] = network.tokens;
-  const unit = useToken(token?.address ?? network.market);
+  const { token, onChange } = useTokenChoice();
+  const unit = useToken(token);
   const income = useMemo(() => incomeOf(model, record, agents), [model, record, agents]);
   const events = useMemo(
     () =>
       income
-        .filter((entry) => entry.token.toLowerCase() === token?.address.toLowerCase())
+        .filter((entry) => entry.token.toLowerCase() === token.toLowerCase())
         .map(({ at, series, amount }) => ({ at, series, value: Number(amount) / 10 ** unit.decimals })),
     [income, token, unit.decimals],
   );
   const bucket = useMemo(() => bucketFor(events), [events]);
   const number = standing?.probation ?? 0;
   const quarantine = useQuery({
-    queryKey: ["quarantine", networkKey, provider, token?.address, number, model.movements.length],
-    enabled: number > 0 && token !== undefined,
-    placeholderData: (before) => before,
+    queryKey: ["quarantine", networkKey, provider, token, number, model.movements.length],
+    enabled: number > 0,
+    placeholderData: (before, query) => (query?.queryKey.includes(token) ? before : undefined),
     queryFn: async () => {
       let sum = 0n;
       for (let entry = 1; entry <= number; entry += 1)
-        sum += (await getQuarantine(jobs, { provider, token: token?.address as Address, number: entry })).amount;
+        sum += (await getQuarantine(jobs, { provider, token, number: entry })).amount;
       return sum;
     },
   });
-  if (token === undefined) return;
+
   const total = income
-    .filter((entry) => entry.token.toLowerCase() === token.address.toLowerCase())
+    .filter((entry) => entry.token.toLowerCase() === token.toLowerCase())
     .reduce((sum, { amount }) => sum + amount, 0n);
   return (
     <Card title="Income and bonds">
       <div className="stack">
+        <TokenChoice label="Show amounts in" token={token} onChange={onChange} />
         <div className="grid-3">
-          <Stat
-            label="Earned"
-            value={<Amount value={total} token={token.address} />}
-            note={count(events.length, "payment")}
-          />
+          <Stat label="Earned" value={<Amount value={total} token={token} />} note={count(events.length, "payment")} />
           <Stat
             label="Bonds locked now"
-            value={
-              <Amount value={lockedBonds(record, now).get(token.address.toLowerCase()) ?? 0n} token={token.address} />
-            }
+            value={<Amount value={lockedBonds(record, now).get(token.toLowerCase()) ?? 0n} token={token} />}
             note={`in ${count(record.open, "running job")}`}
           />
           <Stat
             label="Bonds on hold"
             value={
               number === 0 ? (
-                <Amount value={0n} token={token.address} />
+                <Amount value={0n} token={token} />
               ) : quarantine.data === undefined ? (
                 "–"
               ) : (
-                <Amount value={quarantine.data} token={token.address} />
+                <Amount value={quarantine.data} token={token} />
               )
             }
             note={number === 0 ? "never on probation" : "after wrong answers"}

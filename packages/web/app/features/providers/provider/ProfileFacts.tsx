@@ -2,7 +2,8 @@ import { type Profile, type ProfileUrlVerdict, verifyProfileUrl } from "@quorate
 import { type ReactNode, useState } from "react";
 import { Amount, useSession } from "../../../connection/index.ts";
 import { engineTitle } from "../../../parts/online.ts";
-import { Button, ErrorNote, Facts, Hash, Moment, Note, Wait } from "../../../ui/index.ts";
+import { Term } from "../../../parts/Term.tsx";
+import { Button, Disclosure, ErrorNote, Facts, Hash, Moment, Note, Wait } from "../../../ui/index.ts";
 
 /** What a provider says of itself. */
 export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactNode {
@@ -13,36 +14,62 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
         rows={[
           ["Name", <strong key="n">{body.name}</strong>],
           [
-            "Signed",
-            <span key="s">
-              by this account, <Moment at={profile.createdAt} />
-            </span>,
-          ],
-          [
-            "Engines",
-            body.engines.map(({ name, version }) => `${engineTitle(name)} (${name} ${version})`).join(", ") || "none",
+            "Website",
+            body.url === undefined ? (
+              "not given"
+            ) : (
+              <a key="u" href={body.url} target="_blank" rel="noreferrer nofollow">
+                {body.url}
+              </a>
+            ),
           ],
           [
             "Starting price",
             (body.prices ?? []).length === 0
               ? "not given"
-              : (body.prices ?? []).map(({ token, from }) => <Amount key={token} value={from} token={token} />),
-          ],
-          [
-            "Agents",
-            body.agents.length === 0
-              ? "none"
-              : body.agents.map((agent) => (
-                  <div key={agent}>
-                    <Hash value={agent} label="address of the agent" />
+              : (body.prices ?? []).map(({ token, from }) => (
+                  <div key={token}>
+                    <Amount value={from} token={token} />
                   </div>
                 )),
           ],
-          ["Relays", body.endpoints.join(", ") || "not given"],
-          ["Site", body.url ?? "not named"],
         ]}
       />
-      {body.url === undefined ? undefined : <SiteProof profile={profile} />}
+      {body.url === undefined ? undefined : <SiteProof key={profile.provider} profile={profile} />}
+      <Disclosure title="Details">
+        <Facts
+          rows={[
+            [
+              "Signed",
+              <span key="s">
+                by this account, <Moment at={profile.createdAt} />
+              </span>,
+            ],
+            [
+              "Engines",
+              body.engines.map(({ name, version }) => `${engineTitle(name)} (${name} ${version})`).join(", ") || "none",
+            ],
+            [
+              <Term key="name" of="provider">
+                Agents
+              </Term>,
+              body.agents.length === 0
+                ? "none"
+                : body.agents.map((agent) => (
+                    <div key={agent}>
+                      <Hash value={agent} label="address of the agent" />
+                    </div>
+                  )),
+            ],
+            [
+              <Term key="name" of="relay">
+                Relays
+              </Term>,
+              body.endpoints.join(", ") || "not given",
+            ],
+          ]}
+        />
+      </Disclosure>
     </div>
   );
 }
@@ -67,8 +94,8 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
   return (
     <div className="stack-tight">
       <p className="soft small">
-        Anybody can write any site into a profile. The site can confirm it: this calls {profile.body.url}, which sees
-        your network address.
+        Anyone can claim a website. Ask {profile.body.url} to confirm it, and for contact details. It will see your IP
+        address.
       </p>
       <div className="row">
         <Button isSmall isDisabled={isAsking} onPress={() => void ask()}>
@@ -79,6 +106,7 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
       {verdict === undefined ? undefined : verdict.proved ? (
         <Note tone="good">
           <p>{verdict.origin} names this provider as its own.</p>
+          {verdict.contact === undefined ? undefined : <p>Contact: {verdict.contact}</p>}
         </Note>
       ) : (
         <ErrorNote error={verdict.error} />

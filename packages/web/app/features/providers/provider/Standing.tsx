@@ -5,6 +5,7 @@ import type { Address } from "viem";
 import { count } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { JobLink } from "../../../parts/JobTable.tsx";
+import { Term } from "../../../parts/Term.tsx";
 import { Moment, Note, Stat } from "../../../ui/index.ts";
 
 /** What the chain counts of a provider. */
@@ -56,8 +57,8 @@ function ProbationNote({ standing }: { readonly standing: GetStandingReturnType 
   return (
     <Note tone="warn">
       <p>
-        <strong>On probation</strong> since <Moment at={standing.probationSince} />, after a wrong answer. Its bond is
-        on hold, and it gets only jobs that allow this.
+        <Term of="probation">On probation</Term> since <Moment at={standing.probationSince} />, after a wrong answer.
+        Its bond is on hold, and it gets only jobs that allow this.
       </p>
       <p>
         It ends after {count(left, "more right answer")} in a row ({standing.alignedInRow} of {PROBATION_ALIGNMENTS} so

@@ -4,16 +4,22 @@ import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName, Amount } from "../../../connection/index.ts";
 import { count, formatDuration, formatMoment } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
+import { Term } from "../../../parts/Term.tsx";
 import { Card, Disclosure, Facts, Hash, Moment } from "../../../ui/index.ts";
 
 /** What is stored and what the chain says about a question. */
 export function About({ record, view }: OwnQuestion): ReactNode {
   const { model } = useMarket();
   const onChain = view.questionId === undefined ? undefined : model.questions.get(view.questionId);
-  const rows: (readonly [string, ReactNode])[] = [
+  const rows: (readonly [ReactNode, ReactNode])[] = [
     ["Data provider", <AddressName key="p" address={record.provider as Address} />],
     ["Asked by", <AddressName key="a" address={record.asker} />],
-    ["ID details", record.person === 0n ? "not compared" : "the ones you typed, kept as a fingerprint"],
+    [
+      <Term key="name" of="id-details">
+        ID details
+      </Term>,
+      record.person === 0n ? "not compared" : "the ones you typed, kept as a fingerprint",
+    ],
     ["Created", <Moment key="c" at={Math.floor(view.createdAt / 1000)} />],
     ["Question ID", <Hash key="q" value={view.queryId} label="question id" />],
   ];
@@ -21,7 +27,12 @@ export function About({ record, view }: OwnQuestion): ReactNode {
   if (record.quote !== undefined) {
     rows.push(
       ["Price", <Amount key="pr" value={record.quote.quote.price} token={record.offer.token} />],
-      ["Provider bond", <Amount key="b" value={record.quote.quote.bond} token={record.offer.token} />],
+      [
+        <Term key="name" of="bond">
+          Provider bond
+        </Term>,
+        <Amount key="b" value={record.quote.quote.bond} token={record.offer.token} />,
+      ],
     );
   }
   if (onChain !== undefined) {

@@ -1,24 +1,22 @@
-import type { Manifest } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import { Amount, type ChosenCompany, useTrust } from "../../../connection/index.ts";
 import { count } from "../../../lib/format.ts";
-import { Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { Card, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
 import styles from "../request.module.css";
 import type { TermsContext } from "../terms.ts";
 import { PublicHistory } from "./PublicHistory.tsx";
 import { spareWords } from "./panel.ts";
+import { needWords } from "./supply.ts";
 import { useCompanies } from "./useCompanies.ts";
 
 /** Who may compute: with what they ask, and what went wrong with them. */
 export function CompaniesCard({
-  engine,
   context,
   wishes,
   chosen,
   onChange,
 }: {
-  readonly engine: Manifest["engine"];
   readonly context: TermsContext;
   readonly wishes: JobWishes;
   /** For this job; undefined where jobs share the trust list. */
@@ -26,7 +24,7 @@ export function CompaniesCard({
   readonly onChange: ((chosen: readonly ChosenCompany[]) => void) | undefined;
 }): ReactNode {
   const trust = useTrust();
-  const { fitting, all, missing, panel, isLoaded } = useCompanies(engine, wishes, chosen);
+  const { fitting, all, missing, panel } = useCompanies(context.supply, wishes, chosen);
   const [failure, setFailure] = useState<unknown>();
   const same = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
   const isChosen = (provider: string): boolean => all.some((entry) => same(entry.provider, provider));
@@ -54,37 +52,44 @@ export function CompaniesCard({
         <p className="soft">
           They see your program and data, and nobody else does. Pick ones that wouldn't help each other cheat.
         </p>
-        {!isLoaded ? (
-          <Wait>Asking who is online</Wait>
-        ) : (
-          <ul className={styles.companies} aria-label="Companies that are online">
-            {[...fitting]
-              .sort((a, b) => Number((a.price ?? 0n) - (b.price ?? 0n)))
-              .map(({ provider, name, price }) => (
-                <li key={provider}>
-                  <Checkbox
-                    isSelected={isChosen(provider)}
-                    isDisabled={!trust.isLoaded}
-                    onChange={(isOn) => toggle(provider, name, isOn)}
-                  >
-                    {name}
-                  </Checkbox>
-                  <PublicHistory provider={provider} />
-                  <span className="soft numeric">
-                    {price === undefined ? "price on request" : <Amount value={price} token={context.token} />}
-                  </span>
-                </li>
-              ))}
-          </ul>
-        )}
+
+        <ul className={styles.companies} aria-label="Companies that are online">
+          {fitting.map(({ provider, name, price, needs }) => (
+            <li key={provider}>
+              <Checkbox
+                isSelected={isChosen(provider)}
+                isDisabled={!trust.isLoaded}
+                onChange={(isOn) => toggle(provider, name, isOn)}
+              >
+                {name}
+              </Checkbox>
+              <PublicHistory provider={provider} />
+              <span className="soft numeric">
+                {price === undefined ? "price on request" : <Amount value={price} token={context.token} />}
+              </span>
+              {needs === undefined ? undefined : (
+                <span className={`soft small ${styles.needs}`}>
+                  It won't take the job with these settings.{" "}
+                  {needs.length === 0
+                    ? undefined
+                    : `It would with: ${needs.map((need) => needWords(need, context)).join(", ")}.`}
+                </span>
+              )}
+            </li>
+          ))}
+        </ul>
         {more.length === 0 ? undefined : (
           <Note>
             <p>{more.join(" ")}</p>
           </Note>
         )}
-        {isLoaded && fitting.length < seats ? (
+        {fitting.length < seats ? (
           <Note tone="warn">
-            <p>Only {count(fitting.length, "company", "companies")} can run this right now. Others may join later.</p>
+            {fitting.length === 0 ? (
+              <p>No company online can run this for {context.symbol}.</p>
+            ) : (
+              <p>Only {count(fitting.length, "company", "companies")} can run this right now. Others may join later.</p>
+            )}
           </Note>
         ) : missing > 0 ? (
           <p className="soft small">Choose {count(missing, "more company", "more companies")}.</p>

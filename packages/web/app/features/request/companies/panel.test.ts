@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import type { JobWishes } from "@quorate/sdk";
-import { type Company, panelOf, spareWords } from "./panel.ts";
+import { panelOf, spareWords } from "./panel.ts";
+import type { Company } from "./supply.ts";
 
 const company = (name: string, price: bigint | undefined): Company => ({ provider: `0x${name}`, name, price });
 const [dune, aurora, borealis, cirrus] = [

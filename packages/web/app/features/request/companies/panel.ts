@@ -1,14 +1,7 @@
 import type { JobWishes } from "@quorate/sdk";
 import { locale } from "../../../lib/locale.ts";
 import { escrowFor } from "../terms.ts";
-
-/** A company that somebody can choose. */
-export type Company = {
-  readonly provider: `0x${string}`;
-  readonly name: string;
-  /** What it asks, base units; undefined if it doesn't say. */
-  readonly price: bigint | undefined;
-};
+import type { Company } from "./supply.ts";
 
 /** What chosen companies are for, as offers are taken: the cheapest compute, the next ones stand by. */
 export type Panel = {

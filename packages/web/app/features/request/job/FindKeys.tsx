@@ -62,8 +62,8 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
   return (
     <>
       <p>
-        If you let your wallet open it in other browsers, you can read it here. Your wallet signs the same
-        words twice, for free.
+        If you let your wallet open it in other browsers, you can read it here. Your wallet signs the same words twice,
+        for free.
       </p>
       {error === undefined ? undefined : <ErrorNote error={error} />}
       {asking.isBusy ? (

@@ -1,9 +1,11 @@
+import { JobStatus, Outcome } from "@quorate/core";
 import { type ReactNode, useState } from "react";
 import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";
 import { useSession } from "../../../connection/index.ts";
 import { shortHex } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
+import { useNews } from "../../../parts/useNews.tsx";
 import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
 import { Badge, Button, ButtonLink, Empty, ErrorNote, Note, Page, Wait } from "../../../ui/index.ts";
@@ -11,7 +13,6 @@ import { DraftedView } from "./DraftedView.tsx";
 import { OffersView } from "./OffersView.tsx";
 import { OpeningView } from "./OpeningView.tsx";
 import type { JobStage } from "./stage.ts";
-import { TellWhenDone } from "./TellWhenDone.tsx";
 import { type KnownJob, useJobView, useKnownJob } from "./useJob.ts";
 import { useOpening } from "./useOpening.ts";
 import { WatchView } from "./WatchView.tsx";
@@ -42,19 +43,18 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
   const { stage, record, error } = known;
   const title = record?.label ?? `Job ${shortHex(jobId)}`;
   const word = stageWord(known);
-  const isRunning = stage === "open";
-  const [wasRunning, setWasRunning] = useState(isRunning);
-  if (isRunning && !wasRunning) setWasRunning(true);
-  const isNews = wasRunning && stage === "settled";
+  const settled = known.job?.facts.settled;
+  const hasResult = settled?.status === JobStatus.Accepted && settled.outcome === Outcome.Ok;
+  const news = useNews(title, stage === "open" ? "running" : settled && (hasResult ? "done" : "failed"));
   return (
     <Page
       title={title}
-      tab={isNews ? `✓ Done: ${title}` : isRunning ? `… ${title}` : undefined}
+      tab={news.tab}
       lead={leads[stage]}
       actions={
         <>
           {word === undefined ? undefined : <Badge tone={word.tone}>{word.text}</Badge>}
-          <TellWhenDone name={title} isRunning={isRunning} isNews={isNews} />
+          {news.button}
         </>
       }
     >

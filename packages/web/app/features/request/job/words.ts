@@ -134,9 +134,7 @@ export function eventWords(event: JobEvent): EventWords {
       };
     case "CallbackCalled":
       return {
-        text: event.args.success
-          ? "The job's contract was notified."
-          : "The job's contract was notified, and failed.",
+        text: event.args.success ? "The job's contract was notified." : "The job's contract was notified, and failed.",
       };
     default:
       return event satisfies never;

@@ -1,4 +1,5 @@
-import { type DecidingOption, readTable, type Table } from "@quorate/tables";
+import { utf8 } from "@quorate/core";
+import { type DecidingOption, readOfficeTable, readTable, type Table, writeTable } from "@quorate/tables";
 import type { DraftFile } from "../draft.ts";
 
 /** A table as it was understood. */
@@ -16,4 +17,25 @@ export type Reading = Readonly<Partial<Record<DecidingOption, string | number>>>
  */
 export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}): Promise<Sheet> {
   return await readTable(bytes, { name, ...reading } as Parameters<typeof readTable>[1]);
+}
+
+/**
+ * Puts two tables side by side, for a program that compares a column of each.
+ *
+ * @param files - Both of them.
+ * @returns One table, and a column of each to start with: one they have in common, or else their first.
+ * @throws FatalError `TABLE_UNREADABLE`.
+ */
+export async function sideBySide(
+  files: readonly DraftFile[],
+): Promise<{ readonly file: DraftFile; readonly columns: Readonly<Record<string, string>> }> {
+  const tables = await Promise.all(files.map(({ name, bytes }) => readOfficeTable(name, bytes)));
+  const titleOf = (column: string | undefined, n: number): string => `${column} (${n + 1}: ${files[n]?.name})`;
+  const names = tables.flatMap(({ columns }, n) => columns.map((column) => titleOf(column, n)));
+  const lines = Array.from({ length: Math.max(...tables.map(({ rows }) => rows.length)) }, (_, line) =>
+    tables.flatMap(({ columns, rows }) => rows[line] ?? columns.map(() => "")),
+  );
+  const common = tables[0]?.columns.find((column) => tables[1]?.columns.includes(column));
+  const [first = "", second = ""] = tables.map(({ columns }, n) => titleOf(common ?? columns[0], n));
+  return { file: { name: "lists.csv", bytes: utf8(writeTable([names, ...lines])) }, columns: { first, second } };
 }

@@ -1,10 +1,10 @@
-import { utf8 } from "@quorate/core";
 import { taskTable } from "@quorate/sdk/tasks";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
 import type { TaskRun } from "../../../data/taskRuns.ts";
 import { count } from "../../../lib/format.ts";
-import { DownloadButton } from "../../../parts/ResultView.tsx";
+import { saveBytes } from "../../../lib/save.ts";
+import { SheetButtons } from "../../../parts/ResultView.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Card, ErrorNote, Note } from "../../../ui/index.ts";
 import type { TaskResults } from "./allResults.ts";
@@ -20,16 +20,27 @@ export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all:
   const [failure, setFailure] = useState<unknown>();
   const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
   const isDone = !results.includes(undefined);
+  const { columns, lines, files } = useMemo(
+    () => taskTable(rows, results, reasons, LONGEST_CELL),
+    [rows, results, reasons],
+  );
+  const saveFiles = async (): Promise<void> => {
+    const { zipSync } = await import("fflate");
+    saveBytes("results.zip", zipSync(Object.fromEntries(files)));
+  };
   return (
     <Card
       title="Results"
       aside={
         results.some((result) => result !== undefined) ? (
-          <DownloadButton
-            // Spreadsheets take a text for UTF-8 by its first character.
-            bytes={utf8(`\ufeff${taskTable(rows, results, reasons, LONGEST_CELL).table}`)}
-            name="results.csv"
-          />
+          <span className="row">
+            <SheetButtons table={{ columns, rows: lines }} name="results" />
+            {files.size === 0 ? undefined : (
+              <Button isSmall onPress={() => void saveFiles().catch(setFailure)}>
+                Download {count(files.size, "file")}
+              </Button>
+            )}
+          </span>
         ) : undefined
       }
     >
@@ -37,7 +48,8 @@ export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all:
         {failed.length === 0 || !isDone ? undefined : (
           <Note tone="warn">
             <p>
-              <strong>The program failed for {count(failed.length, "input")}.</strong> The table says why. Fix the program or the inputs, and run these again.
+              <strong>The program failed for {count(failed.length, "input")}.</strong> The table says why. Fix the
+              program or the inputs, and run these again.
             </p>
             <Button
               isSmall

@@ -5,6 +5,7 @@ import { Amount, useSession, useTrust } from "../../../connection/index.ts";
 import { forgetRun, jobsOf, type TaskRun, useTaskRuns } from "../../../data/taskRuns.ts";
 import { count } from "../../../lib/format.ts";
 import { JobLink } from "../../../parts/JobTable.tsx";
+import { useNews } from "../../../parts/useNews.tsx";
 import { routes } from "../../../routes.ts";
 import { Connect } from "../../../shell/Connect.tsx";
 import {
@@ -48,12 +49,16 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
   const { networkKey } = useSession();
   const running = useRunning(run);
   const { data, error } = useResults(networkKey, run);
+  const isDone = Object.keys(run.costs).length === jobsOf(run).all;
+  const news = useNews(run.label, isDone ? "done" : running.step && "running");
+  const progress = <ProgressCard run={run} running={running} />;
   return (
-    <Page title={run.label} lead={`One program, run ${count(run.count, "time")}.`}>
+    <Page title={run.label} tab={news.tab} actions={news.button} lead={`One program, run ${count(run.count, "time")}.`}>
       <div className="stack-wide">
-        <ProgressCard run={run} running={running} />
+        {isDone ? undefined : progress}
         {error ? <ErrorNote error={error} /> : undefined}
         {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
+        {isDone ? progress : undefined}
       </div>
     </Page>
   );

@@ -2,6 +2,7 @@ import type { JobView, SeatView } from "@quorate/sdk";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../../connection/index.ts";
 import { useChainTime } from "../../../../market/index.ts";
+import { Term } from "../../../../parts/Term.tsx";
 import { verdictWord } from "../../../../parts/verdicts.ts";
 import { Badge, Card, Countdown, Table } from "../../../../ui/index.ts";
 import styles from "../job.module.css";
@@ -20,23 +21,26 @@ export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly
     },
     {
       title: "Seat",
-      cell: ({ role, seat, place }: SeatView) =>
-        role === "spare" && seat !== undefined
-          ? `spare in seat ${seat + 1}`
-          : role === "seat"
-            ? `seat ${place + 1}`
-            : role === "shadow"
-              ? "non-voting"
-              : role,
+      cell: ({ role, seat, place }: SeatView) => (
+        <Term of={role}>
+          {role === "spare" && seat !== undefined
+            ? `spare in seat ${seat + 1}`
+            : role === "seat"
+              ? `seat ${place + 1}`
+              : role === "shadow"
+                ? "non-voting"
+                : "spare"}
+        </Term>
+      ),
     },
   ];
   return (
     <Card
       title="Who took part"
       aside={
-        <span className="soft small">
+        <Term of="quorum">
           {terms.quorum} of {terms.seats} must agree
-        </span>
+        </Term>
       }
     >
       {isSettled ? (
@@ -63,7 +67,7 @@ export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly
               cell: ({ place }) => {
                 const fate = bondWords[fates[place] ?? "returned"];
                 return fate.tone === "neutral" ? (
-                  <span className="soft">{fate.text}</span>
+                  <Term of="bond">{fate.text}</Term>
                 ) : (
                   <Badge tone={fate.tone}>{fate.text}</Badge>
                 );

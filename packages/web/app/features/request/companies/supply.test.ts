@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import type { Address, Requirements } from "@quorate/core";
+import type { KnownProvider } from "@quorate/sdk";
+import { testAddress } from "@quorate/testkit";
+import { companiesFor, needWords } from "./supply.ts";
+
+const [dollars, ether] = [testAddress(1), testAddress(2)];
+const engine = { name: "quickjs", version: "1" };
+const limits = { fuel: 1_000, memoryBytes: 2 ** 28, outputBytes: 1_024, wallTimeMs: 60_000 };
+const work = { requirements: { version: 1, engine, limits } as Requirements, packageBytes: 1_000 };
+
+function byProfile(name: string, token: Address, from: bigint): KnownProvider {
+  const body = { name, agents: [], engines: [engine], endpoints: [], prices: [{ token, from }] };
+  return { isOnline: true, profile: { provider: testAddress(9), body, createdAt: 0, expiry: 1, signature: "0x" } };
+}
+
+function bySecond(name: string, memoryBytes: number): KnownProvider {
+  const free = { perMegafuel: 0n, perMebibyteMemory: 0n, perMebibyteOutput: 0n, perMebibytePackage: 0n };
+  const terms = {
+    tokens: { [dollars]: { prices: { base: 10n, perSecond: 2n, ...free }, bond: { least: 0n, most: 1_000n } } },
+    leastCalloutBps: 0,
+    windows: {
+      leastCommitSeconds: 1,
+      longestCommitSeconds: 1e6,
+      leastRevealSeconds: 1,
+      longestRevealSeconds: 1e6,
+      longestLockSeconds: 1e7,
+    },
+    limits: { ...limits, memoryBytes, packageBytes: 1e6 },
+  };
+  return { ...byProfile(name, dollars, 10n), terms };
+}
+
+it("companies are ranked by what this job costs, and only within the job's token", () => {
+  const providers = [bySecond("Metered", 2 ** 30), byProfile("Flat", dollars, 50n), byProfile("Ether", ether, 1n)];
+  const listed = (token: Address) =>
+    companiesFor({ providers, ...work }, { token }).map(({ name, price }) => `${name} ${price}`);
+  assert.deepEqual(listed(dollars), ["Flat 50", "Metered 130"]);
+  assert.deepEqual(listed(ether), ["Ether 1"]);
+});
+
+it("a company that allows less says what to change, before anything is sent", () => {
+  const [small] = companiesFor(
+    { providers: [bySecond("Small", 2 ** 27)], ...work },
+    { token: dollars, priceCeiling: 100n },
+  );
+  assert.deepEqual(
+    small?.needs?.map((need) => needWords(need, { symbol: "USD", decimals: 2 })),
+    ["Memory: 128 MiB", "Maximum price per company: 1.3 USD"],
+  );
+});
