@@ -9,7 +9,8 @@ export type NeededColumn = {
 };
 
 /** What a table's columns are called, and what stands in them. */
-type Columns = Pick<Table, "columns"> & { readonly understood: Pick<Table["understood"], "kinds"> };
+type Columns = Pick<Table, "columns"> &
+  Partial<Pick<Table, "rows">> & { readonly understood: Pick<Table["understood"], "kinds"> };
 
 /** Which column of a table a program reads as which of its own, by the program's name for it. */
 export type ColumnChoice = Readonly<Record<string, string>>;
@@ -50,7 +51,9 @@ export function matchColumns(needed: readonly NeededColumn[], table: Columns, sa
   }
   for (const { name, isOptional } of needed) {
     if (choice.has(name) || (isOptional && name !== "amount")) continue;
-    const [fitting] = fittingColumns(name, table, choice);
+    const [fitting] = [...fittingColumns(name, table, choice)].sort(
+      (a, b) => likelihood(name, b, table) - likelihood(name, a, table),
+    );
     const found = fitting ?? (isOptional ? undefined : freeIn(table, choice)[0]);
     if (found !== undefined) choice.set(name, found);
   }
@@ -62,6 +65,23 @@ function fittingColumns(name: string, table: Columns, taken: ReadonlyMap<string,
   return freeIn(table, taken).filter(
     (column) => (table.understood.kinds[table.columns.indexOf(column)]?.kind === "number") === NUMBERS.has(name),
   );
+}
+
+/** Lines that are looked at to guess what a column is. */
+const SAMPLE = 200;
+
+/** Of several columns that fit, money comes before counts, counts before serial numbers, and names before dates. */
+function likelihood(name: string, column: string, { columns, rows = [], understood }: Columns): number {
+  const place = columns.indexOf(column);
+  const { kind, unit } = understood.kinds[place] ?? {};
+  const cells = rows.slice(0, SAMPLE).map((row) => row[place] ?? "");
+  if (kind === "number") {
+    if (unit === "%") return 0;
+    if (unit || cells.some((cell) => cell.includes("."))) return 2;
+    return cells.every((cell, n) => Number(cell) === Number(cells[0]) + n) ? 0 : 1;
+  }
+  if (kind !== (name === "period" ? "date" : "text")) return 0;
+  return name === "group" && new Set(cells).size < cells.length ? 2 : 1;
 }
 
 function freeIn({ columns }: Columns, taken: ReadonlyMap<string, string>): readonly string[] {

@@ -5,7 +5,10 @@ import { type RawRow, TableProblem } from "./splitCsv.ts";
 const TOTAL =
   /^(grand |sub)?(total|totals|sum)\b|^(gesamt|zwischen|end)?(summe|summen|insgesamt|gesamt)\b|^(sous-)?total|^somme\b|^suma\b|^totale?\b|^totaal\b|^summa\b|^toplam\b|^razem\b|^celkem\b|^итого|^gesamtergebnis$/iu;
 const TOTAL_ALONE =
-  /^(grand |sub)?(totals?|sum|summe|gesamt|insgesamt|somme|suma|totale|totaal|summa|toplam|razem|celkem)\s*:?$/i;
+  /^(grand |sub)?(totals?|sum|summe|gesamt|gesamtergebnis|insgesamt|somme|suma|totale|totaal|summa|toplam|razem|celkem)\s*:?$/i;
+
+/** What spreadsheets call the subtotal of a group. */
+const SUBTOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal)$/i;
 
 const MOST_ASIDES = 1_000;
 
@@ -31,12 +34,15 @@ export function createBody({ headerLine, names }: Layout): {
   };
   /** Remarks that are below the table unless another row follows. */
   let held: RawRow[] = [];
+  let above: readonly string[] = [];
   const mostFilled = names.filter((name) => name !== "").length || names.length;
   const shapeOf = (cells: readonly string[]): "empty" | "names" | "total" | "remark" | "row" => {
     const filled = filledIn(cells);
     if (filled === 0) return "empty";
     if (headerLine > 0 && filled > 1 && names.every((name, n) => (cells[n] ?? "").trim() === name)) return "names";
     const first = cells.find((cell) => cell.trim() !== "")?.trim() ?? "";
+    const [, group] = SUBTOTAL.exec(first) ?? [];
+    if (mostFilled > 1 && group !== undefined && above.includes(group)) return "total";
     // SAP marks its totals with asterisks.
     if (/^\*+$/.test(first) && mostFilled > 1) return "total";
     if (filled < mostFilled && mostFilled > 1 && TOTAL.test(first)) return "total";
@@ -66,6 +72,7 @@ export function createBody({ headerLine, names }: Layout): {
           for (const remark of held) kept.push(checked(remark));
           held = [];
           kept.push(checked(row));
+          above = row.cells;
         }
       }
       return kept;

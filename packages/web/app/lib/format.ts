@@ -9,7 +9,7 @@ export type Unit = { readonly symbol: string; readonly decimals: number };
 const GAP = "\u202f";
 
 /** As the reader writes them, but for the groups of money. */
-const [, DECIMAL_MARK = "."] = new Intl.NumberFormat(locale).format(0.5);
+export const DECIMAL_MARK: string = new Intl.NumberFormat(locale).format(0.5).charAt(1);
 const wholes = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 });
 
 /**

@@ -5,6 +5,7 @@ import { Play } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useId, useMemo } from "react";
 import { isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
+import { isLocalChain } from "../../src/config.ts";
 import { AddressName, useSession } from "../connection/index.ts";
 import { formatBytes } from "../lib/format.ts";
 import { routes } from "../routes.ts";
@@ -50,6 +51,10 @@ function networkOf(given: Certificate | string, all: readonly NetworkConfig[]): 
   return same.find((network) => isAddressEqual(network.market, given.market)) ?? same[0];
 }
 
+/** Steps that say the same of every accepted certificate. */
+const ROUTINE: readonly CheckedCertificate["steps"][number]["id"][] = ["here", "chain"];
+const lines = (steps: CheckedCertificate["steps"]): ReactNode => steps.map(({ id, words }) => <p key={id}>{words}</p>);
+
 const tones = { accepted: "good", refused: "bad", unknown: "warn", unanchored: "warn" } as const;
 
 function Checked({
@@ -69,8 +74,19 @@ function Checked({
         </p>
         {verdict === "refused" ? (
           <p>Don't rely on anything that it says.</p>
+        ) : isAccepted ? (
+          <>
+            {settlement?.isFinal === false ? (
+              <p>This is very recent. Check again in half an hour to be sure.</p>
+            ) : undefined}
+            {settlement?.confirmed === false && !isLocalChain(certificate?.chainId ?? 0) ? (
+              <p>Only one node says that the companies agreed on it. To be sure, add a second node in the settings.</p>
+            ) : undefined}
+            {lines(steps.filter(({ id }) => !ROUTINE.includes(id)))}
+            <Disclosure title="How it was checked">{lines(steps.filter(({ id }) => ROUTINE.includes(id)))}</Disclosure>
+          </>
         ) : (
-          steps.map(({ id, words }) => <p key={id}>{words}</p>)
+          lines(steps)
         )}
         {verdict === "unknown" ? (
           <Button isSmall onPress={onRetry}>
@@ -97,7 +113,7 @@ function Checked({
               ))}
             </ul>
             <p className="soft">
-              This doesn't prove that the data is true, or that these providers are independent of each other.
+              This doesn't prove that the data is true, or that these companies are independent of each other.
             </p>
           </div>
         </Card>

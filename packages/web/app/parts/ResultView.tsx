@@ -15,9 +15,12 @@ import {
   endingOf,
   factsOf,
   fieldWords,
+  type Headings,
+  headingOf,
   isNumeric,
   MOST_CHARACTERS,
   MOST_ROWS,
+  placesOf,
   type ResultTable,
   type ShownResult,
 } from "./result.ts";
@@ -26,12 +29,13 @@ type ResultProps = {
   readonly bytes: Uint8Array;
   /** Of the file that it is downloaded as, without ending. */
   readonly name: string;
+  readonly headings?: Headings | undefined;
 };
 
 /** A result with the files that the program wrote, each as what it is. */
-export function ResultView({ bytes, name }: ResultProps): ReactNode {
+export function ResultView({ bytes, name, headings }: ResultProps): ReactNode {
   const { output, files } = useMemo(() => readProgramResult(bytes), [bytes]);
-  if (files.size === 0) return <Content bytes={bytes} name={name} />;
+  if (files.size === 0) return <Content bytes={bytes} headings={headings} name={name} />;
   return (
     <div className="stack">
       {output.length === 0 ? undefined : <Content bytes={output} name={name} />}
@@ -45,15 +49,16 @@ export function ResultView({ bytes, name }: ResultProps): ReactNode {
 }
 
 /** Bytes as what they are: table, chart, text, image. Never as a page: whatever a program wrote stays text. */
-function Content({ bytes, name, file }: ResultProps & { readonly file?: string }): ReactNode {
+function Content({ bytes, name, headings, file }: ResultProps & { readonly file?: string }): ReactNode {
   const shown = useMemo(() => classifyResult(bytes), [bytes]);
   const table = "table" in shown ? shown.table : undefined;
   return (
     <div className="stack">
-      <Shown bytes={bytes} shown={shown} />
+      <Shown bytes={bytes} headings={headings} shown={shown} />
       <div className="row">
         {table !== undefined ? (
           <SheetButtons
+            headings={headings}
             table={table}
             name={file?.replace(/\.\w+$/, "") ?? name}
             json={shown.kind === "json" ? bytes : undefined}
@@ -67,7 +72,7 @@ function Content({ bytes, name, file }: ResultProps & { readonly file?: string }
   );
 }
 
-function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: ShownResult }): ReactNode {
+function Shown({ bytes, shown, headings }: Omit<ResultProps, "name"> & { readonly shown: ShownResult }): ReactNode {
   switch (shown.kind) {
     case "empty":
       return (
@@ -78,7 +83,11 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
     case "image":
       return <ImageView bytes={bytes} type={shown.type} />;
     case "json":
-      return shown.table === undefined ? <JsonView shown={shown} /> : <Tabular table={shown.table} text={shown.text} />;
+      return shown.table === undefined ? (
+        <JsonView shown={shown} />
+      ) : (
+        <Tabular headings={headings} table={shown.table} text={shown.text} />
+      );
     case "csv":
       return <Tabular table={shown.table} text={shown.text} />;
     case "text":
@@ -105,7 +114,8 @@ export function SheetButtons({
   table,
   name,
   json,
-}: {
+  headings,
+}: Pick<ResultProps, "headings"> & {
   readonly table: Pick<ResultTable, "columns" | "rows">;
   readonly name: string;
   /** The result itself, if it's JSON. */
@@ -117,13 +127,15 @@ export function SheetButtons({
         isSmall
         onPress={() => {
           // The writer comes with the first press.
-          void import("./workbook.ts").then(({ workbookOf }) => saveBytes(`${name}.xlsx`, workbookOf(cellsOf(table))));
+          void import("./workbook.ts").then(({ workbookOf }) =>
+            saveBytes(`${name}.xlsx`, workbookOf(cellsOf(table, headings))),
+          );
         }}
       >
         <Download size={16} aria-hidden />
         Excel
       </Button>
-      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(csvOf(cellsOf(table))))}>
+      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(csvOf(cellsOf(table, headings))))}>
         <Download size={16} aria-hidden />
         CSV
       </Button>
@@ -140,8 +152,13 @@ const LONGEST_FACT = 48;
 
 type TableRow = { readonly row: ResultTable["rows"][number]; readonly key: string };
 
-function Tabular({ table, text }: { readonly table: ResultTable; readonly text: string }): ReactNode {
+function Tabular({
+  table,
+  text,
+  headings,
+}: Pick<ResultProps, "headings"> & { readonly table: ResultTable; readonly text: string }): ReactNode {
   const drawable = useMemo(() => drawableOf(table), [table]);
+  const places = useMemo(() => table.columns.map((column) => placesOf(table, column)), [table]);
   const isCut = table.rows.length > MOST_ROWS;
   const beside = table.beside.map(([field, value]) => [fieldWords(field), cellText(value)] as const);
   const isLong = ([, text]: (typeof beside)[number]): boolean => text.length > LONGEST_FACT;
@@ -165,10 +182,10 @@ function Tabular({ table, text }: { readonly table: ResultTable; readonly text: 
                   label={table.title === undefined ? "Result" : `Result: ${fieldWords(table.title)}`}
                   rows={rows}
                   keyOf={({ key }) => key}
-                  columns={table.columns.map((column) => ({
-                    title: fieldWords(column),
+                  columns={table.columns.map((column, n) => ({
+                    title: headingOf(headings, column) ?? fieldWords(column),
                     isNumber: table.rows.every((row) => isNumeric(row[column])),
-                    cell: ({ row }: TableRow) => cellText(row[column]),
+                    cell: ({ row }: TableRow) => cellText(row[column], places[n]),
                   }))}
                 />
                 {isCut ? (

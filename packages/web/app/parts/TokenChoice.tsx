@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
 import { type Address, isAddressEqual, zeroAddress } from "viem";
 import { useSession } from "../connection/index.ts";
-import { Choices } from "../ui/index.ts";
+import styles from "./TokenChoice.module.css";
 
 type Choice = { readonly token: Address; readonly onChange: (token: Address) => void };
 
@@ -18,11 +18,19 @@ export function TokenChoice({ label, token, onChange }: Choice & { readonly labe
   const { tokens } = useSession().network;
   if (tokens.length < 2) return undefined;
   return (
-    <Choices
-      label={label}
-      value={tokens.find(({ address }) => isAddressEqual(address, token))?.address}
-      onChange={onChange}
-      options={tokens.map(({ address, symbol }) => ({ id: address, title: symbol }))}
-    />
+    <div className="row" role="radiogroup" aria-label={label}>
+      <strong aria-hidden>{label}</strong>
+      {tokens.map(({ address, symbol }) => (
+        <label key={address} className={styles.token}>
+          <input
+            type="radio"
+            name={label}
+            checked={isAddressEqual(address, token)}
+            onChange={() => onChange(address)}
+          />
+          {symbol}
+        </label>
+      ))}
+    </div>
   );
 }

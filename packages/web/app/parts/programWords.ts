@@ -9,7 +9,7 @@ export type ProgramWords = {
 };
 
 const forOthers: readonly (readonly [name: string, title: string, note: string])[] = [
-  ["draw", "Draw winners", "By a number nobody could choose."],
+  ["draw", "Draw winners", "A draw nobody can rig."],
   ["stv", "Elect people", "Count ballots that rank the candidates."],
   ["tender", "Compare bids", "Rank them by weights you published."],
   ["quadratic-funding", "Share a fund", "Many small gifts count more than one large one."],

@@ -110,5 +110,8 @@ it("printed CSV is a table whose cells stay as they are, and prose isn't", () =>
 });
 
 it("years have no separator, and tiny numbers aren't 0", () => {
-  assert.deepEqual([2012, 12_345.678, 0.000_000_012_3].map(cellText), ["2012", "12,345.678", "0.0000000123"]);
+  assert.deepEqual(
+    [2012, 12_345.678, 0.000_000_012_3].map((value) => cellText(value)),
+    ["2012", "12,345.678", "0.0000000123"],
+  );
 });

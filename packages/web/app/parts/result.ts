@@ -1,4 +1,5 @@
 import { CsvSplitter, writeForSpreadsheets } from "@quorate/tables";
+import { DECIMAL_MARK } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 
 /** A value of JSON. */
@@ -13,6 +14,9 @@ export type ResultTable = {
   /** What the rows are called in that object. */
   readonly title: string | undefined;
 };
+
+/** Other names for columns of a result, by the program's. */
+export type Headings = Readonly<Record<string, string | undefined>>;
 
 /** A result, by what it can be shown as. */
 export type ShownResult =
@@ -191,11 +195,18 @@ export function factsOf(value: Json): readonly (readonly [name: string, value: J
  * A table as rows of text, for spreadsheets.
  *
  * @param table - Rows.
+ * @param headings - In place of the program's.
  */
-export function cellsOf({ columns, rows }: Pick<ResultTable, "columns" | "rows">): readonly (readonly string[])[] {
+export function cellsOf(
+  { columns, rows }: Pick<ResultTable, "columns" | "rows">,
+  headings: Headings = {},
+): readonly (readonly string[])[] {
   const textOf = (value: Json | undefined): string =>
     value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : String(value);
-  return [columns, ...rows.map((row) => columns.map((column) => textOf(row[column])))];
+  return [
+    columns.map((column) => headingOf(headings, column) ?? column),
+    ...rows.map((row) => columns.map((column) => textOf(row[column]))),
+  ];
 }
 
 /**
@@ -232,8 +243,13 @@ const numbers = new Intl.NumberFormat(locale, {
  * A value in a cell.
  *
  * @param value - From the result.
+ * @param places - Decimals that an exact amount is filled up to, so that a column lines up.
  */
-export function cellText(value: Json | undefined): string {
+export function cellText(value: Json | undefined, places = 0): string {
+  if (typeof value === "string" && isNumeric(value)) {
+    const [whole = "", fraction = ""] = value.split(".");
+    return fraction === "" && places === 0 ? whole : `${whole}${DECIMAL_MARK}${fraction.padEnd(places, "0")}`;
+  }
   if (value === undefined || value === null) return "–";
   if (typeof value === "number") return numbers.format(value);
   return typeof value === "string" ? value : JSON.stringify(value);
@@ -259,4 +275,15 @@ export function endingOf(shown: ShownResult): string {
     default:
       return shown satisfies never;
   }
+}
+
+/** A column's other name, if it has one. */
+export function headingOf(headings: Headings | undefined, column: string): string | undefined {
+  return headings !== undefined && Object.hasOwn(headings, column) ? headings[column] : undefined;
+}
+
+/** Two for a column that looks like money, or else none. */
+export function placesOf({ rows }: ResultTable, column: string): number {
+  const places = rows.map((row) => (isNumeric(row[column]) ? (String(row[column]).split(".")[1]?.length ?? 0) : 3));
+  return places.includes(2) && places.every((each) => each <= 2) ? 2 : 0;
 }

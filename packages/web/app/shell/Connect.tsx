@@ -16,7 +16,7 @@ export function Connect({ kind = "secondary" }: { readonly kind?: "primary" | "s
     <>
       <Button kind={account === undefined ? kind : "secondary"} isSmall onPress={() => setOpen(true)}>
         <Wallet size={16} aria-hidden />
-        {account === undefined ? "Connect a wallet" : shortHex(account.address)}
+        {account === undefined ? "Connect a wallet" : account.isBurner ? "Test wallet" : shortHex(account.address)}
       </Button>
       <Dialog
         title={account === undefined ? "Connect a wallet" : "Your wallet"}

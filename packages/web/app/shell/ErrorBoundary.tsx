@@ -1,5 +1,5 @@
 import { Component, type ReactNode } from "react";
-import { ErrorNote } from "../ui/index.ts";
+import { ErrorNote, Note } from "../ui/index.ts";
 
 type Props = { readonly children: ReactNode };
 type State = { readonly error: unknown };
@@ -12,9 +12,26 @@ export class ErrorBoundary extends Component<Props, State> {
     return { error };
   }
 
+  override componentDidCatch(): void {
+    // A browser remembers that a part of the app didn't load, until the page is loaded again.
+    if (!navigator.onLine) addEventListener("online", this.#reload);
+  }
+
+  override componentWillUnmount(): void {
+    removeEventListener("online", this.#reload);
+  }
+
+  readonly #reload = (): void => location.reload();
+
   override render(): ReactNode {
     const { error } = this.state;
     if (error === undefined) return this.props.children;
-    return <ErrorNote error={error} onRetry={() => location.reload()} retryLabel="Load the page again" />;
+    if (!navigator.onLine)
+      return (
+        <Note tone="warn">
+          <p>You're offline. This page loads as soon as you're back online.</p>
+        </Note>
+      );
+    return <ErrorNote error={error} onRetry={this.#reload} retryLabel="Load the page again" />;
   }
 }

@@ -49,7 +49,7 @@ export async function bringAWorkbook({ page, press, clicks, sees }: Newcomer): P
   await sees("price");
   await press("button", "Connect a wallet");
   await press("button", "Use a test wallet");
-  await press("button", "Let 3 companies check it");
+  await press("button", "Pay up to 307 tUSD and start");
   await page.getByText(AGREED).waitFor({ timeout: SETTLED_TIMEOUT_MS });
   await total.waitFor();
   assert.ok(clicks() <= 10, `${clicks()} clicks`);
@@ -58,7 +58,7 @@ export async function bringAWorkbook({ page, press, clicks, sees }: Newcomer): P
   const [download] = await Promise.all([page.waitForEvent("download"), press("button", /^CSV$/)]);
   assert.equal(
     readFileSync(await download.path(), "utf8"),
-    "\ufeffgroup,lines,total\r\nAm Ufer 1,2,14.5\r\nMühlweg 2,2,2409.25\r\n",
+    "\ufeffStraße,lines,Stand\r\nAm Ufer 1,2,14.5\r\nMühlweg 2,2,2409.25\r\n",
   );
   await press("button", "Run it again with other data");
   await page.getByRole("heading", { name: "New job" }).waitFor();

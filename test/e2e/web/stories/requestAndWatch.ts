@@ -102,7 +102,7 @@ export async function requestAndWatch(stage: Stage): Promise<void> {
   await page.evaluate(() => {
     window.testWallet.mode = "reject";
   });
-  const start = page.getByRole("button", { name: "Let 3 companies check it" });
+  const start = page.getByRole("button", { name: /^Pay up to .* and start$/ });
   await start.click();
   await page.getByText("You declined in the wallet.").waitFor();
   await page.evaluate(() => {

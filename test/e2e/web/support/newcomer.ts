@@ -48,6 +48,7 @@ export async function newcomer(stage: Stage, look: Look, folder: string | undefi
     },
     async sees(name) {
       const title = `newcomer-${name}-${look.size}-${look.colorScheme}`;
+      await page.evaluate(() => scrollTo({ top: 0 }));
       if (folder !== undefined) await page.screenshot({ path: join(folder, `${title}.png`), fullPage: true });
       await assertPlain(page, title);
       await assertFits(page, title);

@@ -125,7 +125,7 @@ export const sizes = {
 } as const;
 
 /** For one step of a story: real agents, real proofs and a busy machine lie behind it. */
-const STEP_TIMEOUT_MS = 60_000;
+const STEP_TIMEOUT_MS = 120_000;
 
 /** Starts market and browser. */
 export async function setStage(): Promise<Stage> {

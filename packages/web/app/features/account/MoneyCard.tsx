@@ -166,7 +166,7 @@ function Transfer({
           Use the maximum
         </Button>
         {account.isOnWrongNetwork ? (
-          <span className="soft small">Your wallet is on another network. Switch it first.</span>
+          <span className="soft small">Switch your wallet's network first.</span>
         ) : client?.wallet === undefined ? (
           <span className="soft small">Waiting for your wallet to be ready.</span>
         ) : amount === undefined ? (

@@ -18,7 +18,7 @@ export default function CertificatePage(): ReactNode {
   return (
     <Page
       title="A result to check"
-      lead="Someone says several providers agreed on this result. Your browser checks it against the chain. You don't need a wallet."
+      lead="Someone says several companies agreed on this result. Your browser checks it against the chain. You don't need a wallet."
     >
       {given.text === undefined ? <ErrorNote error={given.error} /> : <CertificateView key={part} text={given.text} />}
       <div className="row">

@@ -21,8 +21,8 @@ export default function HomePage(): ReactNode {
         <header className="stack">
           <h1 className={styles.claim}>Get results that others can believe</h1>
           <p className={styles.lead}>
-            Bring a spreadsheet. Three companies run the same program on it, each on its own, and you pay for the answer
-            they agree on.
+            Bring a spreadsheet. Quorate has three companies run the same program on it, each on its own, and you pay
+            for the answer they agree on.
           </p>
           <Price />
           <div className="row">
@@ -34,7 +34,7 @@ export default function HomePage(): ReactNode {
         <Example />
       </div>
       <section className="stack" aria-labelledby="uses">
-        <h2 id="uses">What do others have to believe?</h2>
+        <h2 id="uses">What do you need to prove?</h2>
         <ul className={styles.ways}>
           {programWords
             .filter(({ isForOthers }) => isForOthers)

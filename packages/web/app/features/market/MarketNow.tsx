@@ -43,7 +43,7 @@ export default function MarketNow(): ReactNode {
         <>
           <Charts token={token} />
           <div className={styles.sides}>
-            <Card title="Newest jobs" aside={<a href={routes.jobs}>All {count(model.jobs.size, "job")}</a>}>
+            <Card title="Newest jobs" aside={<a href={routes.jobs}>See all jobs</a>}>
               {model.jobs.size === 0 ? (
                 <Empty>There are no jobs yet.</Empty>
               ) : (
@@ -85,7 +85,7 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
             value={<Amount value={money.paidForJobs + money.paidForAnswers} token={token} />}
             note={
               <>
-                <Amount value={money.paidForAnswers} token={token} /> of it for answers
+                <Amount value={money.paidForAnswers} token={token} /> of it for questions
               </>
             }
           />
@@ -102,7 +102,7 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
           <Stat
             label="Companies online"
             value={isLoaded ? online : "–"}
-            note={isLoaded ? `of ${profiles.size} that are known` : "asking who is there"}
+            note={isLoaded ? `of ${profiles.size} in all` : "asking who is there"}
           />
         </div>
         {others.size === 0 ? undefined : (

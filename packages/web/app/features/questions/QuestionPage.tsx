@@ -3,9 +3,11 @@ import { type Hex, isHex } from "viem";
 import { useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";
+import { useSetting } from "../../data/settings.ts";
 import { useNews } from "../../parts/useNews.tsx";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, Empty, ErrorNote, Page, Stepper, Wait, WithDates } from "../../ui/index.ts";
+import { consentSetting } from "./consentFile.ts";
 import { NoQueryMarket } from "./parts.tsx";
 import { About } from "./question/About.tsx";
 import { Again } from "./question/Again.tsx";
@@ -83,6 +85,8 @@ function Loaded({ queryId }: { readonly queryId: Hex }): ReactNode {
 
 function Question({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
   const { title, tone, next } = stageWords(view.stage);
+  const consent = useSetting<unknown>(consentSetting(record.queryId));
+  const hasAgreed = view.stage === "prepared" && consent.value !== undefined;
   return (
     <>
       <Card>
@@ -91,10 +95,10 @@ function Question({ question: { record, view } }: { readonly question: OwnQuesti
             <p className={styles.sentence}>
               <WithDates>{`Is it true that ${view.statement}?`}</WithDates>
             </p>
-            <Badge tone={tone}>{title}</Badge>
+            {hasAgreed ? undefined : <Badge tone={tone}>{title}</Badge>}
           </div>
           <Stepper label="Steps of this question" steps={questionSteps(view.stage, record.quote !== undefined)} />
-          <p className="soft">{next}</p>
+          {hasAgreed ? undefined : <p className="soft">{next}</p>}
         </div>
       </Card>
       <Stage record={record} view={view} />

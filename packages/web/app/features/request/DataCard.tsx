@@ -5,6 +5,7 @@ import { Button, Card, Disclosure, ErrorNote, FileDrop, Note, Select, Table } fr
 import { addFiles, engineNameOf, limitsFor, once } from "./draft.ts";
 import { FileRow, readFile } from "./FileRow.tsx";
 import styles from "./request.module.css";
+import { doubtWords } from "./table/doubtWords.ts";
 import { howRead } from "./table/howRead.ts";
 import { filesForOwn, type Prepared } from "./table/prepare.ts";
 import type { Sheet } from "./table/sheet.ts";
@@ -118,7 +119,13 @@ export function DataCard({
         {prepared.sheet === undefined ? undefined : (
           <SheetView
             sheet={prepared.sheet}
-            onRead={(option, value) => change({ reading: { ...draft.reading, [option]: value } })}
+            onRead={(option, value) =>
+              change({
+                reading: { ...draft.reading, [option]: value },
+                // Other answers change what the columns are called.
+                ...(option !== "decimal" && option !== "dates" && draft.source === "ready" && { columns: {} }),
+              })
+            }
           />
         )}
         {children}
@@ -140,6 +147,7 @@ function SheetView({
   const { columns, rows, understood, doubts, leftOut } = sheet;
   const { kinds, sheets = [] } = understood;
   const read = howRead(sheet);
+  const skipped = leftOut.filter(({ line }) => line > understood.headerLine).map(({ line }) => line);
   return (
     <>
       {sheets.length < 2 ? undefined : (
@@ -150,7 +158,7 @@ function SheetView({
           options={sheets.map((name) => ({ id: name, label: name }))}
         />
       )}
-      {doubts.map(({ option, question, text, readings }) => (
+      {doubts.map(doubtWords).map(({ option, question, text, readings }) => (
         <Note key={`${option}${question}`} tone="warn">
           <p>
             {question} {text === undefined ? undefined : <code>{text}</code>}
@@ -177,6 +185,17 @@ function SheetView({
           }))}
         />
       </div>
+      {rows.length <= SHOWN_ROWS ? undefined : (
+        <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
+      )}
+      {skipped.length === 0 ? undefined : (
+        <Note>
+          <p>
+            Left out as totals or remarks: {skipped.length === 1 ? "line" : "lines"} {skipped.join(", ")}. If one is
+            real data, rename its first cell.
+          </p>
+        </Note>
+      )}
       {read.length + leftOut.length === 0 ? undefined : (
         <Disclosure title="How it was read">
           <ul className="stack-tight">

@@ -147,7 +147,7 @@ function PriceCard({
         </p>
         {cost === undefined ? undefined : (
           <p>
-            {cost.prices.map(plain).join(" + ")}
+            The usual price is {cost.prices.map(plain).join(" + ")}
             {cost.standby === 0n ? "" : `, ${plain(cost.standby)} for standing by`}, and {plain(cost.carrierFee)} for
             settling. What isn't used comes back.
           </p>

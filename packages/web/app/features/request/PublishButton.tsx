@@ -4,7 +4,7 @@ import { navigate } from "wouter/use-hash-location";
 import { chooseFor, useRequester, useSecret, useSession, useTrust } from "../../connection/index.ts";
 import { jobStore } from "../../data/stores.ts";
 import { explain } from "../../lib/explain.ts";
-import { count } from "../../lib/format.ts";
+import { formatAmount } from "../../lib/format.ts";
 import { routes } from "../../routes.ts";
 import { Connect } from "../../shell/Connect.tsx";
 import { Button, ErrorNote, Wait } from "../../ui/index.ts";
@@ -57,6 +57,7 @@ export function PublishButton({
   const { panel } = useCompanies(context.supply, wishes, draft.companies);
   // Whoever has chosen has said yes to the price: what follows needs no further press.
   const isChosen = chosen >= seats;
+  const most = panel?.cost?.most ?? escrowBound(wishes);
 
   const send = async (): Promise<void> => {
     setFailure(undefined);
@@ -91,7 +92,7 @@ export function PublishButton({
         onStep: setStep,
       });
       if (draft.companies !== undefined) await chooseFor(jobId, draft.companies);
-      if (isChosen) begin(jobId, panel?.cost?.most ?? escrowBound(wishes));
+      if (isChosen) begin(jobId, most);
       await keepForm(jobId, stored);
       await deleteDraft();
       navigate(routes.job(jobId).slice(1));
@@ -129,7 +130,7 @@ export function PublishButton({
           <Connect kind="primary" />
         ) : (
           <Button kind="primary" isDisabled={!isReady || needsSecret || step !== undefined} onPress={() => void send()}>
-            {isChosen ? `Let ${count(seats, "company", "companies")} check it` : "Ask for offers"}
+            {isChosen ? `Pay up to ${formatAmount(most, context)} and start` : "Ask for offers"}
           </Button>
         )}
       </div>

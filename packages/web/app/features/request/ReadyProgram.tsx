@@ -8,6 +8,7 @@ import { Button, Disclosure, Note, Select, TextField } from "../../ui/index.ts";
 import { settingsOfExample } from "./fixedList.ts";
 import { LaterNumber } from "./LaterNumber.tsx";
 import styles from "./request.module.css";
+import { ranksIn, withNextRank } from "./table/ballots.ts";
 import type { Prepared } from "./table/prepare.ts";
 import type { StoredDraft } from "./useDraft.ts";
 import type { Ready } from "./useReady.ts";
@@ -33,7 +34,7 @@ export default function ReadyProgram({
   // A table that has just come: its columns are looked for once, and stay as somebody changes them.
   const isNew = sheet !== undefined && (columns === undefined || Object.keys(columns).length === 0);
   useEffect(() => {
-    if (isNew) change({ columns: matchColumns(program.columns, sheet) });
+    if (isNew) change({ columns: matchColumns(program.columns, sheet, ranksIn(program.columns, sheet.columns)) });
   }, [isNew, program, sheet, change]);
   const set = (name: string, value: string): void =>
     change({ args: argumentsOf({ ...settings, [name]: value }).join("\n") });
@@ -71,7 +72,7 @@ export default function ReadyProgram({
         <Example stored={stored} program={program} />
       ) : (
         <Columns
-          needed={program.columns}
+          needed={withNextRank(program.columns, columns ?? {})}
           chosen={columns ?? {}}
           all={sheet.columns}
           sent={sentColumns(sheet, columns ?? {}, draft.args).map(([, column]) => column)}
@@ -109,7 +110,7 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
           onPress={() => {
             const bytes = new TextEncoder().encode(example.text);
             changeFiles({ ...files, data: [{ name: example.file, bytes }] });
-            change({ ...settingsOfExample(program, example.options, bytes), columns: {} });
+            change({ ...settingsOfExample(program, example.options, bytes), columns: {}, reading: { header: 1 } });
           }}
         >
           Try it with an example

@@ -1,5 +1,6 @@
 import { engines } from "@quorate/sandbox";
 import { MOST_PER_JOB } from "@quorate/sdk/tasks";
+import { sentColumns } from "@quorate/tables";
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import type { Address } from "viem";
@@ -7,7 +8,7 @@ import { useSession } from "../../connection/index.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { routes } from "../../routes.ts";
 import { Button, Checkbox, ErrorNote, Note, Stepper, Wait } from "../../ui/index.ts";
-import { buildParts, isEmptyForm } from "./draft.ts";
+import { buildParts, headingsOf, isEmptyForm } from "./draft.ts";
 import { PriceStep } from "./PriceStep.tsx";
 import { ProgramStep } from "./ProgramStep.tsx";
 import { PublishButton, type Stopped } from "./PublishButton.tsx";
@@ -59,6 +60,11 @@ export function RequestForm({
   const perJob = trial?.plan?.perJob ?? MOST_PER_JOB;
   const jobs = tasks === undefined ? 1 : Math.ceil(tasks.tasks.length / perJob);
 
+  const { sheet } = prepared;
+  const sent = sheet && ready && draft.columns && sentColumns(sheet, draft.columns, draft.args).map(([, own]) => own);
+  const isInDoubt =
+    sent !== undefined && sheet?.doubts.some(({ column }) => column === undefined || sent.includes(column));
+
   // What is missing before it can run, and before it can be sent.
   const waitsFor =
     stored.files.program === undefined
@@ -67,7 +73,9 @@ export function RequestForm({
         ? "Drop your table, and the result appears here."
         : known.kind === "missing"
           ? known.problem
-          : (ready?.problem ?? built?.problems?.program);
+          : isInDoubt
+            ? "Answer the question about your table, and the result appears here."
+            : (ready?.problem ?? built?.problems?.program);
   const stopsAt = waitsFor ?? (ready?.isTrial ? "Lock the list first, so nobody can choose the winners." : undefined);
 
   const isReading = known.kind === "reading" || (parts !== undefined && key === undefined) || built === undefined;
@@ -149,6 +157,7 @@ export function RequestForm({
               <ProgramStep stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
               {stored.files.program === undefined ? undefined : (
                 <ResultPane
+                  headings={headingsOf(draft)}
                   parts={parts}
                   tasks={tasks}
                   hasRun={tried === "ran"}

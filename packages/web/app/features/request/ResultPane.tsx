@@ -5,6 +5,7 @@ import type { ReactNode } from "react";
 import { formatBytes } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
 import { ResultView } from "../../parts/ResultView.tsx";
+import type { Headings } from "../../parts/result.ts";
 import { Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import type { Parts } from "./publish.ts";
@@ -23,7 +24,9 @@ export function ResultPane({
   isTrial,
   waitsFor,
   live,
+  headings,
 }: {
+  readonly headings: Headings;
   readonly parts: Parts | undefined;
   readonly tasks: Tasks | undefined;
   /** This content ran to its end here before. */
@@ -80,7 +83,12 @@ export function ResultPane({
               {state.kind !== "done" ? undefined : state.tried !== undefined && tasks !== undefined ? (
                 <TriedTasks tasks={tasks} tried={state.tried} />
               ) : (
-                <Tried run={state.run} isTrial={isTrial} outputLimit={parts.manifest.limits.outputBytes} />
+                <Tried
+                  headings={headings}
+                  run={state.run}
+                  isTrial={isTrial}
+                  outputLimit={parts.manifest.limits.outputBytes}
+                />
               )}
             </>
           )}
@@ -94,7 +102,9 @@ function Tried({
   run: ended,
   isTrial,
   outputLimit,
+  headings,
 }: {
+  readonly headings: Headings;
   readonly run: TriedRun;
   readonly isTrial: boolean;
   readonly outputLimit: number;
@@ -118,7 +128,7 @@ function Tried({
               </p>
             </Note>
           ) : undefined}
-          <ResultView bytes={ended.output} name="result" />
+          <ResultView bytes={ended.output} name="result" headings={headings} />
         </>
       ) : (
         <>

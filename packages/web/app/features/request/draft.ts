@@ -6,6 +6,7 @@ import type { TaskRun } from "../../data/taskRuns.ts";
 import { wholeNumber } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
 import { programWords } from "../../parts/programWords.ts";
+import type { Headings } from "../../parts/result.ts";
 import { story, storyTable } from "../../parts/story.ts";
 import { type LaterSettings, settingsForList } from "./fixedList.ts";
 
@@ -132,6 +133,17 @@ export function nameOfJob({ draft, files }: { readonly draft: RequestDraft; read
   const [ready] = (draft.example ?? "").split("@");
   const title = programWords.find(({ name }) => name === ready)?.title ?? files.program?.name;
   return [title, files.data[0]?.name].filter((part) => part !== undefined).join(": ");
+}
+
+/**
+ * What the columns of a result are called in somebody's own table, by the program's names for them.
+ *
+ * @param draft - The form.
+ */
+export function headingsOf({ example, columns, published }: RequestDraft): Headings {
+  return example?.startsWith("totals@") && published === undefined
+    ? { group: columns?.group, total: columns?.amount }
+    : {};
 }
 
 /** What every new program begins with: it runs once, with all of its data, and no list is fixed for it. */

@@ -59,7 +59,7 @@ describe("terms that the market would refuse", () => {
     ["too many digits", { priceCeiling: "1.0000001" }, "priceCeiling", /more than the 6 decimals/],
     ["a price with two readings", { priceCeiling: "1.000" }, "priceCeiling", /^This can mean 1 or 1000\./],
     ["a call-out fee above half", { calloutPercent: "51" }, "calloutPercent", /from 0 to 50/],
-    ["more than 16 places", { seats: "7", spares: "5", shadows: "5" }, "spares", /at most 16/],
+    ["more than 16 places", { seats: "7", spares: "5", shadows: "5" }, "spares", /can't exceed 16/],
     ["an amount beyond the ledger", { bond: `${10n ** 24n}` }, "bond", /more than the market can hold/],
   ];
   for (const [name, terms, field, words] of cases) {
@@ -72,7 +72,7 @@ describe("terms that the market would refuse", () => {
 });
 
 it("a price that too few take, and a run that is too long for its window, are warned of", () => {
-  assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices begin at 80 tUSD/);
+  assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices start at 80 tUSD/);
   assert.match(readTerms({ priceCeiling: "90" }, context).warnings.join(), /2 of 5 companies/);
   assert.match(
     readTerms({ commitWindow: "3600" }, { ...context, wallTimeMs: 1_801_000 }).warnings.join(),

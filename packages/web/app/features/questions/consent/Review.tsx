@@ -54,13 +54,13 @@ export function Review({
   }
   const { words, warnings, answer } = review.data;
   return (
-    <Card title="What they'd learn">
+    <Card title="If you agree">
       <div className="stack">
         <Facts
           rows={[
-            ["Your record", words.record],
             ["The answer", <strong key="a">{answer ? "Yes, it's true" : "No, it isn't true"}</strong>],
             ["With earlier answers", words.together],
+            ["Your record (hidden from them)", words.record],
           ]}
         />
         <div className="grid-2">

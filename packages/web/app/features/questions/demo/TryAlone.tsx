@@ -19,6 +19,7 @@ export function TryAlone({ demo }: { readonly demo: Demo }): ReactNode {
         ...draft,
         ...{ providerUrl: "", dataset: undefined, card: JSON.stringify(toJson(card)), topic: "" },
         ...{ identity: "papers", name, birthDate, documentNumber },
+        label: `About ${name}`,
         value: draft.value === "" ? EXAMPLE : draft.value,
       });
       navigate("/ask");

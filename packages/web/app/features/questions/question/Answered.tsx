@@ -1,4 +1,4 @@
-import { Check, X } from "lucide-react";
+import { Check, Info } from "lucide-react";
 import type { ReactNode } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName } from "../../../connection/index.ts";
@@ -40,11 +40,13 @@ export function Answered({ record, view }: OwnQuestion): ReactNode {
                 ? "The record belongs to the person with that card. You didn't compare ID details."
                 : "The record belongs to the person whose ID you saw."}
             </Point>
-            <Point isKnown>Everyone can see on the chain that you asked this provider, and when.</Point>
+            <Point>Everyone can see on the chain that you asked this provider, and when.</Point>
           </ul>
           <ul className={styles.bullets}>
             <Point>You don't learn the value itself.</Point>
-            <Point>Others can't see the question or the answer. The person and the data provider know both.</Point>
+            <Point isKnown>
+              Others can't see the question or the answer. The person and the data provider know both.
+            </Point>
             <Point>The proof can't tell if the record itself is true. For that you trust the provider.</Point>
           </ul>
         </div>
@@ -57,7 +59,7 @@ export function Answered({ record, view }: OwnQuestion): ReactNode {
 function Point({ isKnown = false, children }: { readonly isKnown?: boolean; readonly children: ReactNode }): ReactNode {
   return (
     <li>
-      {isKnown ? <Check size={16} aria-hidden /> : <X size={16} aria-hidden />}
+      {isKnown ? <Check size={16} aria-hidden /> : <Info size={16} aria-hidden />}
       <span>{children}</span>
     </li>
   );

@@ -35,7 +35,7 @@ export default function JobPage(): ReactNode {
 }
 
 const leads: Readonly<Partial<Record<JobStage, string>>> = {
-  published: "Companies say what they ask. You pay once enough of those you chose have answered.",
+  published: "Companies are sending their prices. You pay once enough of those you chose have answered.",
 };
 
 function Job({ jobId }: { readonly jobId: Hex }): ReactNode {

@@ -1,9 +1,12 @@
 import { isQuorateError, JobStatus, safeFileNames } from "@quorate/core";
 import type { JobRecord, JobResult, JobView } from "@quorate/sdk";
+import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from "react";
 import { AddressName, useRequester, useSession } from "../../../connection/index.ts";
 import { ResultView } from "../../../parts/ResultView.tsx";
 import { Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
+import { emptyDraft, headingsOf } from "../draft.ts";
+import { formOf } from "../useDraft.ts";
 
 const ShowToOthers = lazy(async () => ({ default: (await import("../../../parts/ShowToOthers.tsx")).ShowToOthers }));
 
@@ -24,6 +27,12 @@ export function ResultCard({ record, view }: { readonly record: JobRecord; reado
   latest.current = requester;
   const controller = useRef<AbortController>(undefined);
   const isInconclusive = view.status === JobStatus.Inconclusive;
+
+  const headings = useQuery({
+    queryKey: ["headings", jobId],
+    networkMode: "always",
+    queryFn: async () => headingsOf((await formOf(jobId))?.draft ?? emptyDraft),
+  });
 
   const fetchResult = (asks: boolean): void => {
     controller.current?.abort();
@@ -57,7 +66,7 @@ export function ResultCard({ record, view }: { readonly record: JobRecord; reado
         </Wait>
       ) : state.kind === "done" ? (
         <div className="stack">
-          <ResultView bytes={state.result.bytes} name={fileName(record)} />
+          <ResultView bytes={state.result.bytes} name={fileName(record)} headings={headings.data} />
           {state.result.confirmed === false ? (
             <Note tone="warn">
               <p>Only one node says that the companies agreed on it. To be sure, add a second node in the settings.</p>

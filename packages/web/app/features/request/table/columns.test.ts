@@ -3,6 +3,7 @@ import { it } from "node:test";
 import { findProgram } from "@quorate/programs";
 import { matchColumns, sentColumns, tableFor } from "@quorate/tables";
 import { emptyDraft } from "../draft.ts";
+import { ranksIn, withNextRank } from "./ballots.ts";
 import { howRead } from "./howRead.ts";
 import { filesForOwn } from "./prepare.ts";
 import { readSheet } from "./sheet.ts";
@@ -53,4 +54,22 @@ it("how a table was read is said by an example, and only where it isn't as usual
     "Decimal commas: 10,5 was read as 10.5.",
   ]);
   assert.deepEqual(howRead(await readSheet({ name: "a.csv", bytes: Buffer.from("name,n\nAda,1.5\n") })), []);
+});
+
+it("sales are added up by shop, not receipt numbers by day", async () => {
+  const text =
+    "Datum;Beleg;Kunde;Filiale;Menge;Umsatz\n13.05.2026;101;Ada;Köln;3;10,50\n14.05.2026;102;Ben;Köln;1;7,25\n";
+  const sales = await readSheet({ name: "a.csv", bytes: Buffer.from(text) });
+  assert.deepEqual(matchColumns(columnsOf("totals"), sales), { group: "Filiale", amount: "Umsatz" });
+});
+
+it("all choices of a ballot count, whatever their columns are called", () => {
+  const columns = ["Voter", "1st choice", "2nd choice", "Wahl 3"];
+  const ranks = ranksIn(columnsOf("stv"), columns);
+  assert.deepEqual(ranks, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
+  assert.deepEqual(
+    withNextRank(columnsOf("stv"), ranks).map(({ name }) => name),
+    ["1", "2", "3", "4", "ballots"],
+  );
+  assert.deepEqual(ranksIn(columnsOf("totals"), columns), {});
 });

@@ -80,6 +80,7 @@ const unread = { sheet: undefined, problem: undefined } as const;
 
 function useSheet(file: DraftFile | undefined, reading: RequestDraft["reading"]): Pick<Prepared, "sheet" | "problem"> {
   const [state, setState] = useState<{
+    readonly reading: RequestDraft["reading"];
     readonly file: DraftFile;
     readonly read: Pick<Prepared, "sheet" | "problem">;
   }>();
@@ -87,7 +88,7 @@ function useSheet(file: DraftFile | undefined, reading: RequestDraft["reading"])
     if (file === undefined) return;
     let isHere = true;
     const settle = (read: Pick<Prepared, "sheet" | "problem">): void => {
-      if (isHere) setState({ file, read });
+      if (isHere) setState({ file, reading, read });
     };
     // The reader comes with the first table.
     import("./sheet.ts")
@@ -100,7 +101,7 @@ function useSheet(file: DraftFile | undefined, reading: RequestDraft["reading"])
       isHere = false;
     };
   }, [file, reading]);
-  return state !== undefined && state.file === file ? state.read : unread;
+  return state !== undefined && state.file === file && state.reading === reading ? state.read : unread;
 }
 
 function sentFile(table: DraftFile, sheet: Sheet, sent: ReturnType<typeof sentColumns>): DraftFile {

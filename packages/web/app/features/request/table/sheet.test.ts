@@ -12,3 +12,24 @@ it("two files of different length are compared by the column they share", async 
   const sheet = await readSheet(file);
   assert.equal(tableFor(sheet, sentColumns(sheet, columns, "")), "first,second\nAda,Emi\nJörg,\nEmi,\n");
 });
+
+it("nobody on a list is taken for its heading without a question", async () => {
+  const read = (text: string, reading = {}) => readSheet({ name: "list.csv", bytes: utf8(text) }, reading);
+  assert.deepEqual((await read("name\nAda\nBen\n")).doubts, []);
+  for (const [text, answer, people] of [
+    ["Ada\nBen\n", { header: 0 }, ["Ada", "Ben"]],
+    ["name\nSmith, Ada\nJones, Ben\n", { delimiter: ";" }, ["Smith, Ada", "Jones, Ben"]],
+  ] as const) {
+    assert.deepEqual(
+      (await read(text)).doubts.map(({ option }) => option),
+      Object.keys(answer),
+    );
+    const { rows, doubts } = await read(text, answer);
+    assert.deepEqual([rows.flat(), doubts], [people, []]);
+  }
+});
+
+it("a spreadsheet's subtotals aren't counted twice", async () => {
+  const bytes = utf8("shop,sold\nN,1\nN,2\nN Total,3\nOil Total,5\nS,4\nS Ergebnis,4\nGesamtergebnis,12\n");
+  assert.deepEqual((await readSheet({ name: "a.csv", bytes })).rows.map(String), ["N,1", "N,2", "Oil Total,5", "S,4"]);
+});

@@ -1,5 +1,5 @@
 import { utf8 } from "@quorate/core";
-import { type DecidingOption, readOfficeTable, readTable, type Table, writeTable } from "@quorate/tables";
+import { type DecidingOption, type Doubt, readOfficeTable, readTable, type Table, writeTable } from "@quorate/tables";
 import type { DraftFile } from "../draft.ts";
 
 /** A table as it was understood. */
@@ -16,7 +16,32 @@ export type Reading = Readonly<Partial<Record<DecidingOption, string | number>>>
  * @throws FatalError `TABLE_UNREADABLE`.
  */
 export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}): Promise<Sheet> {
-  return await readTable(bytes, { name, ...reading } as Parameters<typeof readTable>[1]);
+  const table = await readTable(bytes, { name, ...reading } as Parameters<typeof readTable>[1]);
+  return reading.header === undefined ? { ...table, doubts: [...table.doubts, ...listDoubts(table, reading)] } : table;
+}
+
+const HEADING = /name\b|\b(names|namen|e-?mail|first|group|choice|wahl|person|participants?|teilnehmer)\b/i;
+
+/** In a list of names alone, nothing tells a heading from the first person. A wrong guess would leave that person out. */
+function listDoubts(
+  { columns, understood: { kinds, headerLine, delimiter } }: Table,
+  reading: Reading,
+): readonly Doubt[] {
+  const hasHeading = columns.some((column) => HEADING.test(column) && !column.includes("@"));
+  if (headerLine === 0 || hasHeading || kinds.some(({ kind }) => kind === "number" || kind === "date")) return [];
+  const text = columns.join(", ");
+  if (headerLine === 2 && delimiter === "," && columns.length === 2 && reading.delimiter === undefined) {
+    const readings = [
+      { value: ";", meaning: "One column" },
+      { value: ",", meaning: "Two columns" },
+    ];
+    return [{ option: "delimiter", question: "Is this one column or two?", text, readings }];
+  }
+  const readings = [
+    { value: headerLine, meaning: "It's a heading" },
+    { value: 0, meaning: "It's part of the list" },
+  ];
+  return [{ option: "header", question: "Is the first line a heading?", text, readings }];
 }
 
 /**

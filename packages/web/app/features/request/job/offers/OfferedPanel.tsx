@@ -168,6 +168,8 @@ export function OfferedPanel({
             <RunAgain jobId={jobId} label="Request it again" />
           ) : account === undefined ? (
             <Connect kind="primary" />
+          ) : isBusy ? undefined : hasBegun(jobId, escrow ?? 0n) ? (
+            <p className="soft">It starts by itself as soon as they've answered.</p>
           ) : (
             <Button kind="primary" isDisabled={!canPay} onPress={() => void open()}>
               Pay and start
