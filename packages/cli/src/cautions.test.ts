@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cautionsOf } from "./cautions.ts";
+import { cautionsOf } from "@quorate/runtimes";
 import { packageFromFiles } from "./job-files.ts";
 
 test("who uses numpy without a word of its 64 bits hears that whole numbers have 32", () => {

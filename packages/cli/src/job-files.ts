@@ -16,10 +16,17 @@ import {
   parseManifest,
   safeFileNames,
 } from "@quorate/core";
-import { findRuntime, interpretedBy, type LoadedRuntime, languages, loadRuntime, runtimeOf } from "@quorate/runtimes";
+import {
+  cautionsOf,
+  findRuntime,
+  interpretedBy,
+  type LoadedRuntime,
+  languages,
+  loadRuntime,
+  runtimeOf,
+} from "@quorate/runtimes";
 import { engines } from "@quorate/sandbox";
 import { cacheFolder } from "./cache-folder.ts";
-import { cautionsOf } from "./cautions.ts";
 import { filesIn, isFolder, isPattern, matching } from "./find-files.ts";
 import { shellWord } from "./shell-word.ts";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";

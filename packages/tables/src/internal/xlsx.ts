@@ -125,6 +125,7 @@ function readRows(xml: string, context: Context): readonly RawRow[] {
   let cells: Cells = { texts: [], typed: [] };
   let cell: Tag | undefined;
   let at = -1;
+  let formula = "";
   let value = "";
   for (const tag of tagsOf(xml)) {
     if (tag.name === "row" && tag.kind !== "close") {
@@ -136,10 +137,15 @@ function readRows(xml: string, context: Context): readonly RawRow[] {
       const place = /^[A-Z]+/.exec(attributeIn(tag.attributes, "r") ?? "")?.[0];
       at = place === undefined ? at + 1 : columnOf(place);
       cell = tag;
+      formula = "";
       value = "";
     } else if (tag.name === "c" && cell !== undefined) {
       const { text, isTyped } = cellText(cell.attributes, value, context);
       if (text !== "") put(cells, at, text, isTyped);
+      // A formula that was never calculated isn't an empty cell. One that gave an empty text is.
+      else if (formula !== "" && attributeIn(cell.attributes, "t") !== "str") put(cells, at, formula, false);
+    } else if (tag.name === "f" && tag.kind === "open") {
+      formula = `=${plainText(tag.text)}`;
     } else if ((tag.name === "v" || tag.name === "t") && tag.kind === "open") value += tag.text;
   }
   return rows;

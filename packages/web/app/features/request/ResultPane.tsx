@@ -1,7 +1,7 @@
-import { runtimeOf } from "@quorate/runtimes";
+import { cautionsOf, runtimeOf } from "@quorate/runtimes";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
-import type { ReactNode } from "react";
+import { type ReactNode, useMemo } from "react";
 import { formatBytes } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
 import { ResultView } from "../../parts/ResultView.tsx";
@@ -38,6 +38,7 @@ export function ResultPane({
   readonly live: ReturnType<typeof useLiveRun>;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
+  const cautions = useMemo(() => (parts === undefined ? [] : cautionsOf(parts)), [parts]);
   const isBusy = state.kind === "loading" || state.kind === "running";
   return (
     <aside className={styles.result} aria-label="Result">
@@ -79,6 +80,11 @@ export function ResultPane({
                   Three of your {wholes.format(tasks.tasks.length)} inputs show what all of them take.
                 </p>
               ) : undefined}
+              {cautions.map((words) => (
+                <Note key={words} tone="warn">
+                  <p>{words}</p>
+                </Note>
+              ))}
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {state.kind !== "done" ? undefined : state.tried !== undefined && tasks !== undefined ? (
                 <TriedTasks tasks={tasks} tried={state.tried} />

@@ -42,7 +42,9 @@ export function formOfPackage(pkg: Package, label: string = ""): Draft | undefin
     },
     files: {
       program: { name, bytes },
-      data: [...files].flatMap(([file, content]) => (file === name ? [] : [{ name: file, bytes: content }])),
+      data: [...files].flatMap(([file, content]) =>
+        file === name || Object.hasOwn(manifest.shared ?? {}, file) ? [] : [{ name: file, bytes: content }],
+      ),
     },
   };
 }

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { utf8 } from "@quorate/core";
 import { sentColumns, tableFor } from "@quorate/tables";
+import { unzipSync, zipSync } from "fflate";
+import { workbookOf } from "../../../parts/workbook.ts";
 import { readSheet, sideBySide } from "./sheet.ts";
 
 it("two files of different length are compared by the column they share", async () => {
@@ -32,4 +34,22 @@ it("nobody on a list is taken for its heading without a question", async () => {
 it("a spreadsheet's subtotals aren't counted twice", async () => {
   const bytes = utf8("shop,sold\nN,1\nN,2\nN Total,3\nOil Total,5\nS,4\nS Ergebnis,4\nGesamtergebnis,12\n");
   assert.deepEqual((await readSheet({ name: "a.csv", bytes })).rows.map(String), ["N,1", "N,2", "Oil Total,5", "S,4"]);
+});
+
+it("a formula that was never calculated isn't read as an empty cell", async () => {
+  const files = unzipSync(
+    workbookOf([
+      ["shop", "sold"],
+      ["A", "1"],
+      ["B", "2"],
+      ["C", "3"],
+    ]),
+  );
+  const xml = new TextDecoder()
+    .decode(files["xl/sheet.xml"])
+    .replace("<v>1</v>", "<f>0+1</f><v>1</v>")
+    .replace("<v>2</v>", "<f>B2*2</f><v/>")
+    .replace("<c><v>3</v>", '<c t="str"><f>""</f><v></v>');
+  const { rows } = await readSheet({ name: "a.xlsx", bytes: zipSync({ ...files, "xl/sheet.xml": utf8(xml) }) });
+  assert.deepEqual(rows.map(String), ["A,1", "B,=B2*2", "C,"]);
 });

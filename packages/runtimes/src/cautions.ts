@@ -22,7 +22,7 @@ export function cautionsOf(pkg: Package): readonly string[] {
     cautions.push("A script seems to be saved as UTF-16, which Python can't read. Save it as UTF-8.");
   if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
     cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
-  for (const name of pkg.manifest.program.startsWith("sqlite-") ? ownFiles(pkg) : []) {
+  for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
     const start = /\.csv$/i.test(name) ? new TextDecoder().decode(pkg.files.get(name)?.subarray(0, 2 ** 20)) : "";
     const grouped = /^.*[;\t]/.test(start)
       ? /(^|[;\t])"?-?[1-9]\d{0,2}([.,' ]\d{3})+([.,]\d+)?"?([;\t]|$)/m
