@@ -1,3 +1,4 @@
+import { pause } from "@quorate/core";
 import type { Context } from "./context.ts";
 
 /** What a running agent says of itself. */
@@ -20,6 +21,9 @@ export async function warnUnlessReady(
   healthUrl: string,
   work: "jobs" | "questions",
 ): Promise<void> {
+  if ((await readHealth(healthUrl)) === "ready") return;
+  // A block that is being read just now is no reason to warn.
+  await pause(3_000, signal).catch(() => {});
   const health = await readHealth(healthUrl);
   if (health !== "ready" && !signal.aborted) output.warn(`The agent takes no ${work}: ${health}`);
 }

@@ -465,8 +465,8 @@ test("one command makes a provider: network, keys, policy, bonds, limits and gas
   const status = await ok(["provider", "status"], provider);
   assert.deepEqual([status.provider, status.agent, status.running], [made.provider, made.agent, undefined]);
   // For two jobs at a time, with the highest bond that the policy takes.
-  assert.deepEqual(status.account, { free: "200000000", locked: "0" });
-  assert.equal((status.authorization as { maxBondPerSeat: string }).maxBondPerSeat, "100000000");
+  assert.deepEqual(status.account, { free: "400000000", locked: "0" });
+  assert.equal((status.authorization as { maxBondPerSeat: string }).maxBondPerSeat, "200000000");
   const gas = BigInt(status.agentEther as string);
   assert.ok(gas > BigInt(status.gasForDay as string), `${gas} wei`);
 
@@ -477,13 +477,13 @@ test("one command makes a provider: network, keys, policy, bonds, limits and gas
     files.map((file) => readFileSync(file, "utf8")),
     written,
   );
-  await ok(["provider", "setup", "--deposit", "300", "--yes"], provider);
+  await ok(["provider", "setup", "--deposit", "500", "--yes"], provider);
   const later = await ok(["provider", "status"], provider);
-  assert.deepEqual(later.account, { free: "300000000", locked: "0" });
+  assert.deepEqual(later.account, { free: "500000000", locked: "0" });
   assert.deepEqual([later.agentEther, later.authorization], [status.agentEther, status.authorization]);
 
-  await ok(["devnet", "fund", "--amount", "700"], provider);
-  assert.equal((await ok(["provider", "deposit", "700"], provider)).amount, "700000000");
+  await ok(["devnet", "fund", "--amount", "500"], provider);
+  assert.equal((await ok(["provider", "deposit", "500"], provider)).amount, "500000000");
   await ok(["account", "new", "other"], provider);
   const foreign = ["provider", "deposit", "1", "--account", "other"];
   await fails(foreign, { code: "USAGE_WRONG_KEY", exit: 2 }, provider);

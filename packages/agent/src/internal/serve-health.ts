@@ -68,7 +68,10 @@ export async function serveHealth(
         const age = lastBlockAt === undefined ? undefined : Math.abs(clock.now() - lastBlockAt);
         const detail =
           age === undefined ? "no block yet" : `block ${head?.number ?? 0}, ${Math.round(age / 1000)} s ago`;
-        return { ok: caughtUp && age !== undefined && age < STALE_MS, detail };
+        return {
+          ok: caughtUp && age !== undefined && age < STALE_MS,
+          detail: caughtUp ? detail : `catching up: ${detail}`,
+        };
       },
       relays: async () => {
         const states = await askRelays();

@@ -29,6 +29,7 @@ export function providerCommand(command: Command): void {
     .description("become a provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that customers see")
     .option("--price <amount>", "your price for a job")
+    .option("--max-bond <amount>", "highest bond for a job (default: 200, or four times your price if that's more)")
     .action(action(setup));
   command
     .command("init")

@@ -2,6 +2,7 @@ import type { Policy } from "@quorate/agent";
 import { type Address, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
 import { loadPolicyFile } from "@quorate/service";
+import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
 import { ask, begin, type GuidedOptions } from "../guided.ts";
 import { keyAddress } from "../key-files.ts";
@@ -21,6 +22,7 @@ import { takeToken } from "./tokens.ts";
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
   readonly price?: string;
+  readonly maxBond?: string;
 };
 
 /** How long the agent may sign, seconds. */
@@ -38,12 +40,16 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const isNew = !hasProvider(home);
   const context = await begin(typed, options, isNew ? undefined : readProvider(home).provider, "provider");
   if (isNew) {
-    const { symbol } = await chooseToken(context, undefined);
+    const token = await chooseToken(context, undefined);
+    const { symbol } = token;
     const name = options.name ?? (await ask(context, "Name that customers see", "--name"));
     const price =
       options.price ??
       (await ask(context, `Your price for a job, in ${symbol}`, "--price", usualAmounts({ symbol }).price));
-    await makeProvider(context, { name, price, agentKey: "agent", healthPort: "0" });
+    const maxBond =
+      options.maxBond ??
+      (await ask(context, `Highest bond that you risk in a job, in ${symbol}`, "--max-bond", usualBond(token, price)));
+    await makeProvider(context, { name, price, maxBond, agentKey: "agent", healthPort: "0" });
   }
   if (options.healthPort !== undefined) {
     const known = readProvider(home);
@@ -69,6 +75,10 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const { most } = terms.bond;
   if (options.price !== undefined && token.parse(options.price, "--price") !== terms.prices.base)
     output.warn(`The price stays as it is. Change it in ${policyFile(home)}, then run this command again.`);
+  if (options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== most)
+    output.warn(
+      `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
+    );
   const words = await staleProfile(settings.profile, options.name, policy);
   if (words !== undefined) {
     requireProviderKey(context);
@@ -118,6 +128,12 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
       ? `It's running, and takes changed settings at its next start. To see how it does: ${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);
+}
+
+/** Customers ask for a bond of their highest price unless they say otherwise, so it has to lie well above the provider's own. */
+function usualBond(token: Token, price: string): string {
+  const asked = Number(formatUnits(token.parse(price, "--price"), token.decimals));
+  return String(Number(Math.max(2 * Number(usualAmounts(token).maxBond), 4 * asked).toPrecision(2)));
 }
 
 /** What keeps a provider from jobs that no money mends. */

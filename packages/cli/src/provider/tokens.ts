@@ -27,20 +27,20 @@ export function firstTerms(token: Token, typed: { readonly price?: string; reado
  *
  * @param context - Of the command.
  * @param policy - As it is.
- * @param options - `--token` and `--price`.
+ * @param options - `--token`, `--price` and `--max-bond`.
  * @returns The policy as it is now.
  */
 export async function takeToken(
   context: Context,
   policy: Policy,
-  options: { readonly token?: string; readonly price?: string },
+  options: { readonly token?: string; readonly price?: string; readonly maxBond?: string },
 ): Promise<Policy> {
   if (options.token === undefined) return policy;
   const token = await chooseToken(context, options.token);
   const key = token.address.toLowerCase() as Address;
   if (key in policy.tokens) return policy;
   const price = options.price ?? (await ask(context, `Your price for a job, in ${token.symbol}`, "--price"));
-  const entry = `"${token.address}": ${JSON.stringify(firstTerms(token, { price }))}`;
+  const entry = `"${token.address}": ${JSON.stringify(firstTerms(token, { ...options, price }))}`;
   const file = policyFile(context.home);
   const text = decodeText(readFileSync(file)).replace(/^[^/\n]*"tokens"\s*:\s*\{/m, `$&\n    ${entry},`);
   const changed = parsePolicy(text, file, (await loadAgent()).policySchema);

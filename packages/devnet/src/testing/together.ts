@@ -79,7 +79,12 @@ async function offered(
   const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: [String(argument)] } });
   const { jobId } = await requester.requestJob({ prepared, wishes });
   const offers: ReceivedOffer[] = [];
-  for await (const offer of requester.collectOffers(jobId, { timeoutMs: 60_000 }))
+  for await (const offer of requester.collectOffers(jobId, { timeoutMs: 180_000 }))
     if (offers.push(offer) === market.providers.length) break;
+  assert.equal(
+    offers.length,
+    market.providers.length,
+    market.providers.map((each) => readFileSync(each.process().logFile, "utf8").slice(-500)).join("\n"),
+  );
   return { jobId, offers };
 }
