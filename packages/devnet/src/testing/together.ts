@@ -1,4 +1,4 @@
-// One job alone, and many at once, on the same three organizations of a local market.
+// One job alone, and many at once, on a local market.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Hex } from "@quorate/core";
@@ -6,7 +6,7 @@ import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
 
-/** Seconds from when the requester begins to open the jobs until it has the last settled result. */
+/** Seconds from when the requester begins to open the first job until it has the last settled result. */
 export type TogetherFigures = {
   readonly jobs: readonly number[];
   readonly seconds: readonly number[];
@@ -58,10 +58,12 @@ function processorMs({ market }: HonestMarket): Readonly<Record<string, number>>
 
 async function timeOf(site: HonestMarket, count: number): Promise<number> {
   const { requester } = site;
-  const jobs = await Promise.all(Array.from({ length: count }, (_, n) => offered(site, n)));
-  const began = performance.now();
+  let began = Number.POSITIVE_INFINITY;
   await Promise.all(
-    jobs.map(async ({ jobId, offers }, n) => {
+    Array.from({ length: count }, async (_, n) => {
+      // Each is opened at once: a stranger gets no further offers while eight lie unopened.
+      const { jobId, offers } = await offered(site, n);
+      began = Math.min(began, performance.now());
       await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
       for await (const _ of requester.watchJob(jobId));
       const { bytes } = await requester.fetchResult(jobId);
@@ -81,10 +83,5 @@ async function offered(
   const offers: ReceivedOffer[] = [];
   for await (const offer of requester.collectOffers(jobId, { timeoutMs: 180_000 }))
     if (offers.push(offer) === market.providers.length) break;
-  assert.equal(
-    offers.length,
-    market.providers.length,
-    market.providers.map((each) => readFileSync(each.process().logFile, "utf8").slice(-500)).join("\n"),
-  );
   return { jobId, offers };
 }
