@@ -9,6 +9,7 @@ import {
   JobStatus,
   type Logger,
   type MarketDomain,
+  Pulse,
   pause,
   type Request,
   type Requirements,
@@ -173,6 +174,8 @@ class ProviderAgent implements Agent {
   /** Jobs that another copy of the folder offered for or voted in, and when they were last open. */
   readonly #foreign: Map<Hex, number> = new Map();
   readonly #income: Record<Address, bigint> = {};
+  /** A job that is opened leaves room for the next offer. */
+  readonly #opened = new Pulse();
   readonly #seats = { taken: 0, declined: 0 };
   /** Local time at which a request was last worth a look, milliseconds since the epoch. */
   #stirredAt = 0;
@@ -203,7 +206,10 @@ class ProviderAgent implements Agent {
       isKnown: (jobId) => this.#isDone(jobId),
       endingOffers: () => this.#endingOffers(),
       now: () => this.#state.horizons?.head.timestamp ?? 0,
-      tick: (signal) => pause(RECONSIDER_MS, signal),
+      tick: async (signal) => {
+        await this.#opened.wait(signal, RECONSIDER_MS);
+        signal.throwIfAborted();
+      },
       logger,
     });
   }
@@ -457,6 +463,8 @@ class ProviderAgent implements Agent {
           });
         this.#dispatch({ type: "journaled", entry });
       }
+      if (entries.some((entry) => entry.kind === "chain-fact" && entry.fact.event.eventName === "JobOpened"))
+        this.#opened.fire();
       for (const request of announced) this.#desk.seeAnnounced(request);
       // While the chain is being read up, its newest block is yet unknown: nothing is decided by old time.
       if (!batch.caughtUp) return;

@@ -37,6 +37,11 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   if (csv !== undefined) writeWhole(csv, `\ufeff${writeForSpreadsheets([columns, ...rows])}`, SHARED);
   output.result({ weeks, ...(csv === undefined ? {} : { file: csv }) }, [
     ...(rows.length === 0 ? ["Nothing earned and nothing paid yet."] : aligned([columns, ...rows])),
+    ...(weeks.some(({ tokens }) => tokens.some(({ settlementFees }) => settlementFees > 0n))
+      ? [
+          `Settlement fees are income, and go to the agent's own balance. To collect them, stop it and run: quorate account withdraw all --account ${agentKey} --to ${provider}`,
+        ]
+      : []),
     ...(csv === undefined ? [] : [`Written to ${csv}.`]),
   ]);
 }

@@ -9,7 +9,7 @@ import { keyAddress } from "../key-files.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, levelOf, supply } from "../supply.ts";
-import { chooseToken, readToken, type Token, usualAmounts } from "../token.ts";
+import { chooseToken, makeToken, readToken, type Token, usualAmounts } from "../token.ts";
 import { parseWhole } from "../units.ts";
 import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
@@ -73,9 +73,9 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const token = await readToken(context, tokens.includes(usual) ? usual : (tokens[0] as Address));
   const terms = policy.tokens[token.address.toLowerCase() as Address] as Policy["tokens"][Address];
   const { most } = terms.bond;
-  if (options.price !== undefined && token.parse(options.price, "--price") !== terms.prices.base)
+  if (!isNew && options.price !== undefined && token.parse(options.price, "--price") !== terms.prices.base)
     output.warn(`The price stays as it is. Change it in ${policyFile(home)}, then run this command again.`);
-  if (options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== most)
+  if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== most)
     output.warn(
       `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
     );
@@ -131,9 +131,9 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
 }
 
 /** Customers ask for a bond of their highest price unless they say otherwise, so it has to lie well above the provider's own. */
-function usualBond(token: Token, price: string): string {
-  const asked = Number(formatUnits(token.parse(price, "--price"), token.decimals));
-  return String(Number(Math.max(2 * Number(usualAmounts(token).maxBond), 4 * asked).toPrecision(2)));
+function usualBond({ address, symbol, decimals }: Token, price: string): string {
+  const asked = Number(formatUnits(makeToken(address, symbol, decimals).parse(price, "--price"), decimals));
+  return String(Number(Math.max(2 * Number(usualAmounts({ symbol }).maxBond), 4 * asked).toPrecision(2)));
 }
 
 /** What keeps a provider from jobs that no money mends. */

@@ -127,9 +127,9 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
     `Bonds     ${token.format(account.locked)} locked, ${token.format(account.free)} free${reserve > 0n ? `, of which ${token.format(reserve)} are kept in reserve` : ""}`,
     `Gas       ${money(agentEther)} of agent ${agent}${gasForDay === undefined ? "" : `. A day takes about ${money(gasForDay)} at today's fees${agentEther < gasForDay ? ": quorate provider setup sends it more" : ""}`}`,
     left > 0
-      ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} per place, for another ${formatDuration(left)}`
+      ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for another ${formatDuration(left)}`
       : "Limits    the agent is not authorized: quorate provider setup",
-    `Standing  ${standing.aligned} aligned, ${standing.faults} faults, ${standing.late} late${standing.onProbation ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 alignments` : ""}`,
+    `Standing  ${standing.aligned} matching answers, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
   ];
 }
 
