@@ -1,4 +1,4 @@
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError } from "@quorate/core";
 import { depositTokens } from "@quorate/sdk";
 import type { Context, SigningClient } from "./context.ts";
 import { type Payment, payOnce } from "./pay-once.ts";
@@ -37,5 +37,9 @@ export function payIn(
     client,
     ["deposit", token.address, account, String(amount)],
     async (hooks) => (await depositTokens(client, { token: token.address, amount, account, ...hooks })).hash,
-  );
+  ).catch((error: unknown) => {
+    // A script that tries again later would find the same wallet.
+    if (!isQuorateError(error, "TOKEN_BALANCE_TOO_LOW")) throw error;
+    throw new FatalError(error.code, error.message, { details: error.details ?? {} });
+  });
 }

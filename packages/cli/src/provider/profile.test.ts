@@ -21,6 +21,8 @@ test("a profile is signed anew for another name or price, and when half of its t
   assert.deepEqual(await staleProfile(kept, "Dill Farm", policyOf(6)), { ...words, name: "Dill Farm" });
   assert.deepEqual(await staleProfile(kept, undefined, policyOf(7)), words);
   assert.equal(await staleProfile(undefined, "Fennel Farm", policyOf(6)), undefined);
+  const earlier = { ...kept, body: { ...kept.body, engines: kept.body.engines.slice(1) } };
+  assert.deepEqual(await staleProfile(earlier, undefined, policyOf(6)), words, "an upgrade brought another engine");
   t.mock.timers.enable({ apis: ["Date"], now: Date.now() + 91 * 86_400_000 });
   assert.deepEqual(await staleProfile(kept, undefined, policyOf(6)), words);
 });

@@ -36,7 +36,7 @@ export async function signedProfile(
 }
 
 /**
- * What a profile has to say when it is signed anew: it is for another name or other prices, or half of its time is over.
+ * What a profile has to say when it is signed anew: it is for another name, other prices or the engines of an earlier version, or half of its time is over.
  *
  * @param kept - As `provider.json` has it; a provider without one shows none on purpose.
  * @param name - That was asked for, if any.
@@ -56,6 +56,7 @@ export async function staleProfile(
   const isRight =
     (name === undefined || name === body.name) &&
     pricesOf(policy).every(({ token, from }) => shown.get(token.toLowerCase()) === from) &&
+    engines.every((own) => body.engines?.some((each) => each.name === own.name && each.version === own.version)) &&
     expiry - Date.now() / 1_000 > PROFILE_S / 2;
   return isRight ? undefined : { name: name ?? body.name, url: body.url };
 }
