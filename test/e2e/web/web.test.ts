@@ -114,7 +114,10 @@ describe("every page, in light and dark, on a phone and on a desk, is accessible
       const { page, open } = eyes.visitor;
       await open(fragment);
       // Code of the page and of its charts comes when it is needed, and says so meanwhile.
-      await page.getByText(/^Loading/).waitFor({ state: "detached" });
+      await page
+        .getByText(/^Loading/)
+        .first()
+        .waitFor({ state: "detached" });
       await assertPlain(page, picture.name);
       await lookAtPage(page, picture.name, { folder, isThorough: isFull });
     });

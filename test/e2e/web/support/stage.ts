@@ -182,6 +182,8 @@ export async function setStage(): Promise<Stage> {
     const complaints: string[] = [];
     visitors = [...visitors, { context, complaints, stays: options.stays ?? false }];
     const complain = (text: string): void => {
+      // Chromium says this by the clock, whenever a busy machine starts the app late.
+      if (text.includes("preloaded using link preload but not used within a few seconds")) return;
       if (options.expectsConsole?.test(text) !== true) complaints.push(text);
     };
     context.on("console", (message) => {
