@@ -11,7 +11,7 @@ import { relayHoldings } from "@quorate/relay";
 import { loadKeystore } from "@quorate/service";
 import { dumpSqlite } from "@quorate/testkit";
 import { startBucket } from "./bucket.ts";
-import { newDatabase, newFolder } from "./servers.ts";
+import { newDatabase, newFolder, sql } from "./servers.ts";
 
 const released = newFolder();
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
@@ -37,9 +37,19 @@ describe("folders of the first release", () => {
       // All has to come from there.
       assert.deepEqual(blocksOf(holdings.folder), []);
       for (const file of holdings.files) rmSync(join(holdings.folder, file));
-      assert.equal((await moveToSqlite(holdings))?.rows, moved?.rows);
+      assert.deepEqual(await moveToSqlite(holdings), moved);
       assert.deepEqual(contents(holdings), before);
     });
+
+  it("come back without a block only by force, and with all the others", async () => {
+    const [url, holdings] = [await newDatabase(), relayHoldings(newFolder(join(released, "relay")))];
+    const count = blocksOf(holdings.folder).length;
+    await moveToPostgres(holdings, { url, name: "relay" });
+    await sql(url, "DELETE FROM quorate.block WHERE name = (SELECT min(name) FROM quorate.block)");
+    await assert.rejects(moveToSqlite(holdings), { code: "BLOCKS_MISSING" });
+    assert.equal((await moveToSqlite(holdings, { force: true }))?.blobs, count - 1);
+    assert.equal(blocksOf(holdings.folder).length, count - 1);
+  });
 
   it("are upgraded in PostgreSQL as they are in SQLite, with the key that they had", async () => {
     const account = await loadKeystore(join(released, "domain-key.json"), "a long office passphrase 1");

@@ -177,6 +177,7 @@ describe("data in PostgreSQL", () => {
     await assert.rejects(moveToSqlite(holdings(first)), { code: "DATABASE_BEHIND" });
     await moveToSqlite(holdings(first), { force: true });
     assert.deepEqual(inFolder(first, notes), ["old", "a vote"]);
+    assert.deepEqual(await sql(url, "SELECT FROM quorate.store"), []);
   });
 });
 
@@ -185,11 +186,11 @@ describe("a move", () => {
     const { url, first, second } = await machines();
     assert.equal(statSync(join(first, "database.json")).mode & 0o077, 0);
     inFolder(second, (db) => note(db, "new"));
-    assert.deepEqual(await moveToSqlite(holdings(first)), { rows: 2, blobs: 0 });
+    assert.deepEqual(await moveToSqlite(holdings(first)), { rows: 2, blobs: 0, lostBlobs: 0 });
     assert.deepEqual(inFolder(first, notes), ["old", "new"]);
     assert.deepEqual(await sql(url, "SELECT FROM quorate.row"), []);
     assert.throws(() => openFolder(second), { code: "STATE_MOVED" });
-    await assert.rejects(moveToSqlite(holdings(second)), { code: "STATE_MOVED" });
+    await assert.rejects(moveToSqlite(holdings(second), { force: true }), { code: "STATE_MOVED" });
     rmSync(join(second, "database.json"));
     assert.throws(() => inFolder(second, notes), { code: "STATE_IS_A_COPY" });
   });

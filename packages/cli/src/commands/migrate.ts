@@ -31,7 +31,7 @@ export function migrateCommand(command: Command): void {
       "S3 bucket for a relay's blocks, with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION",
     )
     .option("--name <name>", "keeps it apart from other data in the same database")
-    .option("--force", "with --to sqlite: PostgreSQL is lost, so go on with this machine's copy")
+    .option("--force", "with --to sqlite: if PostgreSQL or the bucket has lost data, go on with this machine's copy")
     .action(action(migrate));
 }
 
@@ -65,6 +65,8 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
         ));
     const what = `${counts?.rows} rows${holdings.blobs === undefined ? "" : ` and ${counts?.blobs} blocks`}`;
     output.step(counts === undefined ? `the ${server}'s data was there already` : `moved ${what} of the ${server}`);
+    if (counts?.lostBlobs)
+      output.warn(`${counts.lostBlobs} blocks weren't found. Whoever needs one has to upload it again.`);
     moved.push({ server, folder: holdings.folder, ...counts });
   }
   output.result({ to: url === undefined ? "sqlite" : databaseName(url), moved }, [

@@ -23,6 +23,8 @@ export type Link = {
   readonly failoverSeconds: number;
   /** Where blocks are kept; in PostgreSQL when absent. */
   readonly bucket?: Bucket | undefined;
+  /** Blocks that had a record and no bytes before the move already. */
+  readonly lostBlocks?: number | undefined;
   /** A move that has begun and not ended: `there`, or the id of a move back. */
   readonly moving?: string | undefined;
 };
@@ -34,6 +36,7 @@ const linkSchema: z.ZodType<Link> = z.strictObject({
   bucket: z
     .strictObject({ url: z.url(), region: z.string(), accessKeyId: z.string(), secretAccessKey: z.string() })
     .optional(),
+  lostBlocks: z.int().min(0).optional(),
   moving: z.union([z.literal("there"), z.uuid()]).optional(),
 });
 

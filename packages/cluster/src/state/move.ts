@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
-import { FatalError } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import { inTransaction, openDatabase, replaceSecretFile, StateDatabase } from "@quorate/service";
 import { databaseName, docsPath } from "../url.ts";
 import { type Blobs, inBucket, openBlobs } from "./blobs.ts";
@@ -32,8 +32,19 @@ export type Destination = {
   readonly bucket?: Bucket | undefined;
 };
 
-/** What a move came to; undefined stands for data that was there already. */
-export type Moved = { readonly rows: number; readonly blobs: number };
+/** What a move came to. */
+export type Moved = {
+  readonly rows: number;
+  readonly blobs: number;
+  /** Blobs that have a record and couldn't be found. */
+  readonly lostBlobs: number;
+};
+
+/** How to move back. */
+type WayBack = { readonly force?: boolean | undefined; readonly signal?: AbortSignal | undefined };
+
+/** What `force` gets past. */
+const LOSSES = /^(DATABASE|BUCKET)_/;
 
 /** Blobs that travel at the same time. */
 const AT_ONCE = 4;
@@ -44,6 +55,7 @@ const AT_ONCE = 4;
  * @param holdings Of a service that doesn't run.
  * @param destination Database, name, bucket.
  * @param signal Stops it half-way.
+ * @returns Undefined when it was there already.
  * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`, `BUCKET_REFUSED`, `MOVE_CONFLICT`, `MOVE_DIFFERS`.
  */
 export async function moveToPostgres(
@@ -83,9 +95,10 @@ export async function moveToPostgres(
       const names = blobs?.names(databases[0] as DatabaseSync) ?? [];
       const copied = blobs ? await withBlobs(link, (remote) => copyBlobs(names, blobs.local, remote, signal)) : 0;
       signal?.throwIfAborted();
-      await writeLink(folder, link);
+      const lostBlobs = names.length - copied;
+      await writeLink(folder, { ...link, lostBlocks: lostBlobs || undefined });
       for (const blob of names) await blobs?.local.remove(blob);
-      return { rows, blobs: copied };
+      return { rows, blobs: copied, lostBlobs };
     }),
   );
 }
@@ -94,42 +107,56 @@ export async function moveToPostgres(
  * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then on.
  *
  * @param holdings Of a service that runs on no machine.
- * @param options With `force` PostgreSQL isn't asked: the working copy counts, however old it is. `signal` stops it half-way.
- * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`, `STATE_MOVED`.
+ * @param options With `force`, the working copy counts where PostgreSQL is gone or behind, and blobs may be lost. `signal` stops it half-way.
+ * @returns Undefined when it was there already.
+ * @throws `ALREADY_RUNNING`, `STATE_MOVED`; without `force` also `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`, `BLOCKS_MISSING`.
  */
-export async function moveToSqlite(
-  holdings: Holdings,
-  { force = false, signal }: { readonly force?: boolean | undefined; readonly signal?: AbortSignal } = {},
-): Promise<Moved | undefined> {
+export async function moveToSqlite(holdings: Holdings, options: WayBack = {}): Promise<Moved | undefined> {
   const { folder, blobs } = holdings;
   const link = readLink(folder);
-  if (link === undefined && !force) return undefined;
-  if (link !== undefined && !force) await withMember(link, (member) => takeBack(holdings, link, member, signal));
+  if (link === undefined && options.force !== true) return undefined;
+  const bear = (error: unknown): false => bearLoss(error, options);
+  const isTaken =
+    link && (await withMember(link, (member) => takeBack(holdings, link, member, options)).then(() => true, bear));
   return await withFiles(holdings, async (databases) => {
     const names = blobs?.names(databases[0] as DatabaseSync) ?? [];
-    if (link?.bucket !== undefined && blobs !== undefined) {
-      const bucket = inBucket(link.bucket, link.id);
-      if (force) await copyBlobs(names, bucket, blobs.local, signal);
-      else for (const name of names) await bucket.remove(name);
-    }
+    const bucket = link?.bucket && inBucket(link.bucket, link.id);
+    if (bucket && blobs && !isTaken) await copyBlobs(names, bucket, blobs.local, options.signal).catch(bear);
+    const arrived: string[] = [];
+    for (const name of names) if ((await blobs?.local.get(name)) !== undefined) arrived.push(name);
+    if (isTaken) for (const name of arrived) await bucket?.remove(name).catch(bear);
     let rows = 0;
     for (const tables of databases.map((db) => new Tables(db))) {
       tables.setPosition(undefined);
       for (const _ of tables.rows()) rows += 1;
     }
     await rm(linkFile(folder), { force: true });
-    return { rows, blobs: force && link?.bucket === undefined ? 0 : names.length };
+    return { rows, blobs: arrived.length, lostBlobs: names.length - arrived.length };
   });
 }
 
+function bearLoss(error: unknown, { force }: WayBack): false {
+  if (force === true && isQuorateError(error) && LOSSES.test(error.code)) return false;
+  throw error;
+}
+
+async function fetchBlobs(holdings: Holdings, link: Link, { force, signal }: WayBack): Promise<void> {
+  const { blobs, folder } = holdings;
+  if (blobs === undefined) return;
+  const names = await withFiles(holdings, async ([db]) => blobs.names(db as DatabaseSync));
+  const lost = names.length - (await withBlobs(link, (remote) => copyBlobs(names, remote, blobs.local, signal)));
+  if (lost <= (link.lostBlocks ?? 0) || force === true) return;
+  throw new FatalError(
+    "BLOCKS_MISSING",
+    `${lost} of ${names.length} blocks aren't in ${link.bucket?.url ?? "PostgreSQL"}. Nothing was deleted. Check ${linkFile(folder)} and run this again, or add --force to go on without them.`,
+    { docsPath },
+  );
+}
+
 /** Afterwards the folder has everything, and PostgreSQL only a note of who took it. */
-async function takeBack(
-  holdings: Holdings,
-  link: Link,
-  member: Member,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const { folder, files, blobs } = holdings;
+async function takeBack(holdings: Holdings, link: Link, member: Member, options: WayBack): Promise<void> {
+  const { folder, files } = holdings;
+  const { signal } = options;
   // Of a move that never arrived, the folder still has all.
   const hasArrived = link.moving !== "there";
   const move = hasArrived ? (link.moving ?? crypto.randomUUID()) : link.id;
@@ -137,12 +164,15 @@ async function takeBack(
   if (found === undefined ? !hasArrived : found.takenBy === move) return;
   if (!member.tryLead()) throw member.busy();
   if (hasArrived) {
-    for (const file of files) WorkingCopy.open(join(folder, file), () => member.store(file)).close();
-    await writeLink(folder, { ...link, moving: move });
-    if (blobs !== undefined) {
-      const names = await withFiles(holdings, async ([db]) => blobs.names(db as DatabaseSync));
-      await withBlobs(link, (remote) => copyBlobs(names, remote, blobs.local, signal));
+    for (const file of files) {
+      try {
+        WorkingCopy.open(join(folder, file), () => member.store(file)).close();
+      } catch (error) {
+        bearLoss(error, options);
+      }
     }
+    await writeLink(folder, { ...link, moving: move });
+    await fetchBlobs(holdings, link, options).catch((error: unknown) => bearLoss(error, options));
   }
   signal?.throwIfAborted();
   const { session } = member;
