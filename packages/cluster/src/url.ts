@@ -21,8 +21,13 @@ export function databaseName(url: string): string {
   return `${host}${pathname}`;
 }
 
-/** What waiting doesn't cure, by PostgreSQL's codes: a wrong user or password, no such database, no permission. */
-const REFUSED = /^(28|3D|42501)/;
+/** What waiting doesn't cure, by PostgreSQL's code or the client's words, and what does. */
+const REFUSALS: readonly (readonly [RegExp, string])[] = [
+  [/^28|SASL/, "Check the user and the password."],
+  [/^3D/, "Check its name, or make it with createdb."],
+  [/^42501/, "The user has to own the database."],
+  [/not support SSL|certificate/, "Check sslmode and sslrootcert in the URL, and the server's certificate."],
+];
 
 /**
  * What went wrong with a database, for people.
@@ -33,15 +38,12 @@ const REFUSED = /^(28|3D|42501)/;
 export function databaseError(url: string, cause: unknown): QuorateError {
   const { code = "", message } = cause as { readonly code?: string; readonly message?: string };
   const [name, why] = [databaseName(url), /^SASL/.test(message ?? "") ? "it wants a password" : message || code];
-  if (REFUSED.test(code) || /^SASL/.test(message ?? ""))
-    return new FatalError(
-      "DATABASE_REFUSED",
-      `PostgreSQL at ${name} refused: ${why}. Check the user and the password, and that the user owns the database.`,
-      { docsPath },
-    );
-  return new RetryableError(
-    "DATABASE_UNREACHABLE",
-    `Can't use PostgreSQL at ${name}: ${why}. Check that it's running and that this machine can reach it.`,
-    { docsPath },
-  );
+  const [, advice] = REFUSALS.find(([sign]) => sign.test(`${code} ${message}`)) ?? [];
+  if (advice !== undefined)
+    return new FatalError("DATABASE_REFUSED", `PostgreSQL at ${name} refused: ${why}. ${advice}`, { docsPath });
+  const hint =
+    code === "57P01"
+      ? "It was stopped, or another machine has taken over."
+      : "Check that it's running and that this machine can reach it.";
+  return new RetryableError("DATABASE_UNREACHABLE", `Can't use PostgreSQL at ${name}: ${why}. ${hint}`, { docsPath });
 }

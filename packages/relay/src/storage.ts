@@ -19,6 +19,8 @@ import { migrations } from "./schema.ts";
 /** Database and blocks of a relay. */
 export type Storage = SharedDatabase & Pick<SharedBlobs, "exclusively"> & { readonly bytes: BlockBytes };
 
+/** Pause between looks at whether the blocks can be reached, milliseconds. */
+const PROBE_MS = 10_000;
 const FILE = "relay.sqlite";
 const blocksOf = (dataDir: string): string => join(dataDir, "blocks");
 export const reserveOf = (dataDir: string): string => join(dataDir, "reserve");
@@ -60,11 +62,26 @@ async function inPostgres(dataDir: string, link: Link, logger: Logger): Promise<
     await shared.close();
     throw error;
   });
+  let hasBlobs = true;
+  const probe = async (): Promise<void> => {
+    const problem = await blobs.get("trial").then(
+      () => undefined,
+      (error: Error) => error.message,
+    );
+    if (problem !== undefined && hasBlobs) logger.error("blocks_unreachable", { reason: problem });
+    hasBlobs = problem === undefined;
+  };
+  await probe();
+  const probing = setInterval(probe, PROBE_MS);
   return {
     ...shared,
+    isConnected: () => shared.isConnected() && hasBlobs,
     bytes: { ...blobs, stream: (cid) => blobs.get(cid).then((bytes) => bytes && Readable.from([bytes])) },
     exclusively: (cid, task) => blobs.exclusively(cid, () => shared.refresh().then(task)),
-    close: () => blobs.close().finally(shared.close),
+    close() {
+      clearInterval(probing);
+      return blobs.close().finally(shared.close);
+    },
   };
 }
 

@@ -107,7 +107,10 @@ describe("data in PostgreSQL", () => {
   it("reaches a machine that was away for longer than changes are kept, deletions too", async () => {
     const { url, first, second } = await machines();
     inFolder(first, (db) => db.exec("DELETE FROM note"));
-    await sql(url, "UPDATE quorate.store SET version = 9999, stamp = gen_random_uuid()");
+    await sql(
+      url,
+      "UPDATE quorate.store SET version = 9999; UPDATE quorate.writer SET version = 9999 WHERE version = 2",
+    );
     inFolder(first, (db) => db.exec(`INSERT INTO "order" VALUES (x'01', 1, 1)`));
     assert.deepEqual(await sql(url, "SELECT tbl FROM quorate.row"), [{ tbl: "order" }]);
     assert.deepEqual(inFolder(second, notes), []);
@@ -124,6 +127,7 @@ describe("data in PostgreSQL", () => {
       try {
         const db = folder.open(file);
         assert.throws(() => openFolder(second), { code: "ALREADY_RUNNING" });
+        await assert.rejects(moveToSqlite(holdings(second), { force: true }), { code: "ALREADY_RUNNING" });
         await depose(url);
         assert.throws(() => note(db, "late"), { code: "DATABASE_UNREACHABLE" });
         assert.deepEqual(notes(db), ["old"]);
@@ -167,13 +171,16 @@ describe("data in PostgreSQL", () => {
   });
 
   it("isn't believed when it's older than a machine's copy, which can go on alone", async () => {
-    const { url, first } = await machines();
+    const { url, first, second } = await machines();
     inFolder(first, (db) => note(db, "a vote"));
     await sql(
       url,
-      "UPDATE quorate.store SET (version, stamp) = (SELECT version, stamp FROM quorate.commit WHERE version = 1)",
+      `DELETE FROM quorate.writer WHERE version > 1; DELETE FROM quorate.row WHERE version > 1;
+      UPDATE quorate.store SET (version, stamp) = (SELECT version, stamp FROM quorate.writer)`,
     );
-    assert.throws(() => inFolder(first, notes), { code: "DATABASE_BEHIND" });
+    // A copy that is as old knows no better, and gets further than the first ever was.
+    inFolder(second, (db) => ["a", "b", "c"].map((text) => note(db, text)));
+    for (const folder of [first, second]) assert.throws(() => inFolder(folder, notes), { code: "DATABASE_BEHIND" });
     await assert.rejects(moveToSqlite(holdings(first)), { code: "DATABASE_BEHIND" });
     await moveToSqlite(holdings(first), { force: true });
     assert.deepEqual(inFolder(first, notes), ["old", "a vote"]);

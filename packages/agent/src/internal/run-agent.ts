@@ -163,7 +163,12 @@ async function lead(
         clock,
       },
       inner,
-    );
+    ).catch((error: unknown) => {
+      if (!folder.isShared) throw error;
+      // Whoever takes over has jobs under way, and nobody else to do them.
+      logger.error("health_not_served", { error });
+      return {};
+    });
     const { profile } = config;
     const presence =
       profile === undefined

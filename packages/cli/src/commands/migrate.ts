@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Bucket, Holdings, Moved } from "@quorate/cluster";
 import { FatalError } from "@quorate/core";
+import { lockState } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
@@ -52,6 +53,9 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       "--blocks is for a relay, and there's none here. Name its folder with --data.",
     );
   const bucket = blocks === undefined ? undefined : bucketOf(blocks);
+  // Nothing moves while any of them runs here.
+  for (const { folder, files } of servers)
+    if (existsSync(folder)) for (const file of files) lockState(join(folder, file)).close();
   const place = url === undefined ? "SQLite" : `PostgreSQL at ${databaseName(url)}`;
   const moved: (Partial<Moved> & Pick<Server, "server" | "folder">)[] = [];
   for (const { server, ...holdings } of servers) {
@@ -64,7 +68,11 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
           signal,
         ));
     const what = `${counts?.rows} rows${holdings.blobs === undefined ? "" : ` and ${counts?.blobs} blocks`}`;
-    output.step(counts === undefined ? `the ${server}'s data was there already` : `moved ${what} of the ${server}`);
+    output.step(
+      counts === undefined
+        ? `the ${server}'s data was there already`
+        : `moved the ${server}'s data: ${counts.rows === 0 ? "it's new, so there's nothing in it yet" : what}`,
+    );
     if (counts?.lostBlobs)
       output.warn(`${counts.lostBlobs} blocks weren't found. Whoever needs one has to upload it again.`);
     moved.push({ server, folder: holdings.folder, ...counts });
@@ -72,7 +80,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
   output.result({ to: url === undefined ? "sqlite" : databaseName(url), moved }, [
     `Your data is in ${place}. Start your servers as usual.`,
     url === undefined
-      ? "Delete the copies of this folder on other machines."
+      ? `Run ${servers.map(({ server }) => `the ${server}`).join(" and ")} on this machine only.`
       : "To add a machine, first copy this folder there with quorate backup and quorate restore.",
   ]);
 }

@@ -7,7 +7,7 @@ import { withGuide } from "../guided.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { payIn } from "../pay-in.ts";
 import { sayResumed } from "../pay-once.ts";
-import { dataFolder, loadAgent } from "../provider/agent-config.ts";
+import { dataFolder, loadAgent, warnOfOldCopy } from "../provider/agent-config.ts";
 import { agentCommand, requireProviderKey } from "../provider/agents.ts";
 import { earnings } from "../provider/earnings.ts";
 import { init } from "../provider/init.ts";
@@ -93,6 +93,7 @@ export function providerCommand(command: Command): void {
       action(async (context, job: string) => {
         const { home, output } = context;
         const { provider } = readProvider(home);
+        await warnOfOldCopy(context);
         const { listKnownJobs, readExplanation } = await loadAgent();
         const data = dataFolder(home);
         const known = existsSync(join(data, "agent.db")) ? listKnownJobs(data, MANY).map(({ jobId }) => jobId) : [];

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Address } from "@quorate/core";
 import type { Context } from "../context.ts";
-import { policyFile, providerFolder, readProvider } from "../provider-files.ts";
+import { policyFile, providerFolder, readProvider, readRunning } from "../provider-files.ts";
 import { readWorkers } from "../workers-file.ts";
 
 /** Loaded when needed: a requester never runs an agent. */
@@ -12,6 +12,15 @@ export function loadAgent(): Promise<typeof import("@quorate/agent")> {
 /** Where the agent keeps its journal. */
 export function dataFolder(home: string): string {
   return join(providerFolder(home), "data");
+}
+
+/** Says so where the journal on this machine may lack what another agent did. */
+export async function warnOfOldCopy({ home, output }: Context): Promise<void> {
+  const { readLink } = await import("@quorate/cluster");
+  if (readLink(dataFolder(home)) !== undefined && readRunning(home) === undefined)
+    output.warn(
+      "This shows the jobs from when the agent last ran here. For the latest, ask on a machine where it's running.",
+    );
 }
 
 /** The settings of the agent: of the network, and what `init` wrote. */

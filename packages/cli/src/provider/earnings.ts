@@ -4,10 +4,10 @@ import { writeForSpreadsheets } from "@quorate/tables";
 import { formatEther, formatUnits } from "viem";
 import type { Context } from "../context.ts";
 import { keyAddress } from "../key-files.ts";
-import { readProvider, readRunning } from "../provider-files.ts";
+import { readProvider } from "../provider-files.ts";
 import { readToken, type Token } from "../token.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
-import { dataFolder, loadAgent } from "./agent-config.ts";
+import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { answerOf } from "./status.ts";
 
 const columns = ["week", "token", "jobs", "paid", "settlement fees", "bonds lost", "bonds on hold", "gas"] as const;
@@ -18,11 +18,7 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   const { readEarnings } = await loadAgent();
   const { provider, agentKey } = readProvider(home);
   const { chainId } = context.network().network;
-  const { readLink } = await import("@quorate/cluster");
-  if (readLink(dataFolder(home)) !== undefined && readRunning(home) === undefined)
-    output.warn(
-      "This agent is stopped, so PostgreSQL may have newer figures. Start it, or ask on the machine that leads.",
-    );
+  await warnOfOldCopy(context);
   const weeks = readEarnings(dataFolder(home), { provider, agent: keyAddress(home, agentKey) });
   const addresses = new Set(weeks.flatMap(({ tokens }) => tokens.map(({ token }) => token)));
   const known = new Map<Address, Token | undefined>();

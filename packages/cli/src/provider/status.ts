@@ -11,7 +11,7 @@ import { readHealth } from "../read-health.ts";
 import { chooseToken } from "../token.ts";
 import { formatDuration } from "../units.ts";
 import { readWorkers } from "../workers-file.ts";
-import { dataFolder, loadAgent } from "./agent-config.ts";
+import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 
 /** Longest wait for a node before what this machine knows is shown without it. */
 const PATIENCE_MS = 10_000;
@@ -40,6 +40,7 @@ export async function status(context: Context, options: { token?: string }): Pro
     running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
     loadAgent(),
   ]);
+  await warnOfOldCopy(context);
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
   const { waiting, gasOfDay } = hasJournal ? readOutlook(dataFolder(home)) : { waiting: [], gasOfDay: 0n };

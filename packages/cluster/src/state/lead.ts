@@ -9,6 +9,8 @@ import { WorkingCopy } from "./working-copy.ts";
 
 /** The databases of a folder, wherever their data is kept. */
 export type StateFolder = {
+  /** Whether other processes may take over. */
+  readonly isShared: boolean;
   /** Opens a file of the folder, as `openDatabase` does. */
   open(file: string, options?: OpenDatabaseOptions): StateDatabase;
   /** Closes what was opened, and lets another process lead. */
@@ -23,6 +25,7 @@ export const RECONNECT_MS = 2_000;
 function folderOf(path: string, member?: Member): StateFolder {
   const opened: StateDatabase[] = [];
   return {
+    isShared: member !== undefined,
     open(file, options) {
       const db =
         member === undefined
@@ -49,7 +52,8 @@ export function openFolder(path: string): StateFolder {
   if (link === undefined) return folderOf(path);
   const member = new Member(link);
   try {
-    if (!member.tryLead()) throw member.busy();
+    if (!member.tryLead())
+      throw member.busy("Run the command on the machine that leads, or stop the servers on all machines.");
     return folderOf(path, member);
   } catch (error) {
     member.session.close();

@@ -2,12 +2,12 @@ import { FatalError } from "@quorate/core";
 import { databaseName, docsPath } from "../url.ts";
 import type { Link } from "./link.ts";
 import { Session } from "./session.ts";
-import type { Store } from "./store.ts";
+import { behind, type Store } from "./store.ts";
 
 /** First half of the advisory locks of folders: "Quor". */
 const LOCKS = 0x51756f72;
 
-type Folder = { readonly lock: number; readonly takenBy: string | null };
+type Folder = { readonly lock: number; readonly takenBy: string | null; readonly isBehind: boolean };
 
 /**
  * One process among those that share a folder's data. It leads while its session holds an advisory lock. It writes through that same
@@ -17,7 +17,7 @@ export class Member {
   readonly session: Session;
   readonly #link: Link;
   readonly #stores = new Map<string, number>();
-  #leader: string | undefined;
+  #leads = false;
 
   constructor(link: Link, onNotified?: () => void) {
     this.#link = link;
@@ -27,16 +27,17 @@ export class Member {
   /** The folder as the database knows it, if it does. */
   find(): Folder | undefined {
     if (this.session.query("SELECT WHERE to_regclass('quorate.folder') IS NOT NULL").length === 0) return undefined;
-    return this.session.query<Folder>('SELECT lock, taken_by AS "takenBy" FROM quorate.folder WHERE id = $1', [
-      this.#link.id,
-    ])[0];
+    return this.session.query<Folder>(
+      'SELECT lock, taken_by AS "takenBy", is_behind AS "isBehind" FROM quorate.folder WHERE id = $1',
+      [this.#link.id],
+    )[0];
   }
 
   /** Takes the lead unless somebody who is alive has it. */
-  tryLead(): boolean {
-    if (!this.#tryLock("pg_try_advisory_lock")) return false;
-    this.#leader = crypto.randomUUID();
-    this.session.query("UPDATE quorate.store SET leader = $1 WHERE folder = $2", [this.#leader, this.#link.id]);
+  tryLead({ evenIfBehind = false }: { readonly evenIfBehind?: boolean | undefined } = {}): boolean {
+    if (!this.#tryLock("pg_try_advisory_lock", evenIfBehind)) return false;
+    this.#leads = true;
+    this.session.query("UPDATE quorate.store SET leader = $1 WHERE folder = $2", [this.session.id, this.#link.id]);
     return true;
   }
 
@@ -57,27 +58,28 @@ export class Member {
 
   store(file: string): Store {
     if (!this.#stores.has(file) && !this.files().includes(file)) throw this.#missing();
-    return { session: this.session, id: this.#stores.get(file) as number, leader: this.#leader };
+    return { session: this.session, id: this.#stores.get(file) as number, leads: this.#leads };
   }
 
   /** For whoever didn't get the lock. */
-  busy(): FatalError {
+  busy(advice = "Stop the servers on all machines first."): FatalError {
     return new FatalError(
       "ALREADY_RUNNING",
-      `Another process uses this data in PostgreSQL at ${databaseName(this.#link.url)}. Run the command on the machine that leads, or stop all machines first.`,
+      `Another process uses this data in PostgreSQL at ${databaseName(this.#link.url)}. ${advice}`,
       { docsPath },
     );
   }
 
-  #tryLock(take: string): boolean {
+  #tryLock(take: string, evenIfBehind = false): boolean {
     const folder = this.find();
     if (folder === undefined) throw this.#missing();
     if (folder.takenBy !== null)
       throw new FatalError(
         "STATE_MOVED",
-        "This data was moved back to SQLite on another machine, and this folder is an old copy. Use that machine.",
+        "This server's data was moved back to SQLite on another machine. Run it there. Your other servers may still have their data here.",
         { docsPath },
       );
+    if (folder.isBehind && !evenIfBehind) throw behind();
     // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's clock.
     this.session.query(
       `SELECT pg_terminate_backend(pid, 2000) FROM pg_locks JOIN pg_stat_activity USING (pid)

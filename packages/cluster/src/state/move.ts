@@ -162,7 +162,7 @@ async function takeBack(holdings: Holdings, link: Link, member: Member, options:
   const move = hasArrived ? (link.moving ?? crypto.randomUUID()) : link.id;
   const found = member.find();
   if (found === undefined ? !hasArrived : found.takenBy === move) return;
-  if (!member.tryLead()) throw member.busy();
+  if (!member.tryLead({ evenIfBehind: options.force })) throw member.busy();
   if (hasArrived) {
     for (const file of files) {
       try {
@@ -203,7 +203,7 @@ function upload(db: StateDatabase, store: Store): number {
   const tables = new Tables(db);
   const all = { frame: tables.frame(), rows: tables.rows(), isWhole: true };
   const position = writeCommit(store, readHead(store), all, () => store.session.query("BEGIN"));
-  const [here, there] = [digestOf(tables.rows()), digestOf(readSince(store, undefined).rows)];
+  const [here, there] = [digestOf(tables.rows()), digestOf(readSince(store, 0).rows)];
   if (here.sum !== there.sum) throw differs(db.path);
   store.session.query("COMMIT");
   inTransaction(db, () => tables.setPosition(position));

@@ -1,4 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { isQuorateError } from "@quorate/core";
 import { databaseError } from "../url.ts";
 import type { Failure, Notice, Question, Reply, ThreadSettings } from "./messages.ts";
 
@@ -10,6 +11,8 @@ const PATIENCE_MS = 10_000;
  * whoever doesn't know what became of a write must not go on.
  */
 export class Session {
+  /** Stamps its commits. */
+  readonly id: string = crypto.randomUUID();
   /** Settles when the server has answered, or the session has ended. Until then a query would block. */
   readonly settled: Promise<void>;
   readonly #url: string;
@@ -66,7 +69,7 @@ export class Session {
 
   /** Ends the session without a word to the server, and returns the error that queries throw from now on. */
   abandon(failure: Failure): unknown {
-    this.#end.abort(databaseError(this.#url, failure));
+    this.#end.abort(isQuorateError(failure) ? failure : databaseError(this.#url, failure));
     this.#port.close();
     void this.#thread.terminate();
     return this.#end.signal.reason;

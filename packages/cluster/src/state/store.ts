@@ -1,9 +1,11 @@
 // PostgreSQL's side of a working copy. Whoever reads rows has begun a transaction.
+import { FatalError } from "@quorate/core";
+import { docsPath } from "../url.ts";
 import type { Session } from "./session.ts";
 import type { Frame, Position, Row } from "./tables.ts";
 
 /** A database file as PostgreSQL has it. */
-export type Store = { readonly session: Session; readonly id: number; readonly leader: string | undefined };
+export type Store = { readonly session: Session; readonly id: number; readonly leads: boolean };
 
 /** What takes a database from one commit to a later one. */
 export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> };
@@ -12,7 +14,7 @@ export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonl
 export const LONG_MS = 600_000;
 /** Rows that travel together. */
 const BATCH = { rows: 500, characters: 4_000_000 } as const;
-/** Commits that are kept at least, and at most twice as many. */
+/** Deleted rows are remembered for so many commits at least, and at most twice as many. */
 const KEPT_COMMITS = 5_000;
 
 /** The newest commit. With `FOR UPDATE`, nobody else writes until the transaction ends. */
@@ -24,15 +26,38 @@ export function readHead({ session, id }: Store, lock: "" | "FOR UPDATE" = ""): 
   return head;
 }
 
-/** What a copy at a position lacks: the rows that changed since, or all of them. */
-export function readSince(store: Store, position: Position | undefined): Change {
-  const [found] = store.session.query<Frame & { known: boolean }>(
-    `SELECT layout, counters, EXISTS (SELECT FROM quorate.commit WHERE store = $1 AND version = $2 AND stamp = $3) AS known
-     FROM quorate.store WHERE id = $1`,
-    [store.id, position?.version, position?.stamp],
+/** Whether the store has ever been at a position. */
+export function hasPassed({ session, id }: Store, { version, stamp }: Position): boolean {
+  return (
+    session.query("SELECT FROM quorate.writer WHERE store = $1 AND stamp = $2 AND version >= $3", [id, stamp, version])
+      .length > 0
   );
-  const { known, ...frame } = found as Frame & { known: boolean };
-  return { frame, isWhole: !known, rows: readRows(store, known ? (position as Position).version : 0) };
+}
+
+/** From now on nobody starts on this data, not even a copy that is as old as it is. */
+export function markBehind({ session, id }: Store): void {
+  session.query(
+    "UPDATE quorate.folder SET is_behind = true WHERE id = (SELECT folder FROM quorate.store WHERE id = $1)",
+    [id],
+  );
+}
+
+export function behind(): FatalError {
+  return new FatalError(
+    "DATABASE_BEHIND",
+    "PostgreSQL has lost changes that one of your machines has, so it may have come from a backup. Stop all machines, then run quorate migrate --to sqlite --force on the one that worked last.",
+    { docsPath: `${docsPath}#if-postgresql-is-lost` },
+  );
+}
+
+/** What a copy at a version lacks: the rows that changed since, or all of them. */
+export function readSince(store: Store, version: number): Change {
+  const [found] = store.session.query(
+    'SELECT layout, counters, horizon > $2 AS "isWhole" FROM quorate.store WHERE id = $1',
+    [store.id, version],
+  );
+  const { isWhole, ...frame } = found as Frame & { isWhole: boolean };
+  return { frame, isWhole, rows: readRows(store, isWhole ? 0 : version) };
 }
 
 function* readRows({ session, id }: Store, after: number): Iterable<Row> {
@@ -59,9 +84,9 @@ const PUT_ROWS = `INSERT INTO quorate.row
  * @param begin Makes sure that a transaction is open. Most commits are one statement, and need none.
  */
 export function writeCommit(store: Store, from: Position, change: Change, begin: () => void): Position {
-  const { session, id, leader } = store;
+  const { session, id, leads } = store;
   const { frame, isWhole } = change;
-  const next = { version: from.version + 1, stamp: crypto.randomUUID() };
+  const next = { version: from.version + 1, stamp: session.id };
   const batches = batchesOf(change.rows);
   const first = batches.next().value ?? [];
   let further = batches.next().value;
@@ -70,9 +95,11 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
   const moved = session.query(
     `WITH moved AS (
        UPDATE quorate.store SET version = $2, stamp = $4, layout = coalesce($5, layout), counters = $6
-       WHERE id = $1 AND stamp IS NOT DISTINCT FROM $7 AND ($8::uuid IS NULL OR leader = $8) RETURNING id, version, stamp
+       WHERE id = $1 AND version = $2::bigint - 1 AND stamp IS NOT DISTINCT FROM $7 AND (NOT $8 OR leader = $4)
+       RETURNING id, version, stamp
      ), put AS (${PUT_ROWS})
-     INSERT INTO quorate.commit SELECT * FROM moved RETURNING pg_notify('quorate_store_' || store, '')`,
+     INSERT INTO quorate.writer SELECT * FROM moved ON CONFLICT (store, stamp) DO UPDATE SET version = $2
+     RETURNING pg_notify('quorate_store_' || store, '')`,
     [
       id,
       next.version,
@@ -81,7 +108,7 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
       isWhole ? frame.layout : null,
       frame.counters,
       from.stamp,
-      leader,
+      leads,
     ],
   );
   if (moved.length === 0) throw session.abandon({ message: "another process has taken over" });
@@ -92,9 +119,9 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
   return next;
 }
 
-/** Removes the commits before a version, and rows that these wrote. */
+/** Removes rows that were written before a version. */
 export function forget({ session, id }: Store, before: number, rows: "true" | "body IS NULL"): void {
-  session.query("DELETE FROM quorate.commit WHERE store = $1 AND version < $2", [id, before]);
+  session.query("UPDATE quorate.store SET horizon = greatest(horizon, $2) WHERE id = $1", [id, before]);
   session.query(`DELETE FROM quorate.row WHERE store = $1 AND version < $2 AND ${rows}`, [id, before], LONG_MS);
 }
 

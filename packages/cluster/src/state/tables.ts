@@ -5,7 +5,7 @@ import { COPY_TABLE, decodeState, encodeState } from "@quorate/service";
 /** A row of any table. `body` is null for one that was deleted. */
 export type Row = { readonly tbl: string; readonly key: string; readonly body: string | null };
 
-/** A commit. The stamp tells it from one with the same number that a restored server may give. */
+/** A commit. The stamp of its session tells it from one with the same number that a restored server may give. */
 export type Position = { readonly version: number; readonly stamp: string };
 
 /** What a database holds besides its rows, as JSON: its `CREATE` statements, and its counters. */

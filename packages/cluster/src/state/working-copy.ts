@@ -2,9 +2,10 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
 import { inTransaction, type OpenDatabaseOptions, openDatabase, StateDatabase } from "@quorate/service";
 import { docsPath } from "../url.ts";
-import { readHead, readSince, type Store, writeCommit } from "./store.ts";
+import { behind, hasPassed, markBehind, readHead, readSince, type Store, writeCommit } from "./store.ts";
 import { type Frame, type Position, Tables } from "./tables.ts";
 
+const isSame = (a: Position, b: Position | undefined): boolean => a.version === b?.version && a.stamp === b.stamp;
 const ONLY_PRAGMAS = /^(\s*PRAGMA\s(?!\s*user_version\s*=)[^;]*(;\s*|$))+$/i;
 
 /**
@@ -51,7 +52,7 @@ export class WorkingCopy extends StateDatabase {
 
   /** Takes over what others have committed. */
   catchUp(): void {
-    if (readHead(this.#store()).stamp === this.#tables.position()?.stamp) return;
+    if (isSame(readHead(this.#store()), this.#tables.position())) return;
     try {
       const store = this.#hold("BEGIN ISOLATION LEVEL REPEATABLE READ");
       this.#follow(store, readHead(store));
@@ -83,7 +84,7 @@ export class WorkingCopy extends StateDatabase {
   }
 
   #begin(): void {
-    if (!this.isTransaction && this.#store().leader === undefined) {
+    if (!this.isTransaction && !this.#store().leads) {
       // However the transaction ends, it's over by then: SQLite may roll back without being told.
       queueMicrotask(() => this.#release());
       const store = this.#hold();
@@ -121,14 +122,13 @@ export class WorkingCopy extends StateDatabase {
 
   #follow(store: Store, head: Position): void {
     const own = this.#tables.position();
-    if (own?.stamp === head.stamp) return;
-    if (own !== undefined && own.version > head.version)
-      throw new FatalError(
-        "DATABASE_BEHIND",
-        `PostgreSQL has lost changes that ${this.path} has, so it may have come from a backup. Going on could vote or pay twice. Stop all machines, then run quorate migrate --to sqlite --force on the one that led last.`,
-        { docsPath: `${docsPath}#if-postgresql-is-lost` },
-      );
-    const { frame, rows, isWhole } = readSince(store, own);
+    if (isSame(head, own)) return;
+    if (own !== undefined && !hasPassed(store, own)) {
+      this.#release();
+      markBehind(store);
+      throw behind();
+    }
+    const { frame, rows, isWhole } = readSince(store, own?.version ?? 0);
     super.exec("PRAGMA foreign_keys = OFF; BEGIN IMMEDIATE");
     try {
       if (isWhole) this.#tables.load(frame, rows);

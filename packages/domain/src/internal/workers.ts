@@ -18,6 +18,7 @@ export function provesOn(workers: Pick<Workers, "slots" | "run">, own: ProverPor
       try {
         if (workers.slots(KIND) > 0)
           return (await workers.run(KIND, [circuit, inputs] satisfies Task, { signal, queueMs: QUEUE_MS })) as Proved;
+        logger.warn("proving_here", { reason: "no worker is running" });
       } catch (error) {
         signal.throwIfAborted();
         logger.warn("proving_here", { reason: (error as Error).message });

@@ -37,7 +37,7 @@ export function createApp(context: RelayContext, troubleOf: () => "closing" | "a
     .get((_req, res) => {
       const trouble = troubleOf();
       if (trouble === "closing") throw relayError("RELAY_BUSY", "The relay is closing.");
-      if (trouble === "away") throw relayError("RELAY_BUSY", "The relay can't reach its database.");
+      if (trouble === "away") throw relayError("RELAY_BUSY", "The relay can't reach its storage.");
       if (trouble === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
       res.set("Cache-Control", "no-store").json({ ok: true });
     })

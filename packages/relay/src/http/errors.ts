@@ -64,7 +64,7 @@ export function errorHandler(logger: Logger): ErrorRequestHandler {
     }
     if (isDiskFull(error)) return sendError(res, "RELAY_FULL", "The relay's disk is full. Use other relays.");
     logger.error("request_failed", { method: req.method, path: req.path, error });
-    if (isQuorateError(error, "DATABASE_UNREACHABLE") || isQuorateError(error, "BUCKET_UNREACHABLE"))
+    if (isQuorateError(error) && /^(DATABASE|BUCKET)_/.test(error.code))
       return sendError(res, "RELAY_BUSY", "The relay can't reach its storage. Try again, or use other relays.");
     sendError(res, "INTERNAL", "The relay failed. Try again, or use other relays.");
   };
