@@ -200,7 +200,7 @@ describe("a receipt", () => {
     const { statement: _, person: __, ...unsaid } = accepted;
     const named = { statement: { ...statement, value: "100000" }, person: PERSON };
     const cases: readonly (readonly [Partial<VerifyReceiptParameters>, boolean, RegExp])[] = [
-      [{}, false, /which statement and person you expect: any other receipt would do/],
+      [{}, false, /which statement and person you expect, so any other receipt would do/],
       [{ statement: named.statement }, false, /which person you expect/],
       [{ person: PERSON }, false, /which statement you expect/],
       [named, true, /copied it\.$/],
@@ -644,7 +644,7 @@ describe("a relying party's check", () => {
       checkReceipt(receiptToJson(given), { accepts: accepts(), rpc, now: accepted.now });
     const alone = await at(unpaidReceipt, liar);
     assert.deepEqual([alone.verdict, alone.confirmed], ["accepted", false]);
-    assert.match(alone.steps[1]?.words ?? "", /One node alone says so/);
+    assert.match(alone.steps[1]?.words ?? "", /Only one node says so/);
     // Somebody who can lie for one node may well keep the other from answering.
     const cutOff = await at(unpaidReceipt, liar, "http://127.0.0.1:9");
     assert.deepEqual([cutOff.verdict, cutOff.isYes, codesOf(cutOff).chain], ["unknown", false, "NODES_SILENT"]);

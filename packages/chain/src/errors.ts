@@ -20,7 +20,7 @@ export class SourceUnavailableError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {
     super(
       "SOURCE_UNAVAILABLE",
-      `${source} did not answer ${action}. The follower asks again later, or another endpoint.`,
+      `${source} did not answer ${action}. The follower will try again later, or use another endpoint.`,
       {
         cause,
         details: { source, action },
@@ -34,7 +34,7 @@ export class HistoryPrunedError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {
     super(
       "HISTORY_PRUNED",
-      `${source} doesn't keep a history as old as ${action}. Name another node that does, an archive node for example.`,
+      `${source} doesn't keep history as far back as ${action}. Use a node that does, such as an archive node.`,
       { cause, details: { source, action } },
     );
   }
@@ -45,7 +45,7 @@ export class SourceLiedError extends RetryableError {
   constructor(source: string, what: string) {
     super(
       "SOURCE_LIED",
-      `${source} gave a wrong answer: ${what}. It is set aside for a while; replace the endpoint if this goes on.`,
+      `${source} gave a wrong answer: ${what}. It won't be used for a while. Replace it if this keeps happening.`,
       {
         details: { source, what },
       },
@@ -58,7 +58,7 @@ export class SourcesDisagreeError extends RetryableError {
   constructor(height: number, needed: number) {
     super(
       "SOURCES_DISAGREE",
-      `Fewer than ${needed} endpoints agree on a block at or below ${height}. The follower waits; check the endpoints if this goes on.`,
+      `Fewer than ${needed} endpoints agree on a block at or below ${height}. The follower is waiting. Check the endpoints if this continues.`,
       {
         details: { height, needed },
       },
@@ -71,7 +71,7 @@ export class NodesDisagreeError extends RetryableError {
   constructor(method: string, needed: number) {
     super(
       "NODES_DISAGREE",
-      `Your nodes contradict each other (${method}): no ${needed} of them say the same. Nothing was done. Try again. If it goes on, one of them is wrong: compare with another node, and remove it.`,
+      `Your nodes contradict each other (${method}): no ${needed} of them agree. Nothing was done. Try again. If it keeps happening, one of them is wrong. Compare with another node, and remove it.`,
       { details: { method, needed } },
     );
   }
@@ -82,7 +82,7 @@ export class NodesSilentError extends RetryableError {
   constructor(method: string, answered: number, needed: number, cause: unknown) {
     super(
       "NODES_SILENT",
-      `Only ${answered} of your nodes answered (${method}), and ${needed} have to say the same. Check the others, or name another node.`,
+      `Only ${answered} of your nodes answered (${method}), and ${needed} have to agree. Check the others, or add another node.`,
       { cause, details: { method, answered, needed } },
     );
   }
@@ -119,7 +119,7 @@ export class ReorgTooDeepError extends FatalError {
   constructor(oldest: number, head: number) {
     super(
       "REORG_TOO_DEEP",
-      `The chain was reorganised below block ${oldest}, the oldest header kept here (new head ${head}). Check the endpoints; if the reorganisation is real, delete the state of this follower so that it reads the chain again.`,
+      `The chain was reorganized below block ${oldest}, the oldest header kept here (new head ${head}). Check the endpoints. If the chain really changed, delete this follower's state so it reads the chain again.`,
       {
         details: { oldest, head },
       },

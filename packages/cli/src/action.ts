@@ -66,11 +66,11 @@ export function action<Arguments extends readonly unknown[]>(
       await body(context, ...(parameters.slice(0, -1) as unknown as Arguments));
     } catch (error) {
       if (isQuorateError(error, "TRANSACTION_UNKNOWN")) {
-        const message = `${error.message} Run the same command again: it does that first, and pays once.`;
+        const message = `${error.message} Run the same command again: it does that first, and you only pay once.`;
         throw new RetryableError(error.code, message, { cause: error.cause, details: error.details ?? {} });
       }
       if (controller.signal.aborted && !(error instanceof Interrupted)) {
-        throw new Interrupted("Stopped. Run the same command again to go on.");
+        throw new Interrupted("Stopped. Run the same command again to continue.");
       }
       if (context === undefined || !isQuorateError(error) || !error.code.includes("BALANCE")) throw error;
       throw await (await import("./token.ts")).inTokens(context, error, options.token);

@@ -41,7 +41,7 @@ export function bundleProgram(source: string, target: string): void {
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
     // npm takes the one of the project, or gets it once.
     const args = ["exec", "--yes", `--package=${ESBUILD}`, "--", "esbuild", ...files, ...options, ...modules];
-    const advice = "If it lacks packages, npm install gets them";
+    const advice = "If packages are missing, run npm install";
     run("npm", args, dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
     const { inputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
     const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>
@@ -55,7 +55,7 @@ export function bundleProgram(source: string, target: string): void {
     }
     throw new FatalError(
       "PROGRAM_UNUSABLE",
-      `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it out, or take another package.`,
+      `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it out, or use another package.`,
     );
   } finally {
     rmSync(folder, { recursive: true, force: true });

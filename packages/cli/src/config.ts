@@ -197,7 +197,7 @@ export function chooseNetwork(config: Config, option: string | undefined): { nam
     throw new FatalError(
       "CONFIG_NO_NETWORK",
       names.length === 0
-        ? "No network is configured. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL. A local one: quorate devnet start, which ends with the whole line to paste."
+        ? "No network is configured. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL. For a local one, run quorate devnet start. It prints the line to paste."
         : `Several networks are configured (${names.join(", ")}) and none is chosen. Name one with --network, or: quorate network use NAME.`,
     );
   }

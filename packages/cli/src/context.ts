@@ -325,7 +325,7 @@ export async function connect(network: Nodes, output: Output): Promise<PublicCli
   } catch (error) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `No node of ${network.rpc.map(endpointName).join(", ")} answers. ${keyProblem(error) ?? "Check the URLs and whether the node runs."}`,
+      `No node of ${network.rpc.map(endpointName).join(", ")} answers. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
       { cause: error },
     );
   }

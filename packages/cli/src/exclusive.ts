@@ -38,7 +38,7 @@ export async function exclusively<T>(
       if (!isQuorateError(error, "ALREADY_RUNNING")) {
         throw new FatalError(
           "FILE_UNUSABLE",
-          `No lock can be taken in ${home}, so nothing was sent. Check that the folder can be written and the disk is not full, or name another folder with --home.`,
+          `Can't create a lock in ${home}, so nothing was sent. Check that the folder can be written and the disk is not full, or name another folder with --home.`,
           { cause: error, details: { path: home } },
         );
       }

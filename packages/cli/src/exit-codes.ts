@@ -95,7 +95,7 @@ const reasons: Readonly<Record<string, string>> = {
   ENOTDIR: "a part of the path is not a directory",
   ENOENT: "it does not exist",
   ENAMETOOLONG: "the name is too long",
-  ELOOP: "its links go round in circles",
+  ELOOP: "its links form a loop",
 };
 
 /**

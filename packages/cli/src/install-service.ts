@@ -74,7 +74,7 @@ export async function install(
   if (process.platform !== "linux")
     throw new FatalError(
       "USAGE_SERVICE",
-      "Services are made for systemd, which runs on Linux only. Keep the start command running in another way.",
+      "Services are made for systemd, which runs on Linux only. Find another way to keep the start command running.",
     );
   const { isSystem } = place;
   const unit = `quorate-${name}`;
@@ -99,7 +99,7 @@ export async function install(
   if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {
     throw new FatalError(
       "SERVICE_EXISTS",
-      `${file} is there, and says something else. See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.`,
+      `${file} already exists with different content. See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.`,
     );
   }
   if (key !== undefined && passphraseFile !== undefined) await keepPassphrase(context, key, passphraseFile);
@@ -141,7 +141,7 @@ async function keepPassphrase(context: Context, key: string, file: string): Prom
   } else if ((statSync(file).mode & 0o077) !== 0) {
     throw new FatalError(
       "USAGE_PASSPHRASE_FILE",
-      `Others can read ${file}. Nothing was installed. Close it first: chmod 600 ${shellWord(file)}`,
+      `Others can read ${file}. Nothing was installed. Make it private first: chmod 600 ${shellWord(file)}`,
     );
   }
 }

@@ -35,8 +35,8 @@ export function readTextFile(path: string, what: string, most?: number): string 
     throw new FatalError(
       "USAGE_FILE",
       isFolder
-        ? `${path} is a folder, a ${what} is expected. Name a file.`
-        : `${path} cannot be read, a ${what} is expected. Check path and permissions.`,
+        ? `${path} is a folder, but a ${what} is expected. Name a file.`
+        : `${path} can't be read as a ${what}. Check the path and its permissions.`,
       { cause },
     );
   }
@@ -61,7 +61,7 @@ export function readJsonFile(path: string, what: string, parse?: (json: unknown)
   try {
     json = readWrittenJson(text);
   } catch (error) {
-    throw new FatalError("USAGE_FILE", `${path} is not JSON, a ${what} is expected. ${(error as Error).message}.`, {
+    throw new FatalError("USAGE_FILE", `${path} isn't JSON, so it can't be a ${what}. ${(error as Error).message}.`, {
       cause: error,
     });
   }

@@ -87,7 +87,7 @@ export function newKeyFile(home: string, name: string): string {
   if (existsSync(file)) {
     throw new FatalError(
       "USAGE_KEY_EXISTS",
-      `There is a key "${name}" already and it is not overwritten. Choose another name, or move ${file} away.`,
+      `A key "${name}" already exists, so it wasn't replaced. Choose another name, or move ${file} away.`,
     );
   }
   return file;

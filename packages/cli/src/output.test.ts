@@ -94,7 +94,7 @@ test("with json an error is the one line, with details; after a result it goes t
 test("an error nobody foresaw is called a defect and shows no stack", () => {
   const { output, err } = streams(false);
   output.failure(new TypeError("boom\n    at secret (file.ts:1)"));
-  assert.equal(err.join(""), "UNEXPECTED: boom This is a defect: please report it with the command that led here.\n");
+  assert.equal(err.join(""), "UNEXPECTED: boom This is a bug. Please report it, with the command you ran.\n");
 });
 
 test("JSON of the market's values has strings for amounts, hex for bytes, objects for maps, lists for sets", () => {

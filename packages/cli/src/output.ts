@@ -149,7 +149,7 @@ function describeError(error: unknown): ErrorView {
   const message = firstLine(error instanceof Error ? error.message : String(error));
   return {
     code: "UNEXPECTED",
-    message: `${message} This is a defect: please report it with the command that led here.`,
+    message: `${message} This is a bug. Please report it, with the command you ran.`,
     ...because,
   };
 }

@@ -61,7 +61,7 @@ export async function keepProgram(home: string, program: PublishedProgram): Prom
   if (known !== undefined && (known.sha256 !== program.sha256 || known.author !== program.author)) {
     throw new FatalError(
       "USAGE_PROGRAM",
-      `You have another ${id}, by ${known.author}. Take it away first: quorate program remove ${id}`,
+      `You have another ${id}, by ${known.author}. Remove it first: quorate program remove ${id}`,
     );
   }
   writeWhole(join(folderOf(home), `${id}.json`), program.file);
@@ -81,7 +81,7 @@ export async function removeProgram(home: string, text: string): Promise<string>
     throw new FatalError(
       "USAGE_PROGRAM",
       only === undefined
-        ? `You added no program ${text}. See: quorate program list`
+        ? `You haven't added a program ${text}. See: quorate program list`
         : `You have several versions. Name one: ${found.map(idOf).join(", ")}`,
     );
   }

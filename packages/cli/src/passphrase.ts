@@ -115,9 +115,9 @@ async function answerOf(lines: Interface, question: string, signal: AbortSignal)
     return await new Promise<string>((resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });
       // The terminal gives Ctrl-C as a key while it is read like this, not as a signal.
-      lines.once("SIGINT", () => reject(new Interrupted("Stopped at a question. Nothing was done after it.")));
+      lines.once("SIGINT", () => reject(new Interrupted("Stopped at a prompt. Nothing was done after it.")));
       lines.once("close", () =>
-        reject(new Interrupted("The terminal was closed at a question. Nothing was done after it.")),
+        reject(new Interrupted("The terminal was closed at a prompt. Nothing was done after it.")),
       );
       lines.question(question, { signal }, resolve);
     });

@@ -99,7 +99,7 @@ test("a disk that is full once a payment was mined is no failed payment, and not
   disk.isFull = false;
   const found = await pay();
   assert.deepEqual(found, { hash: sent[0], resumed: true });
-  assert.match(sayResumed(found)[0] ?? "", /had sent it/);
+  assert.match(sayResumed(found)[0] ?? "", /already sent it/);
   assert.equal(sent.length, 1);
 });
 

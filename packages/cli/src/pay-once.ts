@@ -129,5 +129,7 @@ function notesOf({ chainId, account, sending }: SigningClient): {
  * @param payment - Its end.
  */
 export function sayResumed({ resumed }: Pick<Payment, "resumed">): readonly string[] {
-  return resumed ? ["An earlier command that was stopped had sent it. To pay once more, run the command again."] : [];
+  return resumed
+    ? ["An earlier command already sent it before it was stopped. To pay a second time, run the command again."]
+    : [];
 }

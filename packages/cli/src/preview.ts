@@ -111,7 +111,7 @@ function requireGood({ manifest: { limits } }: Package, result: RunResult): Good
         : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
   throw new FatalError(
     "JOB_FAILED",
-    `The program gives no result: ${why}. Nothing was requested or paid. Fix it first.${withAdvice(said)}`,
+    `The program doesn't give a result: ${why}. Nothing was requested or paid. Fix it first.${withAdvice(said)}`,
   );
 }
 

@@ -120,7 +120,7 @@ export function insideOf(folder: string, path: string, mayBeMissing: boolean = f
   let there = file;
   while (!existsSync(there)) there = dirname(there);
   const way = relative(realpathSync(folder), realpathSync(there));
-  if (/^\.\.([\\/]|$)/.test(way) || isAbsolute(way)) refuse("which lies outside of the folder. Copy it there.");
+  if (/^\.\.([\\/]|$)/.test(way) || isAbsolute(way)) refuse("which is outside the folder. Copy it there.");
   if (isFolder(file)) refuse("which is a folder. Name the files in it.");
   if (there !== file && !mayBeMissing)
     refuse(`which isn't there. If it has to be built: quorate package build ${shellWord(folder)}`);

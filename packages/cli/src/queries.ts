@@ -37,7 +37,7 @@ export function notInstalled(error: unknown, name: string): unknown {
   if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") return error;
   return new FatalError(
     "QUERIES_NOT_INSTALLED",
-    `Zero-knowledge queries need the package ${name}, which is under the GPL and installed by itself: npm install ${name}.`,
+    `Zero-knowledge queries need the package ${name}, which is under the GPL and installed separately: npm install ${name}.`,
     { cause: error },
   );
 }
@@ -135,7 +135,7 @@ export function findQueryId(context: Context, text: string): Hex {
     case "malformed":
       throw new FatalError(
         "USAGE_QUERY",
-        `"${text}" is not the id of a query. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
+        `"${text}" isn't a question ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
       );
     case "unknown":
       throw new FatalError(

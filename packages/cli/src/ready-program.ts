@@ -79,7 +79,7 @@ export async function refuseKnownNumber(program: string, { set = [] }: ProgramOp
   if (known === undefined) return;
   throw new FatalError(
     "USAGE_SERIES",
-    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then the hash of a later block decides, each time another one.`,
+    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then the hash of a later block decides, a different one each time.`,
   );
 }
 

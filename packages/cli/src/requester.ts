@@ -40,7 +40,7 @@ function keyNameOf(home: string, requester: Address): string {
   if (name !== undefined) return name;
   throw new FatalError(
     "JOB_KEY_MISSING",
-    `The job was requested by ${requester}, and its file opens with the key of that account only. This state folder has no such key: import it with quorate account import NAME, or restore a backup.`,
+    `The job was requested by ${requester}, and only that account's key can decrypt its file. This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.`,
   );
 }
 
@@ -193,7 +193,7 @@ export function chooseJobId(known: readonly Hex[], text: string, where: string):
     case "malformed":
       throw new FatalError(
         "USAGE_JOB",
-        `"${text}" is not a job id. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
+        `"${text}" isn't a job ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
       );
     case "unknown":
       throw new FatalError(

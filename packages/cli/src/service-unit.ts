@@ -105,7 +105,7 @@ function specifiers(text: string): string {
   if (/[\u0000-\u001f\u007f]/.test(text))
     throw new FatalError(
       "USAGE_SERVICE",
-      `${JSON.stringify(text)} has a line end or another control character, which no service can be given. Rename it.`,
+      `${JSON.stringify(text)} contains a line break or another control character, which a service can't handle. Rename it.`,
     );
   return text.replaceAll("%", "%%");
 }

@@ -69,7 +69,7 @@ export function statementOf(
   const named = (Object.keys(relations) as (keyof typeof relations)[]).filter((name) => options[name] !== undefined);
   if (options.statement !== undefined) {
     if (named.length > 0 || options.attribute !== undefined) {
-      throw misstated("--statement stands alone: leave out --attribute and the relation");
+      throw misstated("--statement can't be combined with others. Leave out --attribute and the relation");
     }
     return readJsonFile(options.statement, "statement", (json) =>
       proofs.parseStatement(completeStatement(json, definition, asOf)),
@@ -125,8 +125,8 @@ function byName<T extends { readonly name: string }>(items: readonly T[], name: 
   const known = items.map((item) => `"${item.name}"`).join(", ") || "none";
   throw misstated(
     found === undefined
-      ? `the dataset has no ${what} "${name}"; it has: ${known}`
-      : `the dataset has ${others.length + 1} ${what}s called "${name}"; write the statement as a file with the full definition`,
+      ? `the dataset has no ${what} "${name}". It has: ${known}`
+      : `the dataset has ${others.length + 1} ${what}s called "${name}". Write the question as a file with the full definition`,
   );
 }
 

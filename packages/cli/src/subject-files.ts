@@ -80,14 +80,14 @@ export function chooseDomain(context: Context, provider: string | undefined): Kn
   if (known.length === 0 && provider === undefined) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      `You aren't enrolled with a data provider yet. Get address, URL and a code from yours, then: ${context.next("subject enrol CODE --provider 0x… --url https://…")}`,
+      `You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: ${context.next("subject enrol CODE --provider 0x… --url https://…")}`,
     );
   }
   throw new FatalError(
     "USAGE_DOMAIN",
     found === undefined
-      ? "This key has dealt with no such domain provider. Name it once with its address and URL: quorate subject card --provider 0x… --url https://…"
-      : `This key deals with ${known.length} domain providers: ${known.map((domain) => domain.provider).join(", ")}. Name one with --provider.`,
+      ? "This key hasn't been used with that data provider. Name it once with its address and URL: quorate subject card --provider 0x… --url https://…"
+      : `This key is used with ${known.length} data providers: ${known.map((domain) => domain.provider).join(", ")}. Name one with --provider.`,
   );
 }
 

@@ -215,7 +215,7 @@ export async function supply(
   requireYes(context, options);
   await confirm(
     context,
-    `This will ${steps}. Your account ${provider} pays. Go on?`,
+    `This will ${steps}. Your account ${provider} pays. Continue?`,
     "Nothing was sent. Run the command again when you're ready.",
     options,
   );

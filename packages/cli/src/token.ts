@@ -128,7 +128,7 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     if (isQuorateError(error, "NODES_DISAGREE") || isSilence(error)) throw error;
     throw new FatalError(
       "USAGE_TOKEN",
-      `${address} doesn't look like an ERC-20 token on this chain: it doesn't tell its symbol as text and its decimals. Check the address and the network.`,
+      `${address} doesn't look like an ERC-20 token on this chain: it doesn't report a text symbol and decimals. Check the address and the network.`,
     );
   }
 }

@@ -16,7 +16,7 @@ export function parseDuration(text: string, what: string): number {
     throw new FatalError("USAGE_DURATION", `${what} can't be taken as a duration: "${text}" ${why}`);
   };
   const seconds = parseMeasure(text, { s: 1, m: 60, h: 3_600, d: 86_400 }, refuse);
-  if (seconds === undefined) return refuse("isn't a number with s, m, h or d. Write for example 30m.");
+  if (seconds === undefined) return refuse("isn't a number with s, m, h or d. For example, write 30m.");
   return seconds > LONGEST_S ? refuse("is longer than ten years. Shorten it.") : seconds;
 }
 
@@ -33,9 +33,9 @@ export function parseSize(text: string, what: string, most: number): number {
     throw new FatalError("USAGE_SIZE", `${what} can't be taken as a size: "${text}" ${why}`);
   };
   const bytes = parseMeasure(text, { "": 1, k: 1024, K: 1024, M: 1024 ** 2, G: 1024 ** 3 }, refuse);
-  if (bytes === undefined) return refuse("isn't a number of bytes, or one with k, M or G. Write for example 64M.");
+  if (bytes === undefined) return refuse("isn't a number of bytes, or one with k, M or G. For example, write 64M.");
   if (bytes >= 1 && bytes <= most) return bytes;
-  return refuse(`is not between 1 byte and ${most / 1024 ** 2}M. Choose a size between.`);
+  return refuse(`is not between 1 byte and ${most / 1024 ** 2}M. Choose a size in that range.`);
 }
 
 /** A whole number of the smallest unit; undefined if the unit is none of these, or a part of the smallest is left. */
@@ -107,7 +107,7 @@ export function parsePercent(text: string, what: string, most: number): number {
   if (/^\d+(\.\d{1,2})?$/.test(value) && Number(value) <= most) return Math.round(Number(value) * 100);
   throw new FatalError(
     "USAGE_PERCENT",
-    `${what} "${text}" is not a percentage from 0 to ${most} with at most two decimals. Write for example 12.5.`,
+    `${what} "${text}" is not a percentage from 0 to ${most} with at most two decimals. For example, write 12.5.`,
   );
 }
 

@@ -69,7 +69,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       ? undefined
       : proofs.drawChallenge(options.as, accepted.now);
   if (anchored && !sure) {
-    output.warn("One node alone says that the chain has this answer. Ask a second one before much depends on it.");
+    output.warn("Only one node says that the chain has this answer. Ask a second one if a lot depends on it.");
   }
   output.result(
     {

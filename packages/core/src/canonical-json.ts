@@ -38,7 +38,7 @@ function serialize(value: unknown, depth: number): string {
   if (depth > MAX_DEPTH) return refuse(`is nested deeper than ${MAX_DEPTH}`);
   if (value === null || typeof value === "boolean") return JSON.stringify(value);
   if (typeof value === "number")
-    return Number.isFinite(value) ? JSON.stringify(value) : refuse("holds no finite number");
+    return Number.isFinite(value) ? JSON.stringify(value) : refuse("contains a number that isn't finite");
   if (typeof value === "string") return value.isWellFormed() ? JSON.stringify(value) : refuse("holds a lone surrogate");
   if (Array.isArray(value)) return `[${value.map((item) => serialize(item, depth + 1)).join(",")}]`;
   if (typeof value !== "object" || !isPlain(value)) return refuse(`holds a ${typeof value}`);
@@ -55,5 +55,5 @@ function isPlain(value: object): boolean {
 }
 
 function refuse(why: string): never {
-  throw new FatalError("NOT_CANONICAL_JSON", `The value ${why}. Give plain JSON values; write bigints as strings.`);
+  throw new FatalError("NOT_CANONICAL_JSON", `The value ${why}. Use plain JSON values, and write bigints as strings.`);
 }

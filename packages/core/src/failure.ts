@@ -53,5 +53,8 @@ export function decodeFailure(bytes: Uint8Array): Failure {
 }
 
 function malformed(): never {
-  throw new FatalError("FAILURE_MALFORMED", "The bytes are no failure: a known cause and its exit code are expected.");
+  throw new FatalError(
+    "FAILURE_MALFORMED",
+    "These bytes don't describe a failure. Expected a known cause and its exit code.",
+  );
 }

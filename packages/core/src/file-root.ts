@@ -57,7 +57,7 @@ export function readFileRoot(cid: string, bytes: Uint8Array, leastBytes: number)
     const isLast = index === links.length - 1;
     const isSized = isLast ? size >= leastBytes && size <= MAX_BLOCK_BYTES : size === MAX_BLOCK_BYTES;
     if (!isSized) malformed(`leaf ${index} has ${size} bytes`);
-    if (!verifiableLeaf(cid)) malformed(`leaf ${index} is no raw SHA-256 block`);
+    if (!verifiableLeaf(cid)) malformed(`leaf ${index} isn't a raw SHA-256 block`);
   });
   // One root has one encoding: names, times or unknown members could carry marks.
   if (!equalBytes(encodeFileRoot(links), bytes)) return malformed("its root is not in canonical form");

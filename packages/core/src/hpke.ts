@@ -76,7 +76,7 @@ export function checkEncryptionKey(publicKey: Hex | Uint8Array): void {
 function zeroSharedSecret(cause?: unknown): FatalError {
   return new FatalError(
     "ZERO_SHARED_SECRET",
-    "The X25519 key is of low order: what is sealed to it can be read by anybody. Refuse its owner.",
+    "This X25519 key is weak (low order), so anyone could read what's encrypted for it. Don't work with its owner.",
     { cause, docsPath: "protocol/keys.md" },
   );
 }
@@ -192,7 +192,7 @@ function infoOf(purpose: SealPurpose): Uint8Array {
 function doesNotOpen(purpose: SealPurpose, cause?: unknown): FatalError {
   return new FatalError(
     "SEAL_DOES_NOT_OPEN",
-    `The sealed ${purpose} does not open: it is damaged, for another key, or bound to something else.`,
+    `The sealed ${purpose} can't be decrypted. It's damaged, meant for another key, or bound to something else.`,
     { cause, details: { purpose } },
   );
 }

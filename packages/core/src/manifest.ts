@@ -137,7 +137,7 @@ const text = (length: number) =>
     .string()
     .max(length)
     .refine((value) => value.isWellFormed() && !value.includes("\0"), "must be well-formed and without NUL");
-const fileName = z.string().refine(isSafeFileName, "is no safe relative file name");
+const fileName = z.string().refine(isSafeFileName, "isn't a safe relative file name");
 const count = (max: number) => z.int().min(1).max(max);
 
 const engineSchema = z.strictObject({
@@ -152,8 +152,8 @@ const limitsSchema = z.strictObject({
 });
 
 const sharedSchema = z
-  .record(fileName, z.strictObject({ cid: z.string().refine(isCid, "is no CID"), bytes: count(MAX_SHARED_BYTES) }))
-  .refine((files) => Object.keys(files).length > 0, "names no file")
+  .record(fileName, z.strictObject({ cid: z.string().refine(isCid, "isn't a CID"), bytes: count(MAX_SHARED_BYTES) }))
+  .refine((files) => Object.keys(files).length > 0, "doesn't name a file")
   .refine(
     (files) => Object.values(files).reduce((sum, { bytes }) => sum + bytes, 0) <= MAX_SHARED_BYTES,
     `names files of more than ${MAX_SHARED_BYTES} bytes`,

@@ -54,7 +54,7 @@ export function encryptPackage(plaintext: Uint8Array, packageKey: Uint8Array): E
   if (plaintext.length > MAX_PACKAGE_BYTES) {
     throw new FatalError(
       "PACKAGE_TOO_LARGE",
-      `The package has ${plaintext.length} bytes; at most ${MAX_PACKAGE_BYTES} can be sent. Make it smaller.`,
+      `The package has ${plaintext.length} bytes, but the limit is ${MAX_PACKAGE_BYTES}. Make it smaller.`,
     );
   }
   const { leafKey } = derivePackageKeys(packageKey);
@@ -132,11 +132,11 @@ function decryptLeaves({ sizes }: PackageRoot, leaves: readonly Uint8Array[], pa
   if (leaves.length !== sizes.length) mismatch(`${leaves.length} of ${sizes.length} leaves are there`);
   const { leafKey } = derivePackageKeys(packageKey);
   const chunks = leaves.map((bytes, index) => {
-    if (bytes.length !== sizes[index]) mismatch(`leaf ${index} has not the size that the root names`);
+    if (bytes.length !== sizes[index]) mismatch(`leaf ${index} doesn't have the size given in the root`);
     try {
       return leafCipher(leafKey, index, leaves.length).decrypt(bytes);
     } catch (cause) {
-      return mismatch(`leaf ${index} does not open under the key`, cause);
+      return mismatch(`leaf ${index} can't be decrypted with the key`, cause);
     }
   });
   try {
@@ -158,8 +158,7 @@ export function openPackage(fetched: FetchedPackage & { readonly contentHash: He
   const plaintext = decryptLeaves(readPackageRoot(fetched.packageHash, fetched.root), fetched.leaves, packageKey);
   const { contentKey } = derivePackageKeys(packageKey);
   return (
-    openContent(contentKey, plaintext, fetched.contentHash) ??
-    mismatch("it opens to another content than the request names")
+    openContent(contentKey, plaintext, fetched.contentHash) ?? mismatch("its content isn't what the request names")
   );
 }
 

@@ -128,16 +128,16 @@ function checkFiles(manifest: Manifest, own: readonly string[]): void {
   const names = [...own, ...Object.keys(manifest.shared ?? {})];
   if (names.length > MAX_FILES) malformed(`it holds more than ${MAX_FILES} files`);
   const known = new Set(names);
-  if (known.size < names.length) malformed("it carries a file that its manifest shares");
+  if (known.size < names.length) malformed("it contains a file that its manifest lists as shared");
   for (const name of names) {
-    if (!isSafeFileName(name)) malformed(`"${name}" is no safe relative file name`);
+    if (!isSafeFileName(name)) malformed(`"${name}" isn't a safe relative file name`);
     for (let slash = name.indexOf("/"); slash !== -1; slash = name.indexOf("/", slash + 1)) {
-      if (known.has(name.slice(0, slash))) malformed(`"${name.slice(0, slash)}" is a file and a folder`);
+      if (known.has(name.slice(0, slash))) malformed(`"${name.slice(0, slash)}" is both a file and a folder`);
     }
   }
-  if (!known.has(manifest.program)) malformed(`the program "${manifest.program}" is none of its files`);
+  if (!known.has(manifest.program)) malformed(`the program "${manifest.program}" isn't one of its files`);
   for (const { stdin } of [manifest, ...(manifest.tasks ?? [])]) {
-    if (stdin !== undefined && !known.has(stdin)) malformed(`the standard input "${stdin}" is none of its files`);
+    if (stdin !== undefined && !known.has(stdin)) malformed(`the standard input "${stdin}" isn't one of its files`);
   }
 }
 
@@ -152,7 +152,7 @@ function malformed(why: string, cause?: unknown): never {
 function tooLarge(what: string, size: number, most: number): FatalError {
   return new FatalError(
     "PACKAGE_TOO_LARGE",
-    `The ${what} has ${size} bytes; at most ${most} can be sent. Make it smaller.`,
+    `The ${what} has ${size} bytes, but the limit is ${most}. Make it smaller.`,
     {
       details: { size, most },
     },

@@ -55,5 +55,5 @@ export function unpad(padded: Uint8Array, least: number): Uint8Array {
       return padded.slice(LENGTH_BYTES, Number(end));
     }
   }
-  throw new FatalError("PADDING_MALFORMED", "The padding of the content is malformed. Its author made it wrongly.");
+  throw new FatalError("PADDING_MALFORMED", "The content's padding is malformed. Whoever created it made a mistake.");
 }

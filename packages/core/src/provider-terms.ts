@@ -135,7 +135,7 @@ export function judgeByTerms(
   };
   const { leastCalloutBps } = terms;
   if (asked.calloutBps < leastCalloutBps)
-    against("CALLOUT_TOO_LOW", `call-out share is ${asked.calloutBps} bps, least is ${leastCalloutBps}`, {
+    against("CALLOUT_TOO_LOW", `the no-result fee is ${asked.calloutBps} bps, the minimum is ${leastCalloutBps}`, {
       figure: "calloutBps",
       found: asked.calloutBps,
       least: leastCalloutBps,
@@ -151,20 +151,28 @@ export function judgeByTerms(
   const { priceCeiling, bond } = asked;
   const price = priceOf(token.prices, asked.requirements, asked.packageBytes ?? terms.limits.packageBytes);
   if (priceCeiling !== undefined && price > priceCeiling)
-    against("PRICE_ABOVE_CEILING", `price would be ${format(price)}, the ceiling is ${format(priceCeiling)}`, {
+    against("PRICE_ABOVE_CEILING", `price would be ${format(price)}, the maximum is ${format(priceCeiling)}`, {
       figure: "priceCeiling",
       found: priceCeiling,
       least: price,
     });
   const { least, most } = token.bond;
   if (bond !== undefined && bond < least)
-    against("BOND_TOO_LOW", `bond is ${format(bond)}, least is ${format(least)}: a careless panel costs nothing`, {
+    against(
+      "BOND_TOO_LOW",
+      `bond is ${format(bond)}, the minimum is ${format(least)}, so that careless answers cost something`,
+      {
+        figure: "bond",
+        found: bond,
+        least,
+      },
+    );
+  if (bond !== undefined && bond > most)
+    against("BOND_TOO_HIGH", `bond is ${format(bond)}, the maximum is ${format(most)}`, {
       figure: "bond",
       found: bond,
-      least,
+      most,
     });
-  if (bond !== undefined && bond > most)
-    against("BOND_TOO_HIGH", `bond is ${format(bond)}, most is ${format(most)}`, { figure: "bond", found: bond, most });
   return { price, objections };
 }
 
@@ -175,9 +183,9 @@ function judgeWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Ag
     const figure = `${name}Window` as const;
     const code = `${name.toUpperCase()}_WINDOW_TOO`;
     if (found < least)
-      against(`${code}_SHORT`, `${name} window is ${found} s, least is ${least} s`, { figure, found, least });
+      against(`${code}_SHORT`, `${name} window is ${found} s, the minimum is ${least} s`, { figure, found, least });
     if (found > most)
-      against(`${code}_LONG`, `${name} window is ${found} s, longest is ${most} s`, { figure, found, most });
+      against(`${code}_LONG`, `${name} window is ${found} s, the maximum is ${most} s`, { figure, found, most });
   };
   const { commitWindow, revealWindow, spares } = asked;
   within("commit", commitWindow, windows.leastCommitSeconds, windows.longestCommitSeconds);
@@ -185,7 +193,7 @@ function judgeWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Ag
   const lock = longestLock(asked);
   const longest = windows.longestLockSeconds;
   if (lock > longest)
-    against("LOCK_TOO_LONG", `the bond may be locked for ${lock} s, longest is ${longest} s`, {
+    against("LOCK_TOO_LONG", `the bond may be locked for ${lock} s, the maximum is ${longest} s`, {
       figure: "commitWindow",
       found: commitWindow,
       most: Math.max(1, Math.floor((longest - revealWindow) / (1.5 * (1 + spares)))),
@@ -209,7 +217,7 @@ function judgeLimits(terms: ProviderTerms, asked: AskedTerms, against: Against):
   for (const figure of ["fuel", "memoryBytes", "outputBytes", "wallTimeMs"] as const) {
     const most = terms.limits[figure];
     if (limits[figure] > most)
-      against("LIMIT_TOO_HIGH", `${figure} is ${limits[figure]}, most is ${most}`, {
+      against("LIMIT_TOO_HIGH", `${figure} is ${limits[figure]}, the maximum is ${most}`, {
         figure,
         found: limits[figure],
         most,
@@ -218,7 +226,7 @@ function judgeLimits(terms: ProviderTerms, asked: AskedTerms, against: Against):
   const { packageBytes = 0 } = asked;
   const most = terms.limits.packageBytes;
   if (packageBytes > most)
-    against("PACKAGE_TOO_LARGE", `the package has ${packageBytes} bytes, most is ${most}`, {
+    against("PACKAGE_TOO_LARGE", `the package has ${packageBytes} bytes, the maximum is ${most}`, {
       figure: "packageBytes",
       found: packageBytes,
       most,

@@ -105,7 +105,7 @@ function checkPanel({ seats, quorum, spares, shadows }: Request): void {
     );
   }
   if (seats + spares + shadows > MAX_PLACES) {
-    refuse("PLACES", `${seats + spares + shadows} places are more than ${MAX_PLACES}.`, counts);
+    refuse("PLACES", `The job has ${seats + spares + shadows} places, but the maximum is ${MAX_PLACES}.`, counts);
   }
 }
 
@@ -114,17 +114,17 @@ function checkMoney({ priceCeiling, bond, carrierFee, calloutBps, standbyBps }: 
     if (!isAmount(amount)) refuse("AMOUNT", `${field} does not fit the ledger's uint96.`, { field });
   }
   if (!isUnsigned(calloutBps, 16) || calloutBps > MAX_CALLOUT_BPS) {
-    refuse("CALLOUT", `calloutBps is ${calloutBps}; at most ${MAX_CALLOUT_BPS}.`, { calloutBps });
+    refuse("CALLOUT", `calloutBps is ${calloutBps}, but the maximum is ${MAX_CALLOUT_BPS}.`, { calloutBps });
   }
   if (!isUnsigned(standbyBps, 16) || standbyBps > MAX_STANDBY_BPS) {
-    refuse("STANDBY", `standbyBps is ${standbyBps}; at most ${MAX_STANDBY_BPS}.`, { standbyBps });
+    refuse("STANDBY", `standbyBps is ${standbyBps}, but the maximum is ${MAX_STANDBY_BPS}.`, { standbyBps });
   }
 }
 
 function checkTimes({ commitWindow, revealWindow, expiry }: Request, { minWindow, maxWindow }: WindowLimits): void {
   for (const [field, seconds] of Object.entries({ commitWindow, revealWindow })) {
     if (!isUnsigned(seconds, 32) || seconds < minWindow || seconds > maxWindow) {
-      refuse("WINDOW", `${field} is ${seconds} s; this market takes ${minWindow} to ${maxWindow} s.`, {
+      refuse("WINDOW", `${field} is ${seconds} s, but this market allows ${minWindow} to ${maxWindow} s.`, {
         field,
         seconds,
         minWindow,
@@ -137,11 +137,11 @@ function checkTimes({ commitWindow, revealWindow, expiry }: Request, { minWindow
 
 function checkExtras({ flags, callback, callbackGas, nonce }: Request): void {
   if (!isUnsigned(flags, 32) || (flags & ~KNOWN_FLAGS) !== 0) {
-    refuse("FLAGS", `flags ${flags} has bits that no market knows.`, { flags });
+    refuse("FLAGS", `flags ${flags} has unknown bits set.`, { flags });
   }
   const mostGas = callback === ZERO_ADDRESS ? 0 : MAX_CALLBACK_GAS;
   if (!isUnsigned(callbackGas, 32) || callbackGas > mostGas) {
-    refuse("CALLBACK", `callbackGas is ${callbackGas}; at most ${mostGas} for this callback.`, {
+    refuse("CALLBACK", `callbackGas is ${callbackGas}, but the maximum for this callback is ${mostGas}.`, {
       callback,
       callbackGas,
     });

@@ -19,8 +19,9 @@ test("days that no calendar has, times and half dates are none", () => {
 });
 
 test("a year of two digits is named as what is wrong", () => {
-  for (const text of ["17.5.90", "5/17/90", "90-05-17"]) assert.match(readDay(text).problem ?? "", /two digits/, text);
-  assert.match(readDay("30.02.2026").problem ?? "", /calendar/);
+  for (const text of ["17.5.90", "5/17/90", "90-05-17"])
+    assert.match(readDay(text).problem ?? "", /two-digit year/, text);
+  assert.match(readDay("30.02.2026").problem ?? "", /isn't a valid date/);
 });
 
 test("the day is that of the wall clock", () => {

@@ -47,8 +47,8 @@ export function hasShortYear(text: string): boolean {
  */
 export function readDay(text: string): Typed<string> {
   const [value, other] = dayReadings(text);
-  if (hasShortYear(text)) return { problem: "has a year of two digits. Write it as YYYY-MM-DD." };
-  if (value === undefined) return { problem: "isn't a day of the calendar. Write it as YYYY-MM-DD." };
+  if (hasShortYear(text)) return { problem: "has a two-digit year. Write it as YYYY-MM-DD." };
+  if (value === undefined) return { problem: "isn't a valid date. Write it as YYYY-MM-DD." };
   if (other !== undefined) return { problem: `can mean ${value} or ${other}. Write it one of these two ways.` };
   return { value };
 }

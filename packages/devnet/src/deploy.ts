@@ -166,7 +166,7 @@ async function createDeployer(rpcUrl: string, deploymentDir: string): Promise<De
   if (deployer === undefined) {
     throw new FatalError(
       "DEPLOYMENT_FAILED",
-      `The chain at ${rpcUrl} has no unlocked account: the local market needs the chain that it starts itself.`,
+      `The chain at ${rpcUrl} has no unlocked account: the local market only works on the chain it starts itself.`,
     );
   }
   return {

@@ -128,9 +128,9 @@ test("the narrative names who was paid what, and what became of bonds", () => {
   const narrator = createNarrator(out, (account) => (account === testAddress(1) ? "One" : "Two"));
   narrator.end(observedJob(), "try");
   const text = String(out.read());
-  assert.match(text, /Inconclusive by One; 2 transactions, 150 gas/);
+  assert.match(text, /Inconclusive by One, in 2 transactions, 150 gas/);
   assert.match(text, /One +seat +Undecided/);
-  assert.match(text, /Two +seat +Late .*burnt/);
+  assert.match(text, /Two +seat +Late .*bond of .* lost/);
 });
 
 test("every story says who must come out how, and its places fit its offers", () => {

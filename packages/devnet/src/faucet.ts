@@ -30,7 +30,7 @@ export function createFaucet(client: PublicClient, ...tokens: readonly Address[]
       if (from === undefined) {
         throw new FatalError(
           "FAUCET_EMPTY",
-          "The chain has no unlocked account to pay from: the local market needs the chain that it starts itself.",
+          "The chain has no unlocked account to pay from: the local market only works on the chain it starts itself.",
         );
       }
       const hashes: Hex[] = [];

@@ -161,7 +161,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       }),
     );
 
-    onStep("five organizations make their keys, deposit their bonds and authorize their agents");
+    onStep("five providers create keys, pay in money for bonds and authorize their servers");
     const tokens = Object.values(deployment.tokens);
     const faucet = createFaucet(client, ...tokens);
     const requesterHome = join(folder, "requester");
@@ -242,7 +242,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     });
     await Promise.all(providers.map((provider) => waitForLine(provider.process(), "ready", START_TIMEOUT_MS)));
 
-    onStep("starting the requester");
+    onStep("starting the customer");
     const config: RequesterConfig = {
       rpc,
       chainId: deployment.chainId,
@@ -313,7 +313,7 @@ function claimFolder(folder: string, onStep: (text: string) => void): void {
     if (isAlive(pid)) {
       throw new FatalError(
         "DEVNET_RUNNING",
-        `A local market runs in ${folder} already (process ${pid}). Stop it with Ctrl-C there, or name another folder and port.`,
+        `A local market is already running in ${folder} (process ${pid}). Stop it with Ctrl-C there, or choose another folder and port.`,
       );
     }
   }
@@ -324,7 +324,7 @@ function claimFolder(folder: string, onStep: (text: string) => void): void {
         `${folder} exists and doesn't belong to a local market, so it was left alone. Choose another folder.`,
       );
     }
-    onStep("starting clean: what an earlier local market left is removed");
+    onStep("starting clean: removing the files of the last local market");
     rmSync(folder, { recursive: true, force: true });
   }
   mkdirSync(join(folder, "logs"), { recursive: true, mode: 0o700 });

@@ -63,7 +63,7 @@ export function createNarrator(
         case "packed":
           item(
             "package",
-            `${event.files.join(", ")}; encrypted: ${event.bytes.toLocaleString("en")} bytes in ${event.blocks} blocks, ${short(event.cid)}`,
+            `${event.files.join(", ")}, encrypted to ${event.bytes.toLocaleString("en")} bytes in ${event.blocks} blocks, ${short(event.cid)}`,
           );
           break;
         case "requested":
@@ -84,8 +84,8 @@ export function createNarrator(
           break;
         case "opened":
           item(
-            "escrow",
-            `${money(event.escrow)} in escrow; bonds are locked; the package key is sealed to each of them`,
+            "payment",
+            `the contract holds ${money(event.escrow)}. Each provider locks a bond and gets the key to the program and data`,
           );
           break;
         case "progress":
@@ -98,7 +98,7 @@ export function createNarrator(
         case "result":
           item(
             "result",
-            `${event.bytes.toLocaleString("en")} bytes from ${nameOfAccount(event.from)}, equal to the settled hash; ${event.ok ? "right" : colours.red("WRONG")}: ${event.summary}`,
+            `${event.bytes.toLocaleString("en")} bytes from ${nameOfAccount(event.from)}, checked against the chain and ${event.ok ? "right" : colours.red("WRONG")}: ${event.summary}`,
           );
           break;
         case "failed":
@@ -116,7 +116,7 @@ export function createNarrator(
       if (settled === undefined) return;
       item(
         "settled",
-        `${colours.bold(nameOf(JobStatus, settled.status))} by ${nameOfAccount(settled.carrier)}; ${transactions.length} transactions, ${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
+        `${colours.bold(nameOf(JobStatus, settled.status))} by ${nameOfAccount(settled.carrier)}, in ${transactions.length} transactions, ${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
       );
       facts.terms.places.forEach(({ provider, price }, place) => {
         const result = settled.results[place];
@@ -139,35 +139,35 @@ export function createNarrator(
   };
 
   function bondWords(verdict: number, bond: bigint): string {
-    if (verdict === Verdict.Fault) return `, bond of ${money(bond)} in quarantine`;
-    if (verdict === Verdict.Late) return `, bond of ${money(bond)} burnt`;
+    if (verdict === Verdict.Fault) return `, bond of ${money(bond)} on hold`;
+    if (verdict === Verdict.Late) return `, bond of ${money(bond)} lost`;
     return "";
   }
 
   function moneyLines(flow: MoneyFlow, carrier: string): string[] {
     const lines = [
-      `${money(flow.escrow)} escrowed = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} to ${carrier} for settling + ${money(flow.refunded)} back to the requester`,
+      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement fee to ${carrier} + ${money(flow.refunded)} back to the customer`,
     ];
-    if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} of late bonds burnt`);
-    if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} of bonds in quarantine`);
+    if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} in bonds lost for being late`);
+    if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} in bonds on hold`);
     return lines;
   }
 }
 
 const labels: Readonly<Record<string, string>> = {
-  committed: "commitment",
-  opened: "opening",
+  committed: "locked in",
+  opened: "revealed",
   late: "late",
-  replaced: "promotion",
+  replaced: "replaced",
 };
 
 const words: Readonly<Record<string, string>> = {
-  committed: "has committed to an answer",
-  opened: "has opened its commitment",
+  committed: "has locked in its answer",
+  opened: "has revealed its answer",
   declined: "has declined",
   late: "is late",
-  replaced: "was late, and a spare has taken its seat",
-  released: "had not committed when revealing began",
+  replaced: "was late, so a spare took over",
+  released: "hadn't locked in an answer when the others revealed theirs",
 };
 
 /**

@@ -76,7 +76,7 @@ export function startActor(spec: ActorSpec): Actor {
   }
   const { pid } = child;
   if (pid === undefined) {
-    throw new FatalError("ACTOR_NOT_STARTED", `The process of ${spec.name} could not be started: see ${spec.logFile}.`);
+    throw new FatalError("ACTOR_NOT_STARTED", `Couldn't start ${spec.name}. See ${spec.logFile}.`);
   }
   let ended = false;
   const exited = new Promise<Exit>((resolve) => {

@@ -57,7 +57,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   try {
     nameOf = market.nameOf;
     narrator.step(
-      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} organizations, one requester, each a process of its own`,
+      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} providers and one customer, each in its own process`,
     );
     let failure: unknown;
     // Somebody may work on the market already: a story that goes wrong doesn't take it away.
@@ -74,7 +74,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     const queries = await loadQueries();
     const startQuestions = async (tell: Narrator, end: AbortSignal): Promise<QueriesSummary | undefined> => {
       if (queries === undefined) {
-        tell.step("questions are left out: the packages @quorate/domain and @quorate/proofs are not installed");
+        tell.step("skipping questions: the packages @quorate/domain and @quorate/proofs aren't installed");
         return undefined;
       }
       tell.say("");
@@ -103,9 +103,9 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     if (!options.once) {
       narrator.say("");
       const served = await startWebSide(market, side, options.port + WEB_PORT);
-      if (typeof served === "string") narrator.step(`the web app is left out: ${served}`);
+      if (typeof served === "string") narrator.step(`skipping the web app: ${served}`);
       else web = served;
-      narrator.step("the market stays up; Ctrl-C ends it and every process");
+      narrator.step("the market stays up. Press Ctrl-C to stop everything");
       narrator.say(`  chain        ${market.rpc} (chain id ${market.deployment.chainId})`);
       narrator.say(`  market       ${market.deployment.market}`);
       if (side !== undefined) narrator.say(`  questions    ${side.site.market}`);
@@ -117,12 +117,12 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         narrator.say(`  domain       ${url} (${name}, ${address})`);
       }
       for (const { name, code, file } of side?.visitors ?? []) {
-        narrator.say(`  enrolment    ${code} for ${name}, whose papers are in ${file}`);
+        narrator.say(`  enrolment    ${code} for ${name}, whose ID details are in ${file}`);
       }
       if (queries !== undefined && side !== undefined) {
         const { settings, file } = queries.writeSiteSettings(market, side, web?.url);
         narrator.say(`  accepts      ${JSON.stringify(settings.accepts)}`);
-        narrator.say(`  your site    ${file} has that, with a question to ask, as the samples of the guide read it`);
+        narrator.say(`  your site    ${file} has these settings and a question to ask, for the guide's samples`);
       }
       if (web !== undefined) narrator.say(`  web app      ${web.url}`);
       narrator.say(`  logs         ${join(market.folder, "logs")}`);
@@ -139,7 +139,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     if (failure !== undefined) throw failure;
     return summary;
   } finally {
-    narrator.step("ending every process");
+    narrator.step("stopping everything");
     await web?.stop();
     await side?.stop();
     await market.stop();
@@ -200,7 +200,7 @@ async function stayUp(
     for (const { name, log } of casualties()) {
       if (told.has(name)) continue;
       told.add(name);
-      say(`  the process of ${name} has ended by itself; the end of its log:\n${log}`);
+      say(`  ${name} stopped unexpectedly. Its log ends with:\n${log}`);
     }
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, LOOK_MS);

@@ -65,14 +65,12 @@ async function runStory(
     // The result is told after the settlement that it is held against.
     if (event.type !== "result") narrator.tell(event);
     if (event.type === "opened" && silent !== undefined) {
-      narrator.mishap(`the process of ${silent.name} is killed`);
+      narrator.mishap(`${silent.name} is shut down`);
       mishap = silent.kill();
     }
   });
   if (story.mishap?.kind === "garbage-key") {
-    narrator.mishap(
-      `the requester seals a key to ${providerOf(market, story.mishap.organization).name} that opens nothing`,
-    );
+    narrator.mishap(`the customer sends ${providerOf(market, story.mishap.organization).name} a broken key`);
   }
   try {
     requester.send({ type: "run", story });
@@ -85,7 +83,7 @@ async function runStory(
     await mishap;
     if (silent !== undefined && !signal.aborted) {
       await silent.restart();
-      narrator.mishap(`${silent.name} is back, on the data it had`);
+      narrator.mishap(`${silent.name} is back, with the data it had`);
     }
   }
 }
@@ -148,9 +146,7 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   narrator.say("");
-  narrator.step(
-    `${provider.name} is off probation and has claimed its bond of $${dollars(200) / dollars(1)} from quarantine`,
-  );
+  narrator.step(`${provider.name} is off probation and has its bond of $${dollars(200) / dollars(1)} back`);
 }
 
 function providerOf(market: LocalMarket, slug: string): Provider {

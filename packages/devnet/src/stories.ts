@@ -55,7 +55,7 @@ const reinstatement = {
 export const stories: readonly Story[] = [
   {
     name: "caught",
-    title: "Three seats, two equal answers decide, and one machine lies",
+    title: "Two of three providers must agree, and one of them lies",
     explanation:
       "Five providers make offers, and the customer takes the three cheapest. One gives a wrong answer. The other two agree, so " +
       "its bond is put on hold and it's on probation. They sign their answers together, so the whole job takes two transactions.",

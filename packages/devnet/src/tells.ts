@@ -56,11 +56,11 @@ export function listenTo<Command extends object, Event extends { readonly type: 
           }
         }
         if (!actor.alive())
-          throw new FatalError("ACTOR_ENDED", `${name}: the process ended by itself. See ${actor.logFile}.`);
+          throw new FatalError("ACTOR_ENDED", `${name}: the process stopped unexpectedly. See ${actor.logFile}.`);
         if (performance.now() > deadline)
           throw new FatalError(
             "STORY_TIMEOUT",
-            `${name} did not come to "${types.join('" or "')}" within ${timeoutMs / 1000} s. See ${actor.logFile}.`,
+            `${name} didn't reach "${types.join('" or "')}" within ${timeoutMs / 1000} s. See ${actor.logFile}.`,
           );
         await new Promise<void>((resolve) => {
           wake = resolve;

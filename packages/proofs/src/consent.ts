@@ -61,10 +61,10 @@ export function verifyConsent({ consent, question, now }: VerifyConsentParameter
   const { query, leaf, notAfter, signature } = consent;
   if (query !== queryOfQuestion(question)) throw invalid("is for another question");
   if (!verifySignature(question.subjectKey, consentMessage(query, leaf), signature)) {
-    throw invalid("is not signed by the subject's key");
+    throw invalid("isn't signed with the person's key");
   }
   if (notAfter < now) {
-    throw new FatalError("CONSENT_EXPIRED", `The consent ended on ${dateOf(notAfter)}. Ask the person again.`);
+    throw new FatalError("CONSENT_EXPIRED", `The consent expired on ${dateOf(notAfter)}. Ask the person again.`);
   }
 }
 

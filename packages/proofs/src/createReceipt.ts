@@ -34,7 +34,7 @@ export function createReceipt({ question, quote, ...answered }: CreateReceiptPar
   const { chainId, market, provider, asker, verifier, nonce, person, statement, k } = question;
   const query = queryOfQuestion(question);
   if (query !== quote.query || !isAddressEqual(verifier, quote.verifier) || !isAddressEqual(provider, quote.provider)) {
-    throw new FatalError("RECEIPT_QUERY", "The receipt is refused: quote and question do not belong together.", {
+    throw new FatalError("RECEIPT_QUERY", "The receipt is refused: the quote doesn't match the question.", {
       docsPath: "protocol/queries.md#receipt",
     });
   }

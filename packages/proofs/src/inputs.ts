@@ -72,7 +72,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   }
   checkProvable(record, statement);
   if (!Number.isInteger(i) || i < 0 || i >= record.budget) {
-    throw refusal("BUDGET_SPENT", `The record may give ${record.budget} answers, there is none of number ${i + 1}.`);
+    throw refusal("BUDGET_SPENT", `The record allows ${record.budget} answers, so there's no answer number ${i + 1}.`);
   }
   const leaf = leafOf(record, { subjectId: subjectIdOf(subjectKey, person), nk: assertField(nk, "nk") });
   if (leaf !== consent.leaf) {
@@ -83,7 +83,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   }
   checkPath(path);
   if (path.index.length !== TREE_DEPTH) {
-    throw refusal("PATH_INVALID", `The path has ${path.index.length} levels, the circuits take ${TREE_DEPTH}.`);
+    throw refusal("PATH_INVALID", `The path has ${path.index.length} levels, but the circuits need ${TREE_DEPTH}.`);
   }
   if (pathRoot(leaf, path) !== root) {
     throw refusal("ROOT_MISMATCH", "The record's path does not lead to the root of the question.");

@@ -96,7 +96,7 @@ export function checkRecord(record: RecordData): void {
   const unused = record.kind === "scorecard" ? values.slice(record.scorecard.fields.length) : [];
   if (unused.some((number) => number !== 0n)) throw invalid("has a value where its scorecard has no field");
   for (const time of [record.validFrom, record.validUntil]) {
-    if (!Number.isInteger(time) || time < 0 || time >= 2 ** 40) throw invalid("has a time that is no unix seconds");
+    if (!Number.isInteger(time) || time < 0 || time >= 2 ** 40) throw invalid("has a time that isn't in Unix seconds");
   }
   if (record.validUntil < record.validFrom) throw invalid("ends before it begins");
   if (!Number.isInteger(record.budget) || record.budget < 1 || record.budget > 65_535) {

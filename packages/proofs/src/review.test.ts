@@ -73,7 +73,7 @@ describe("a review", () => {
       record: "yearly income 120\u202f000 EUR; from 2026-10-23 to 2026-12-22, for 3 answers.",
       learns:
         "They learn whether it's true that yearly income is at least 100\u202f000 EUR on 2026-11-22. The answer will be yes.",
-      together: "Before this question nothing is known. After it: yearly income is at least 100\u202f000 EUR.",
+      together: "Nothing is known before this question. After it: yearly income is at least 100\u202f000 EUR.",
       forever: "They can prove the answer to anyone, forever. Once your consent is used, you can't take it back.",
     });
     assert.equal(answer, true);
@@ -146,7 +146,7 @@ describe("a review", () => {
     const earlier = [{ statement: mixed, validFrom: TERMS.validFrom, asker: ASKER }];
     const record = { ...fits.record, stored: [...fits.record.stored, card] };
     const { words, warnings } = reviewConsent({ ...fits, earlier, record });
-    assert.match(words.together, /^1 earlier consent about it isn't counted here: the question took in other figures/);
+    assert.match(words.together, /^1 earlier consent about it isn't counted here: the question included other figures/);
     assert.deepEqual(warnings, []);
   });
 
@@ -165,7 +165,7 @@ describe("a review", () => {
       asOf: NOW,
     };
     const parameters = reviewOf(record, statement);
-    assert.match(reviewConsent(parameters).words.together, /no earlier question/);
+    assert.match(reviewConsent(parameters).words.together, /haven't agreed to any earlier question/);
     const earlier = [{ statement, validFrom: TERMS.validFrom, asker: ASKER }];
     const { words, answer } = reviewConsent({ ...parameters, earlier });
     assert.equal(answer, true);
@@ -225,11 +225,11 @@ describe("a review refuses", () => {
       "DATASET",
       /describes the data differently/,
     ],
-    ["a one-time key of a stranger", facts({ keySignerOk: false }), "KEY", /not signed/],
+    ["a one-time key of a stranger", facts({ keySignerOk: false }), "KEY", /isn't signed/],
     ["a one-time key for another asker", otherKey({ asker: MARKET }), "KEY", /another asker/],
     ["a one-time key of another provider", otherKey({ provider: MARKET }), "KEY", /another provider/],
     ["a one-time key for another dataset", otherKey({ dataset: `0x${"00".repeat(32)}` }), "KEY", /another dataset/],
-    ["a one-time key that is over", otherKey({ expiry: NOW - 1 }), "KEY", /ended on/],
+    ["a one-time key that is over", otherKey({ expiry: NOW - 1 }), "KEY", /expired on/],
     [
       "another subject",
       request({ subjectKey: subjectFromSecret(new Uint8Array(32), PROVIDER).publicKey }),
@@ -294,7 +294,7 @@ describe("a review refuses", () => {
       "a statement in another unit",
       request({ statement: { ...AT_LEAST, attribute: { ...INCOME, unit: "USD" } } as Statement }),
       "STATEMENT",
-      /no description/,
+      /doesn't describe/,
     ],
     [
       "a statement with lost digits",
@@ -302,7 +302,7 @@ describe("a review refuses", () => {
       "STATEMENT",
       /digits would be lost/,
     ],
-    ["a record that is over", reviewOf(incomeOf("5", { validUntil: NOW - 1 })), "RECORD", /ended on/],
+    ["a record that is over", reviewOf(incomeOf("5", { validUntil: NOW - 1 })), "RECORD", /expired on/],
   ];
   for (const [name, parameters, code, words] of cases) {
     test(`${name}: CONSENT_REFUSED_${code}`, async () => {

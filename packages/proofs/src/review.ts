@@ -277,12 +277,13 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
   if (dataset !== request.dataset)
     refuse("DATASET", "it describes the data differently than the provider registered it");
   const { key } = request.questionKey;
-  if (!chainFacts.keySignerOk) refuse("KEY", "its one-time key is not signed by the provider or an agent of it");
+  if (!chainFacts.keySignerOk) refuse("KEY", "its one-time key isn't signed by the provider or one of its agents");
   if (!sameAddress(key.provider, request.provider) || !sameAddress(key.asker, request.asker)) {
-    refuse("KEY", "its one-time key is of another provider or for another asker");
+    refuse("KEY", "its one-time key is from another provider or for another asker");
   }
   if (key.dataset !== request.dataset) refuse("KEY", "its one-time key is for another dataset");
-  if (key.expiry < now) refuse("KEY", `its one-time key ended on ${dateOf(key.expiry)}; the asker has to begin again`);
+  if (key.expiry < now)
+    refuse("KEY", `its one-time key expired on ${dateOf(key.expiry)}, so the asker has to start again`);
   if (!sameAddress(subject.provider, request.provider) || !samePoint(request.subjectKey, subject.publicKey)) {
     refuse("SUBJECT", "it's about someone else's key");
   }
@@ -292,12 +293,12 @@ function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domai
   );
   const { attributes, scorecards } = request.definition;
   if (![...attributes.map(attributeOf), ...scorecards.map(schemaOf)].includes(nullifierTopic)) {
-    refuse("STATEMENT", "it asks about something that the data has no description of");
+    refuse("STATEMENT", "it asks about something the data doesn't describe");
   }
   if (!knownVerifiers[circuit].some((known) => known.toLowerCase() === chainFacts.verifierCodeHash.toLowerCase())) {
     refuse(
       "VERIFIER",
-      `the contract ${request.verifier} that would judge the proof is not a known verifier of ${circuit}`,
+      `the contract ${request.verifier} that would check the proof isn't a known verifier for ${circuit}`,
     );
   }
   const { root } = chainFacts;
@@ -311,14 +312,14 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
   const { record, person, path, nk, stored } = own;
   if (person !== request.person) refuse("PERSON", "its ID details don't match your record");
   if (nk !== undefined && nk !== subject.nk) {
-    refuse("NULLIFIER_KEY", "the provider put another nullifier key into your record than yours");
+    refuse("NULLIFIER_KEY", "the provider put a nullifier key in your record that isn't yours");
   }
   const before = stored.find((kept) => topicOf(kept) === topicOf(record) && kept.validFrom === record.validFrom);
   const changes = before === undefined ? [] : recordChanges(before, record);
   if (changes.length > 0) {
     refuse(
       "RECORD_CHANGED",
-      `your record of ${titleOf(record)} is not what it was: ${changes.join(", ")}. Ask the provider why. If the change is right, accept it`,
+      `your record of ${titleOf(record)} has changed: ${changes.join(", ")}. Ask the provider why. If the change is right, accept it`,
     );
   }
   const notThere = (why: string, cause?: unknown): never => {

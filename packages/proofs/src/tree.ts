@@ -107,22 +107,22 @@ export function loadTree(bytes: Uint8Array): RecordTree {
   };
   const headBytes = MAGIC.length + 5;
   if (bytes.length < headBytes + CHECKSUM_BYTES || !equalBytes(bytes.subarray(0, MAGIC.length), MAGIC)) {
-    return damaged("is no tree of this version");
+    return damaged("isn't in this version's format");
   }
   const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
-  if (!equalBytes(sha256(body), bytes.subarray(body.length))) return damaged("does not have its checksum");
+  if (!equalBytes(sha256(body), bytes.subarray(body.length))) return damaged("doesn't match its checksum");
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   const depth = view.getUint8(MAGIC.length);
   const counts = nodeCounts(view.getUint32(MAGIC.length + 1), depth);
   const total = counts.reduce((sum, count) => sum + count, 0);
-  if (depth < 1 || depth > 10 || body.length !== headBytes + total * NODE_BYTES) return damaged("has another length");
+  if (depth < 1 || depth > 10 || body.length !== headBytes + total * NODE_BYTES) return damaged("has the wrong length");
   let offset = headBytes;
   const levels = counts.map((count) =>
     Array.from({ length: count }, () => {
       let node = 0n;
       for (let part = 0; part < NODE_BYTES; part += 8) node = (node << 64n) | view.getBigUint64(offset + part);
       offset += NODE_BYTES;
-      return node < FIELD_MODULUS ? node : damaged("has a node that is no field element");
+      return node < FIELD_MODULUS ? node : damaged("has a node that isn't a field element");
     }),
   );
   return treeOf(levels);
@@ -188,12 +188,12 @@ function treeOf(levels: Levels): RecordTree {
   };
   const place = (index: number): number => {
     if (Number.isInteger(index) && index >= 0 && index < leaves.length) return index;
-    throw new FatalError("TREE_INDEX", `The tree has ${leaves.length} places, none of number ${index}.`);
+    throw new FatalError("TREE_INDEX", `The tree has ${leaves.length} places, so there's no place number ${index}.`);
   };
 
   const requireRoom = (size: number): void => {
     if (size <= capacity) return;
-    throw new FatalError("TREE_FULL", `The tree holds ${capacity} records and is full. Begin another dataset.`);
+    throw new FatalError("TREE_FULL", `The tree holds ${capacity} records and is full. Start a new dataset.`);
   };
 
   return {

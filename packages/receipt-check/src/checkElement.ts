@@ -160,7 +160,7 @@ export function makeCheckElement<Options extends object, Checked>(
         if (attribute === "options") this.options = value as Options;
         else this.given = value;
       } catch (cause) {
-        const why = `"${attribute}" came as text that is no JSON. Set it as a property of the element: React does so from version 19 on, before it by a ref.`;
+        const why = `"${attribute}" arrived as text that isn't JSON. Set it as a property of the element. React 19 and later do that for you. In older versions, use a ref.`;
         this.#tell(new FatalError("ACCEPTS_INVALID", why, { cause }));
       }
     }

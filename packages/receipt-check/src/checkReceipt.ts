@@ -139,7 +139,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
     receipt = parseReceipt(given);
   } catch (error) {
     add(refusal("here", error));
-    for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not looked at: there is no receipt.");
+    for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not checked, because there's no receipt.");
     return { verdict: "refused", isYes: false, askerPresent: false, steps, signals: [] };
   }
   const signals = signalsOf(receipt);
@@ -168,10 +168,11 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
     const shown = await verifyReceipt(receipt, client === undefined ? { ...parameters, challenge } : parameters);
     answer = shown.answer;
     askerPresent = client === undefined && challenge !== undefined;
-    add(passed("here", "The proof holds, the answer opens with the key, and both belong to exactly this question."));
+    add(passed("here", "The proof is valid, the key decrypts the answer, and both belong to exactly this question."));
   } catch (error) {
     add(refusal("here", error));
-    for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not looked at: it is refused already.");
+    for (const id of ["chain", "verifier", "provider"] as const)
+      skip(id, "Not checked, because the receipt was already refused.");
     return { ...common, verdict: "refused", isYes: false, askerPresent, steps };
   }
 
@@ -197,7 +198,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
           ? oneNodeAnswered
           : passed(
               "chain",
-              `The chain has this answer to this question, paid for and from data that the provider has published and not revoked.${confirmed === false ? " One node alone says so: ask a second one before much depends on it." : ""}`,
+              `The chain has this answer to this question, paid for and from data that the provider has published and not revoked.${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
             ),
       );
     } catch (error) {
@@ -205,10 +206,10 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
       add(refusal("chain", error));
     }
     if (steps.at(-1)?.state === "passed") add(await askVerifier(client, receipt, signal));
-    else skip("verifier", "Not looked at: the chain has not confirmed the rest.");
+    else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
-  if (isTrusted) add(passed("provider", "You accept the word of the provider that registered the record."));
+  if (isTrusted) add(passed("provider", "You trust the provider that registered the record."));
   else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "This isn't a provider you accept.")));
   const missing = [accepts.statement === undefined ? "statement" : "", accepts.person === undefined ? "person" : ""];
   if (missing.some((name) => name !== "")) {
@@ -251,7 +252,7 @@ function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, 
     }
   };
   if (rpc !== undefined && !(Array.isArray(rpc) && rpc.every(isUrl))) {
-    throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc: isn't a list of URLs.");
+    throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc isn't a list of URLs.");
   }
   return { accepts, rpc, now };
 }
@@ -273,8 +274,8 @@ function readKeys(keys: AcceptedReceipts["verificationKeys"]): VerificationKeys 
 const titles: Readonly<Record<CheckStepId, string>> = {
   here: "Computed here",
   chain: "Compared with the chain",
-  verifier: "Judged by the verifier on chain",
-  provider: "Whose word it is",
+  verifier: "Checked by the verifier on chain",
+  provider: "Who vouches for it",
   expected: "What you expect",
 };
 
@@ -305,7 +306,7 @@ function refusal(id: CheckStepId, error: unknown): CheckStep {
       id,
       state: "unknown",
       code: "NODE_OF_OTHER_CHAIN",
-      title: "The node is of another chain",
+      title: "The node is on another chain",
       words: (error as Error).message,
     };
   }
@@ -317,7 +318,7 @@ const oneNodeAnswered: CheckStep = {
   state: "unknown",
   code: "NODES_SILENT",
   title: "Only one node answered",
-  words: "You named several, so that none of them can deceive you alone. Try again, or name a further one.",
+  words: "You named several, so that none of them can deceive you alone. Try again, or add another one.",
 };
 
 function unanswered(id: CheckStepId, error?: unknown): CheckStep {
@@ -335,7 +336,7 @@ function unanswered(id: CheckStepId, error?: unknown): CheckStep {
     state: "unknown",
     code: "CHAIN_UNREACHABLE",
     title: "The chain did not answer",
-    words: "Nothing can be said about this part now. Try again, or name another endpoint of the chain.",
+    words: "Nothing can be said about this part now. Try again, or use another node.",
   };
 }
 
@@ -358,7 +359,7 @@ async function askVerifier(client: Client, receipt: Receipt, signal: AbortSignal
       ],
     } as const;
     const holds = await withTimeout(TIMEOUT_MS, signal, () => readContract(client, question));
-    if (holds) return passed("verifier", "The contract that the provider was paid by accepts this very proof.");
+    if (holds) return passed("verifier", "The contract that checked the provider's answer accepts this exact proof.");
     const { title, meaning } = refusalWords("VERIFIER_SAYS_NO");
     return { id: "verifier", state: "refused", code: "VERIFIER_SAYS_NO", title, words: meaning };
   } catch {

@@ -49,7 +49,7 @@ const words = (max: number, min = 0): z.ZodMiniString =>
 
 /** Schema of an attribute in JSON. */
 export const attributeDefinitionSchema: z.ZodMiniType<AttributeDefinition> = z.strictObject({
-  name: words(100, 1).check(z.refine((name) => name !== "__proto__", "is no name")),
+  name: words(100, 1).check(z.refine((name) => name !== "__proto__", "isn't a valid name")),
   unit: words(40),
   scale: z.int().check(z.gte(0), z.lte(18)),
   signed: z.boolean(),

@@ -51,11 +51,11 @@ export function verdictSentence(verdict: CheckVerdict, answer?: boolean): string
     case "unspecified":
       return "The proof is good. Is it what you asked for?";
     case "untrusted":
-      return "The proof is good, but it is the word of a provider that you have not accepted.";
+      return "The proof is good, but it comes from a provider you haven't said you trust.";
     case "unanchored":
-      return "The proof holds, but the chain was not asked.";
+      return "The proof is valid, but the chain was not asked.";
     case "unknown":
-      return "It could not be checked to the end: the chain did not answer.";
+      return "The check couldn't finish, because the chain didn't answer.";
     case "refused":
       return "The receipt is refused.";
     default:
@@ -64,7 +64,7 @@ export function verdictSentence(verdict: CheckVerdict, answer?: boolean): string
 }
 
 const marks = { passed: "✓", refused: "✗", unknown: "?", skipped: "–" } as const;
-const markWords = { passed: "passed", refused: "refused", unknown: "not known", skipped: "not looked at" } as const;
+const markWords = { passed: "passed", refused: "refused", unknown: "not known", skipped: "not checked" } as const;
 
 /** The class of `<quorate-receipt>`; see {@link defineReceiptElement}. */
 export type ReceiptElement = HTMLElement & {
@@ -91,7 +91,7 @@ export function defineReceiptElement(registry: CustomElementRegistry | undefined
   if (registry === undefined || typeof HTMLElement === "undefined") {
     throw new FatalError(
       "ELEMENT_UNSUPPORTED",
-      "There are no custom elements here. Call defineReceiptElement in a browser; elsewhere use checkReceipt.",
+      "There are no custom elements here. Call defineReceiptElement in a browser. Elsewhere, use checkReceipt.",
     );
   }
   if (registry.get(RECEIPT_ELEMENT) === undefined) {

@@ -157,7 +157,7 @@ export function returnedReceipt(address: string): ReturnedReceipt | undefined {
   if (json === undefined) return undefined;
   const parsed = returnedReceiptSchema.safeParse(json.value);
   if (parsed.success) return parsed.data as ReturnedReceipt;
-  throw new FatalError("RETURNED_RECEIPT_INVALID", "The address holds no receipt that can be read. Ask for it again.");
+  throw new FatalError("RETURNED_RECEIPT_INVALID", "The address doesn't contain a readable receipt. Ask for it again.");
 }
 
 /**

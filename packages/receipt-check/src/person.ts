@@ -70,6 +70,6 @@ function isDate(text: string): boolean {
 function refuse(why: string): never {
   throw new FatalError(
     "PAPERS_INVALID",
-    `The papers ${why}. Copy the name, birth date and number exactly as they're written.`,
+    `The ID details ${why}. Copy the name, birth date and number exactly as they're written.`,
   );
 }

@@ -235,7 +235,7 @@ export async function verifyReceipt(receipt: Receipt, parameters: VerifyReceiptP
 function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number): void {
   const { statement, circuit } = receipt;
   if (receipt.chainId !== parameters.chainId || !isAddressEqual(receipt.market, parameters.market)) {
-    throw refused("MARKET", `it is of market ${receipt.market} on chain ${receipt.chainId}`);
+    throw refused("MARKET", `it's from market ${receipt.market} on chain ${receipt.chainId}`);
   }
   if (!parameters.providers.some((provider) => isAddressEqual(provider, receipt.provider))) {
     throw refused("PROVIDER", `provider ${receipt.provider} is not trusted`);
@@ -245,7 +245,7 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
     throw refused("VERIFIER", `the verifier's code is not known for ${circuit}`);
   }
   const encoded = encodeStatement(statement);
-  if (encoded.circuit !== circuit) throw refused("VERIFIER", `its statement is none of ${circuit}`);
+  if (encoded.circuit !== circuit) throw refused("VERIFIER", `its question isn't one of ${circuit}`);
   try {
     checkNotVacuous(statement);
   } catch (cause) {
@@ -259,7 +259,7 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
   if (age > (parameters.maxAge ?? DEFAULT_MAX_AGE_S)) {
     throw refused("STALE", `it is about ${dateOf(statement.asOf)}, which is too long ago`);
   }
-  if (age < -CLOCK_TOLERANCE_S) throw refused("STALE", `it is about ${dateOf(statement.asOf)}, which has not come`);
+  if (age < -CLOCK_TOLERANCE_S) throw refused("STALE", `it is about ${dateOf(statement.asOf)}, which is in the future`);
 }
 
 /** Whether the answer to one statement is that to another, on the same day: who earns at least 104,250 earns at least 100,000. */
@@ -283,7 +283,7 @@ function openOrRefuse({ cipher, k }: Receipt, query: bigint): boolean {
     // The proof is verified before anybody is told.
     return openCipher(cipher, k, query, { isProven: true });
   } catch (cause) {
-    throw refused("ANSWER", "its answer does not open: a part of the question was changed", cause);
+    throw refused("ANSWER", "its answer can't be decrypted, because part of the question was changed", cause);
   }
 }
 
@@ -291,14 +291,15 @@ async function checkChallenge(receipt: Receipt, { challenge, client, now }: Veri
   if (challenge === undefined) return;
   const [, party, drawnAt] = DRAWN.exec(challenge.text) ?? [];
   if (challenge.party !== undefined && challenge.party !== party) {
-    throw refused("CHALLENGE", `the signed words are not for ${challenge.party}`);
+    throw refused("CHALLENGE", `the signed phrase isn't for ${challenge.party}`);
   }
   if (drawnAt !== undefined && Math.abs(now - Date.parse(drawnAt) / 1_000) > CHALLENGE_AGE_S) {
-    throw refused("CHALLENGE", `the signed words are of ${drawnAt}: draw new ones`);
+    throw refused("CHALLENGE", `the signed phrase is from ${drawnAt}, so make a new one`);
   }
   const message = challengeMessage(receipt, challenge.text);
   const valid = await isSignedBy(receipt.asker, message, challenge.signature, client);
-  if (!valid) throw refused("CHALLENGE", "the asker has not signed the challenge: whoever shows it may have copied it");
+  if (!valid)
+    throw refused("CHALLENGE", "the asker hasn't signed the challenge, so whoever shows it may have copied it");
 }
 
 async function checkChain(
@@ -313,7 +314,7 @@ async function checkChain(
   if (found !== chainId) {
     throw new FatalError(
       "NODE_OF_OTHER_CHAIN",
-      `The node serves chain ${found}, and you accept receipts of chain ${chainId}. Name a node of that chain: nothing is known of the receipt.`,
+      `The node serves chain ${found}, but you accept receipts from chain ${chainId}. The receipt wasn't checked. Use a node on that chain.`,
     );
   }
   const [question, used, registered, published, code] = await Promise.all([
@@ -325,13 +326,13 @@ async function checkChain(
   ]);
   const [status, , cipher] = question;
   if (status !== QuestionStatus.Answered) throw refused("UNANSWERED", "the chain has no answer to its question");
-  if (cipher !== receipt.cipher) throw refused("CIPHER", "the chain has another answer");
+  if (cipher !== receipt.cipher) throw refused("CIPHER", "the chain has a different answer");
   if (!used) throw refused("NULLIFIER", "its proof is not the one that was paid for");
   const [owner] = registered;
   if (!isAddressEqual(owner, provider)) throw refused("DATASET", "its dataset is not the provider's");
   const [publishedAt, supersededAt, revoked] = published;
-  if (publishedAt === 0) throw refused("ROOT", "the provider never published the data that it is proved from");
-  if (revoked) throw refused("ROOT", "the provider revoked the data that it is proved from");
+  if (publishedAt === 0) throw refused("ROOT", "the provider never published the data behind its proof");
+  if (revoked) throw refused("ROOT", "the provider revoked the data behind its proof");
   if (keccak256(code ?? "0x") !== receipt.verifierCodeHash.toLowerCase()) {
     throw refused("CODE", "the verifier's code isn't what the receipt says");
   }
@@ -349,14 +350,14 @@ function wordsOf(
 ): string {
   const parts = [
     `As registered by ${receipt.provider}, it is ${answer ? "true" : "false"} that ${describeStatement(receipt.statement)}.`,
-    receipt.person === 0n ? "No person's papers belong to it." : "",
+    receipt.person === 0n ? "It isn't tied to anyone's ID details." : "",
     anchored
       ? ""
       : "Unanchored: the chain was not asked whether the provider published this data and gave this answer.",
     askerPresent ? "" : "Whoever shows it may have copied it.",
     missing.length === 0
       ? ""
-      : `You didn't say which ${missing.join(" and ")} you expect: any other receipt would do as well.`,
+      : `You didn't say which ${missing.join(" and ")} you expect, so any other receipt would do as well.`,
   ];
   return parts.filter((part) => part !== "").join(" ");
 }

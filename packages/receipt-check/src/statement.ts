@@ -242,20 +242,20 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
 function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: number): EncodedClause {
   const label = `Clause ${number}`;
   const unknown = Object.keys(clause.coefficients).find((key) => !fields.some((field) => field.name === key));
-  if (unknown !== undefined) return invalid(`names "${unknown}", which is no field of the scorecard`, label);
+  if (unknown !== undefined) return invalid(`names "${unknown}", which isn't a field of the scorecard`, label);
   const parts = fields.map((field) => {
     const text = Object.hasOwn(clause.coefficients, field.name) ? clause.coefficients[field.name] : "0";
     const coefficient = parseDecimal(text ?? "");
-    if (coefficient === undefined) return invalid(`has no plain decimal as coefficient of "${field.name}"`, label);
+    if (coefficient === undefined) return invalid(`needs a plain decimal as the coefficient of "${field.name}"`, label);
     // Of the encoded value: coefficient · 10^-scale of the field.
     return { digits: coefficient.digits, scale: coefficient.scale + field.scale, field };
   });
   const bound = parseDecimal(clause.atLeast);
-  if (bound === undefined) return invalid("has no plain decimal as bound", label);
+  if (bound === undefined) return invalid("needs a plain decimal as its bound", label);
   const scale = Math.max(...parts.map((part) => part.scale));
   const whole_ = parts.map((part) => part.digits * 10n ** BigInt(scale - part.scale));
   const common = whole_.reduce(greatestCommonDivisor, 0n);
-  if (common === 0n) return invalid("looks at no field: all of its coefficients are 0", label);
+  if (common === 0n) return invalid("doesn't use any field: all of its coefficients are 0", label);
   const coefficients = whole_.map((digits) => signed(digits / common, COEFFICIENT_SHIFT, `A coefficient of ${label}`));
   const shift = parts.reduce(
     (sum, { field }, n) => sum + (field.signed ? (coefficients[n] ?? 0n) * SIGN_SHIFT : 0n),
@@ -356,7 +356,7 @@ export type CheckStatementParameters = {
 export function checkStatement(statement: Statement, { now, history }: CheckStatementParameters): void {
   checkNotVacuous(statement);
   const { asOf } = statement;
-  if (asOf > now + AS_OF_TOLERANCE_S) stale("is about a day that has not come");
+  if (asOf > now + AS_OF_TOLERANCE_S) stale("is about a day in the future");
   if (!history && asOf < now - AS_OF_TOLERANCE_S) {
     stale(`is about ${dateOf(asOf)}, and the dataset answers about the last day only`);
   }
@@ -373,7 +373,7 @@ export function checkNotVacuous(statement: Statement): void {
   const encoded = encodeStatement(statement);
   if (encoded.circuit === "sealed-answer") {
     const { lo, hi, negate } = encoded;
-    if (lo > hi) vacuous("Its range is empty: the lower end lies above the upper one");
+    if (lo > hi) vacuous("Its range is empty: the lower end is above the upper one");
     if (lo === 0n && hi === MAX_VALUE) vacuous(`Its range ${negate ? "leaves out" : "holds"} every value`);
     return;
   }
@@ -407,7 +407,8 @@ export function dateOf(unixS: number): string {
 }
 
 function timeOf(asOf: number): bigint {
-  if (!Number.isInteger(asOf) || asOf < 0 || asOf >= 2 ** 40) return invalid("names no day: asOf is unix seconds");
+  if (!Number.isInteger(asOf) || asOf < 0 || asOf >= 2 ** 40)
+    return invalid("doesn't name a day: asOf must be in Unix seconds");
   return BigInt(asOf);
 }
 
@@ -417,7 +418,7 @@ function whole(number: number, label: string): bigint {
 
 function signed(number: bigint, shift: bigint, label: string): bigint {
   if (number >= -shift && number < shift) return number;
-  return invalid(`does not fit into ${shift.toString(2).length} bits; give fewer digits`, label);
+  return invalid(`does not fit into ${shift.toString(2).length} bits. Use fewer digits`, label);
 }
 
 function greatestCommonDivisor(a: bigint, b: bigint): bigint {

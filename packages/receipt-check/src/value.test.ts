@@ -42,14 +42,14 @@ describe("values", () => {
     ["lost digits", "1.234", /3 decimal places and the attribute keeps 2/],
     ["another unit", "100 USD", /in "USD", the attribute is in EUR/],
     ["negative values where there are none", "-1", /no negative values/],
-    ["separators", "100,000", /no plain decimal/],
-    ["exponents", "1e5", /no plain decimal/],
-    ["hex", "0x10", /no plain decimal/],
-    ["leading zeros", "007", /no plain decimal/],
-    ["nothing", "", /no plain decimal/],
-    ["two points", "1.2.3", /no plain decimal/],
-    ["digits that are not ASCII", "١٢", /no plain decimal/],
-    ["endless digits", "9".repeat(100), /no plain decimal/],
+    ["separators", "100,000", /isn't a plain decimal/],
+    ["exponents", "1e5", /isn't a plain decimal/],
+    ["hex", "0x10", /isn't a plain decimal/],
+    ["leading zeros", "007", /isn't a plain decimal/],
+    ["nothing", "", /isn't a plain decimal/],
+    ["two points", "1.2.3", /isn't a plain decimal/],
+    ["digits that are not ASCII", "١٢", /isn't a plain decimal/],
+    ["endless digits", "9".repeat(100), /isn't a plain decimal/],
   ] as const) {
     test(`${name} are refused`, async () => {
       assert.match((await assertCode(() => encodeValue(text, INCOME), "VALUE_INVALID")).message, words);

@@ -49,7 +49,7 @@ export function encodeValue(decimal: string, definition: AttributeDefinition): b
     return refuse(`is given in "${unit}", the attribute is in ${definition.unit === "" ? "no unit" : definition.unit}`);
   }
   const parsed = parseDecimal(number);
-  if (parsed === undefined) return refuse("is no plain decimal: write digits and at most one point, as 52000.50");
+  if (parsed === undefined) return refuse("isn't a plain decimal. Use digits and at most one point, as in 52000.50");
   const { digits, scale } = parsed;
   if (scale > definition.scale) {
     return refuse(`has ${scale} decimal places and the attribute keeps ${definition.scale}: digits would be lost`);

@@ -19,7 +19,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     meaning: "Such a contract could accept anything, so the receipt proves nothing.",
   },
   RECEIPT_STATEMENT: {
-    title: "It answers another question than yours",
+    title: "It answers a different question from yours",
     meaning: "The proof may be good. Ask for a receipt that answers your question.",
   },
   RECEIPT_VACUOUS: {
@@ -56,7 +56,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   RECEIPT_CIPHER: {
     title: "The chain has another answer",
-    meaning: "The provider gave another answer than the one in the receipt.",
+    meaning: "The provider gave a different answer from the one in the receipt.",
   },
   RECEIPT_NULLIFIER: {
     title: "It's not the proof that was paid for",
@@ -71,7 +71,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     meaning: "It was never published, or it was withdrawn.",
   },
   RECEIPT_CODE: {
-    title: "The verifier on chain is another contract than it says",
+    title: "The verifier on chain isn't the contract it names",
     meaning: "Its code differs from the one that the receipt names.",
   },
   VERIFIER_SAYS_NO: {

@@ -55,13 +55,13 @@ export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candida
 
     const ofSender = usage(`s/${sender}`);
     if (ofSender.items >= limits.messagesPerSender || ofSender.bytes + bytes > limits.bytesPerSender) {
-      throw relayError("SENDER_QUOTA_EXCEEDED", `${sender} has as many live messages here as one sender may have.`);
+      throw relayError("SENDER_QUOTA_EXCEEDED", `${sender} has reached the limit of live messages per sender.`);
     }
     const inPool = usage(`ps/${pool}/${sender}`).items;
     if (inPool >= perSender) {
       throw relayError(
         "SENDER_QUOTA_EXCEEDED",
-        `${sender} has ${perSender} live messages of kind ${kind} in this topic, the most that one sender may have.`,
+        `${sender} has ${perSender} live messages of kind ${kind} in this topic, which is the limit per sender.`,
       );
     }
 
@@ -100,7 +100,7 @@ export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candida
     });
     if (!takesPart || inPool >= OWN_PLACES) {
       demand(poolSize, both(`p/${pool}`, "items"), usage(`pi/${pool}/${source}`).items, 1, () =>
-        relayError("TOPIC_FULL", `The topic holds as many messages of kind ${kind} as it may. Use other relays too.`),
+        relayError("TOPIC_FULL", `The topic has reached its limit for messages of kind ${kind}. Use other relays too.`),
       );
     }
     const full = (): Error => relayError("RELAY_FULL", "The relay is full. Use other relays.");

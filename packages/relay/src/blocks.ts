@@ -53,7 +53,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
     const ofSource = pending.bySource.get(source) ?? 0;
     const taken = occupied(usage("b")) + pending.total;
     if (taken + size > most) {
-      throw relayError("RELAY_FULL", "The relay has no room for further blocks. Use other relays.");
+      throw relayError("RELAY_FULL", "The relay has no room for more blocks. Use other relays.");
     }
     const own = occupied(usage(`bi/${source}`)) + ofSource;
     if (!hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own, size)) {

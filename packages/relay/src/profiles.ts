@@ -98,7 +98,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
     const most = trusted ? total : Math.max(1, Math.floor((total * strangerShare) / 100));
     const taken = number(trusted ? count.get() : countStrangers.get());
     if (taken >= most || number(count.get()) >= total) {
-      throw relayError("RELAY_FULL", "The relay has no room for further profiles. Use other relays.");
+      throw relayError("RELAY_FULL", "The relay has no room for more profiles. Use other relays.");
     }
     const own = number(countSource.get(source));
     if (trusted || hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own)) return;
@@ -116,7 +116,10 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
     const provider = statement.provider.toLowerCase();
     const row = selectLive.get(provider, nowS) as Row | undefined;
     if (row === undefined) {
-      throw relayError("PROFILE_NOT_FOUND", `No profile of ${statement.provider} is here. Put the profile first.`);
+      throw relayError(
+        "PROFILE_NOT_FOUND",
+        `This relay has no profile for ${statement.provider}. Upload the profile first.`,
+      );
     }
     const profile = parseWire(profileSchema, JSON.parse(row.profile), "INVALID_PROFILE", "The stored profile");
     const verdicts = await Promise.all(markets.map((market) => verify(statement, profile, market)));
@@ -129,7 +132,8 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
     const isKept = inTransaction(db, () => {
       const latest = select.get(provider) as Row | undefined;
       if (latest?.digest !== row.digest) return false;
-      if ((latestOf(latest) ?? -1) > statement.createdAt) throw relayError("OUTDATED", "A newer one is here.");
+      if ((latestOf(latest) ?? -1) > statement.createdAt)
+        throw relayError("OUTDATED", "This relay already has a newer one.");
       keep(provider);
       return true;
     });
@@ -146,7 +150,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
         if (known !== undefined && known.created_at >= profile.createdAt) {
           throw relayError(
             "OUTDATED",
-            `A profile of ${profile.provider} from ${known.created_at} is here; this one is from ${profile.createdAt}. Sign a new one.`,
+            `This relay has a profile for ${profile.provider} from ${known.created_at}, and yours is from ${profile.createdAt}. Sign a new one.`,
           );
         }
         if (known === undefined) admit(source, trusted);

@@ -151,7 +151,7 @@ export function decodeContractError(
       {
         code: "CONTRACT_ERROR_UNKNOWN",
         reason: `The contract refused the call with an error that this version does not know, ${data.slice(0, 10)}`,
-        advice: "Check that the market's address and this package's version belong together.",
+        advice: "Check that the market's address and this package's version match.",
         retry: false,
       },
       data.slice(0, 10),
@@ -208,7 +208,7 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   }
   return new RetryableError(
     "NODE_UNREACHABLE",
-    `Can't reach the chain: ${message}. Check your connection and try again. What was sent before is found then, and paid once.`,
+    `Can't reach the chain: ${message}. Check your connection and try again. Anything you already sent will be found, so you won't pay twice.`,
     { cause: error },
   );
 }

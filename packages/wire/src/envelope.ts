@@ -196,10 +196,10 @@ function bindingProblem(envelope: EnvelopeDraft & { sender: Address }, domain: M
   if (envelope.kind === "requirements") return undefined;
   const { request } = envelope.body;
   if (!isAddressEqual(request.requester, envelope.sender)) {
-    return "A request is sent by its own requester; a smart account announces on chain instead.";
+    return "Only the requester can send its request. A smart account announces it on chain instead.";
   }
   if (hashRequirements(requirements) !== request.requirementsHash) {
-    return "The requirements are not those whose hash the request carries.";
+    return "The requirements don't match the hash in the request.";
   }
   return undefined;
 }
@@ -259,18 +259,18 @@ export function assertFresh(
   maxLifetimeS: number,
 ): void {
   if (times.expiry <= nowS) {
-    throw relayError("MESSAGE_EXPIRED", `It expired at ${times.expiry}, it is ${nowS}. Sign a new one.`);
+    throw relayError("MESSAGE_EXPIRED", `It expired at ${times.expiry}, and it's now ${nowS}. Sign a new one.`);
   }
   if (times.createdAt > nowS + MAX_CLOCK_SKEW_S) {
     throw relayError(
       "MESSAGE_FROM_FUTURE",
-      `It was created at ${times.createdAt}, which is more than ${MAX_CLOCK_SKEW_S} s after ${nowS}, the time here. One of the two clocks is wrong: set it.`,
+      `It was created at ${times.createdAt}, which is more than ${MAX_CLOCK_SKEW_S} s after ${nowS}, the time here. One of the two clocks is wrong. Correct it.`,
     );
   }
   if (times.expiry - times.createdAt > maxLifetimeS) {
     throw relayError(
       "LIFETIME_TOO_LONG",
-      `It would live ${times.expiry - times.createdAt} s, at most ${maxLifetimeS} s are accepted. Choose an earlier expiry.`,
+      `It would be valid for ${times.expiry - times.createdAt} s, but the limit is ${maxLifetimeS} s. Choose an earlier expiry.`,
     );
   }
 }

@@ -60,7 +60,7 @@ export async function verifyProfileUrl(
   options: VerifyProfileUrlOptions,
 ): Promise<ProfileUrlVerdict> {
   const { url: text } = profile.body;
-  if (text === undefined) return refused("PROFILE_URL_MISSING", "The profile names no site.");
+  if (text === undefined) return refused("PROFILE_URL_MISSING", "The profile doesn't name a site.");
   const url = new URL(text);
   if (!options.allowLocal && (url.protocol !== "https:" || url.port !== "" || isLocalName(url.hostname))) {
     return refused("PROFILE_URL_REFUSED", `${url.origin} is not a public https site on the usual port.`);

@@ -92,7 +92,7 @@ export async function openOffer(
     !isAddressEqual(parsed.data.agent, envelope.sender) &&
     !isAddressEqual(parsed.data.offer.provider, envelope.sender)
   ) {
-    throw malformed(envelope.sender, "it was sent by neither its provider nor its agent");
+    throw malformed(envelope.sender, "it wasn't sent by its provider or its agent");
   }
   return parsed.data;
 }

@@ -329,7 +329,7 @@ test("Ctrl-C leaves the job running and says how to come back; the next watch go
   watching.child.kill("SIGINT");
   const { code, stderr } = await watching.ended();
   assert.equal(code, 130, stderr);
-  assert.match(stderr, new RegExp(`INTERRUPTED: Stopped. The job goes on.*quorate job watch ${firstJob}`));
+  assert.match(stderr, new RegExp(`INTERRUPTED: Stopped. The job keeps running.*quorate job watch ${firstJob}`));
   await fails(["job", "settle", firstJob], { code: "JOB_NOT_SETTLEABLE", exit: 3 }, user);
 
   for (const { process } of market.providers) process().signal("SIGCONT");
@@ -371,7 +371,7 @@ test("a stranger without key and state checks a result by its certificate, and r
   const forged = { ...JSON.parse(readFileSync(file, "utf8")), result: btoa("10.5") };
   writeFileSync(file, JSON.stringify(forged));
   const refused = await fails(["check", file, ...trusted], { code: "CERTIFICATE_REFUSED", exit: 4 }, stranger);
-  assert.match(refused.message, /accepted another result/);
+  assert.match(refused.message, /accepted a different result/);
 });
 
 test("a program is published and run for each line of a table; the public results are read by a stranger", async () => {

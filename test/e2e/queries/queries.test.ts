@@ -243,7 +243,7 @@ test("a statement that holds is answered true; killed on the way it is paid once
 
   const asking = ["query", "ask", first.slice(0, 12), "--consent", file("consent.json"), "--yes"];
   const killed = startCommand(asking, lender);
-  await killed.says(/asking: the price goes into escrow/);
+  await killed.says(/asking: the contract holds your payment/);
   killed.child.kill("SIGKILL");
   await killed.ended();
   await ok(["query", "ask", first, "--yes"], lender);

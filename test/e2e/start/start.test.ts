@@ -139,7 +139,7 @@ test("three shadow jobs reinstate the convicted provider, which claims its bond"
     assert.equal(shadow?.status, "Aligned");
     assert.equal(shadow?.paid, "80000000");
   }
-  assert.match(narrative, /off probation and has claimed its bond/);
+  assert.match(narrative, /off probation and has its bond of .* back/);
 });
 
 test("every question ends as it has to: true, false, refused, without a proof, refunded", () => {
@@ -170,7 +170,7 @@ test("nothing leaks: no secret in a public byte, no guess, no difference between
   assert.equal(summary.leaks, 0);
   assert.match(narrative, /bytes on chain and [\d,]+ at the relays for \d+ secrets: 0 found/);
   assert.match(narrative, /1,000 people, thresholds and dates known: 0 hits/);
-  assert.match(narrative, /twins .*alike in length, shape and gas/);
+  assert.match(narrative, /twins .*same length, shape and gas/);
 });
 
 function jobNamed(name: string): Job {

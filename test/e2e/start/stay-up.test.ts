@@ -65,7 +65,7 @@ async function runReadme(): Promise<readonly string[]> {
 
 test("a market that was killed leaves no process behind", async () => {
   const killed = start("--port", String(await freePorts(6)));
-  await until(() => /starting the requester/.test(killed.text()), { timeoutMs: 240_000 });
+  await until(() => /starting the customer/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
   await killed.exit;
   await until(() => processesOf(market).length === 0, { timeoutMs: 30_000 });
@@ -74,7 +74,7 @@ test("a market that was killed leaves no process behind", async () => {
 test("the next one begins clean and says so, stays up for the reader's own job, refuses a second one beside it, and Ctrl-C ends every process", async () => {
   const next = start("--port", String(await freePorts(6)));
   await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
-  assert.match(next.text(), /starting clean: what an earlier local market left is removed/);
+  assert.match(next.text(), /starting clean: removing the files of the last local market/);
   assert.match(next.text(), /the market stays up/);
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 

@@ -86,7 +86,7 @@ describe("agents on a chain", { concurrency: true }, () => {
       assert.deepEqual(Buffer.from(bytes).toString(), "42\n");
     }
     const told = agents[0]?.agent.explain(job.jobId);
-    assert.ok(told?.lines.some(({ text }) => /Votes by a set with places 0, 1, 2, 3/.test(text)));
+    assert.ok(told?.lines.some(({ text }) => /Signs one set of answers with places 0, 1, 2, 3/.test(text)));
   });
 
   it("go to the chain when a member withholds its signature of the set, and everybody is paid", async () => {

@@ -154,7 +154,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.ok(link.length < 1_000, `${link.length}`);
     assert.deepEqual(parseCertificate(link), alone);
     assert.equal((await check(link)).verdict, "accepted");
-    assert.match((await check(link.slice(0, -40))).sentence, /neither its file nor a link/);
+    assert.match((await check(link.slice(0, -40))).sentence, /isn't a certificate file or a link/);
   });
 
   test("the program can be shown without the data, which nothing in the certificate tells", async () => {
@@ -172,7 +172,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const other = await check(everything, { client: elsewhere });
     assert.deepEqual(
       [other.verdict, other.sentence],
-      ["unknown", "Not known yet. The node serves chain 1, not 31337. Name one of that chain."],
+      ["unknown", "Not known yet. The node serves chain 1, not 31337. Use a node on that chain."],
     );
     assert.equal((await check(everything, { rpc: ["http://127.0.0.1:9"] })).verdict, "unknown");
   });
@@ -199,7 +199,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
       const { package: _, ...alone } = everything;
       const resultKey = hex(deriveResultKey(hexToBytes(record.packageKey), jobId));
       const checked = await check({ ...alone, request: record.request, resultKey });
-      assert.equal(checked.sentence, "Not accepted. The market has accepted no result of this job.");
+      assert.equal(checked.sentence, "Not accepted. The market hasn't accepted a result for this job.");
     }
   });
 
@@ -220,7 +220,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     );
     const { settlement, steps } = await check(everything, { client: young });
     assert.equal(settlement?.isFinal, false);
-    assert.match(steps[1]?.words ?? "", /could still take it back/);
+    assert.match(steps[1]?.words ?? "", /could still undo it/);
   });
 
   test("a node that never answers ends the check when it is stopped", async () => {
@@ -277,13 +277,13 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.deepEqual(parseCertificate(text), everything);
     const json = JSON.parse(text) as Record<string, unknown>;
     const bad: readonly (readonly [string, RegExp])[] = [
-      ["", /neither its file nor a link/],
+      ["", /isn't a certificate file or a link/],
       ["null", /something else/],
       [JSON.stringify({ ...json, type: "receipt" }), /something else/],
       [JSON.stringify({ ...json, version: 2 }), /Update/],
       [JSON.stringify({ ...json, result: "§" }), /result/],
       [JSON.stringify({ ...json, request: {} }), /request/],
-      [JSON.stringify({ ...json, "more\nAccepted": 1 }), /^[^\n]*a field that is unknown\.$/],
+      [JSON.stringify({ ...json, "more\nAccepted": 1 }), /^[^\n]*an unknown field\.$/],
     ];
     for (const [given, words] of bad) {
       const checked = await check(given);

@@ -204,7 +204,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     // The same node under two names would be one voice; `localhost` stands for another one here.
     const two = requesterOn([liar.url, chain.rpcUrl, chain.rpcUrl.replace("127.0.0.1", "localhost")]);
     const forged = await offered(two, true);
-    assert.match(reasonsOf(forged.received).join(), /^its signature is neither by the provider nor by an agent/);
+    assert.match(reasonsOf(forged.received).join(), /^it isn't signed by the provider or one of its agents/);
     const honest = await offered(two, false);
     assert.equal((await two.selectOffers(honest.job.jobId, honest.received)).complete, true);
   });
@@ -214,9 +214,9 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     const honest = await offered(pinned, false);
     assert.equal((await pinned.selectOffers(honest.job.jobId, honest.received)).complete, true);
     const forged = await offered(pinned, true);
-    assert.match(reasonsOf(forged.received).join(), /none of the agents that your trust policy names/);
+    assert.match(reasonsOf(forged.received).join(), /your trust policy doesn't list that agent/);
     const elsewhere = requesterOn([liar.url], { agents: [forger.address] });
-    assert.match(reasonsOf((await offered(elsewhere, false)).received).join(), /none of the agents/);
+    assert.match(reasonsOf((await offered(elsewhere, false)).received).join(), /doesn't list that agent/);
   });
 
   test("a result that it makes up with one provider is held against what the others signed", async (t) => {

@@ -857,9 +857,9 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       const [offer] = await collect(by, job.jobId, 1);
       return offer?.kind === "offer" ? offer.judgement.reasons.join() : String(offer?.reason);
     };
-    assert.match(await reasonsWith(known, two), /^it aligned in \d+ of \d+ jobs that count$/);
-    assert.match(await reasonsWith(madeUp, two), /^only one node, or an index, tells its track record/);
-    assert.match(await reasonsWith(known, chain.client(1)), /^only one node, or an index, tells its track record/);
+    assert.match(await reasonsWith(known, two), /^its answer was accepted in \d+ of \d+ jobs that count$/);
+    assert.match(await reasonsWith(madeUp, two), /^only one node, or an index, reports its track record/);
+    assert.match(await reasonsWith(known, chain.client(1)), /^only one node, or an index, reports its track record/);
   });
 
   test("a request can be announced on chain, and the wallet can be one that signs and sends by itself", async () => {

@@ -108,7 +108,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
 
   test("says what is wrong with the settings, and fires an event", async () => {
     for (const [change, words] of [
-      [{ rpc: "http://127.0.0.1:1" }, /rpc: isn't a list of URLs/],
+      [{ rpc: "http://127.0.0.1:1" }, /rpc isn't a list of URLs/],
       [{ accepts: { ...accepts, providers: ["payroll"] } }, /providers\.0/],
     ] as const) {
       await page.evaluate(

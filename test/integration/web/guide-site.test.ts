@@ -47,6 +47,6 @@ test("the site of the guide takes a receipt once, signed, about the right person
   assert.equal(await show(address, cookie), "The flat is yours to see.");
   assert.equal(await show(address, cookie), "Start again.");
   assert.equal(await show(...(await come("no"))), "You don't earn enough.");
-  assert.match(await show(...(await come("copied"))), /has not signed the challenge/);
+  assert.match(await show(...(await come("copied"))), /hasn't signed the challenge/);
   assert.match(await show(...(await come("yes", { ...papers, name: "Bob Sample" }))), /doesn't match the ID details/);
 });

@@ -25,7 +25,7 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
 }
 
 export const UNKNOWN_OFFER =
-  "The job was opened with another offer of this provider than the one in this folder. The folder is an older copy, or another computer runs this provider: if so, stop one.";
+  "The job was opened with a different offer from the one in this folder. Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
 
 function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
   const { requirements } = job;
@@ -42,7 +42,7 @@ export function backlog(
   slots: number,
   job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
 ): string | undefined {
-  if (slots === 0) return "no worker is there with the engine and the memory for it";
+  if (slots === 0) return "no worker has the engine and the memory for it";
   const wallSeconds = ({ requirements }: Pick<typeof job, "requirements">): number =>
     (requirements?.limits.wallTimeMs ?? 0) / 1000;
   const ahead = [...others].filter((other) => {
@@ -53,7 +53,7 @@ export function backlog(
   const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
   const available = job.commitWindow / 2;
   if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
-  return `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s; half of the commit window is ${available} s`;
+  return `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ${available} s`;
 }
 
 /** Offers to strangers keep no gas, so more jobs may be opened than it lasts for. Declining takes little of it. */
@@ -68,5 +68,7 @@ async function judgeGas(
   const jobs = [...state().jobs.values()].filter((other) => other.jobId === jobId || other.panel?.stays === true);
   const open = openJobs(jobs, provider);
   const needed = gasMoneyFor(policy, open.length, callbackGasOf(open), price);
-  return balance >= needed ? undefined : `${open.length} jobs are open and need ${needed} wei for gas, of ${balance}`;
+  return balance >= needed
+    ? undefined
+    : `${open.length} jobs are open and need ${needed} wei for gas, but the account has ${balance}`;
 }

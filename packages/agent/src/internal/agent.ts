@@ -309,7 +309,7 @@ class ProviderAgent implements Agent {
       // Any of them ends by itself only with an error that waiting cannot cure.
       await Promise.race([...tasks, untilAborted(signal)]);
     } finally {
-      stop.abort(new Error("the agent stops"));
+      stop.abort(new Error("the agent is stopping"));
       await Promise.allSettled(tasks);
       await this.#runner.idle();
       logger.info("agent_stopped", this.#store.counts());

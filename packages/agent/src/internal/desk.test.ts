@@ -388,10 +388,10 @@ describe("an explanation", () => {
       results,
     };
     const open = explainJob(world.settings.provider, entries);
-    assert.match(open?.summary ?? "", /3 of 3 commitments are open.*would get 900000/);
+    assert.match(open?.summary ?? "", /3 of 3 revealed.*would get 900000/);
     entries.push(...world.mine([{ eventName: "JobSettled", args: settled }]));
     const told = explainJob(world.settings.provider, entries);
-    assert.match(told?.summary ?? "", /accepted.*place 0.*was paid its price.*paid 900000 of a price of 900000/);
+    assert.match(told?.summary ?? "", /accepted.*place 0.*was paid its price.*paid 900000 of its price of 900000/);
     assert.match(told?.lines[0]?.text ?? "", /Offered at 900000/);
     assert.equal(told?.lines.length, entries.length);
   });
@@ -402,7 +402,7 @@ describe("an explanation", () => {
       world.offerFixed(),
       { kind: "job-closed", jobId: world.jobId, at: 9, why: "offer-expired" },
     ];
-    assert.match(explainJob(world.settings.provider, entries)?.summary ?? "", /expired.*nothing is owed/);
+    assert.match(explainJob(world.settings.provider, entries)?.summary ?? "", /expired.*none is owed/);
     assert.equal(explainJob(world.settings.provider, []), undefined);
   });
 });

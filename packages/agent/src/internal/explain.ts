@@ -27,26 +27,27 @@ export type Explanation = {
 };
 
 const dutyWords: Readonly<Record<TransactionDuty, string>> = {
-  decline: "decline the seat",
-  commit: "commit for itself",
-  "carry-commitments": "carry the panel's commitments",
-  promote: "promote spares",
-  reveal: "open its own vote",
-  "carry-openings": "carry the panel's openings",
-  "reveal-set": "bring the signed set with the panel's openings",
+  decline: "decline the job",
+  commit: "lock in its own answer",
+  "carry-commitments": "submit everyone's locked-in answers",
+  promote: "call in spare providers",
+  reveal: "reveal its own answer",
+  "carry-openings": "reveal everyone's answers",
+  "reveal-set": "submit the jointly signed answers and reveal them",
   settle: "settle",
 };
 
 const verdictWords: Readonly<Record<Verdict, string>> = {
   [Verdict.None]: "had no part in the result",
   [Verdict.Aligned]: "gave the accepted answer and was paid its price",
-  [Verdict.Reported]: "reported instead of answering; a report earns the call-out fee only when reports were accepted",
-  [Verdict.Overruled]: "answered, while the panel accepted a report: it got the call-out fee",
-  [Verdict.Undecided]: "answered, but no answer reached the quorum: it got the call-out fee",
-  [Verdict.Dissent]: "answered against the accepted answer; no bond was at stake",
-  [Verdict.Fault]: "answered against more than half of all seats: its bond is in quarantine and its probation began",
-  [Verdict.Declined]: "declined: its bond came back at once",
-  [Verdict.Late]: "did not commit or open in time: its bond is forfeited unless nobody opened anything",
+  [Verdict.Reported]:
+    "reported a problem instead of answering, which earns the no-result fee only if a report is accepted",
+  [Verdict.Overruled]: "answered, but the others agreed on a problem report, so it got the no-result fee",
+  [Verdict.Undecided]: "answered, but too few providers agreed, so it got the no-result fee",
+  [Verdict.Dissent]: "gave a different answer from the accepted one, but kept its bond",
+  [Verdict.Fault]: "disagreed with more than half of all seats, so its bond is on hold and it's on probation",
+  [Verdict.Declined]: "declined, and got its bond back right away",
+  [Verdict.Late]: "didn't lock in or reveal its answer in time, so it loses its bond unless nobody revealed one",
   [Verdict.Standby]: "was an unused spare and got the standby fee",
 };
 
@@ -99,24 +100,24 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
   const facts = factsOf(job);
   if (facts === undefined)
     return closed === "offer-expired"
-      ? "The offer expired; the requester did not open the job with it. Nothing was locked, nothing is owed."
-      : "An offer is out; the requester has not opened the job.";
+      ? "The offer expired before the requester used it. No money was locked, and none is owed."
+      : "The offer was sent, but the requester hasn't opened the job.";
   const own = placeOf(facts, provider);
   if (own === undefined)
-    return "The requester opened the job with other providers. Nothing was locked, nothing is owed.";
+    return "The requester opened the job with other providers. No money was locked, and none is owed.";
   const { terms, settled } = facts;
   if (settled !== undefined) {
     const result = settled.results[own];
-    if (result === undefined) return "The job is settled without a line for this place.";
+    if (result === undefined) return "The job is finished, but has no verdict for this provider.";
     const status = settled.status === JobStatus.Accepted ? "accepted" : "inconclusive";
     const detail = job.vote?.detail === undefined ? "" : ` (${job.vote.detail})`;
-    return `The job is ${status}. This provider, at place ${own}, ${verdictWords[result.verdict]}${detail}: paid ${format(result.paid)} of a price of ${format(terms.places[own]?.price ?? 0n)}, bond ${format(terms.bond)}.`;
+    return `The job is ${status}. This provider, at place ${own}, ${verdictWords[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
   }
   const view = statusAt(facts, at);
   const name = Object.entries(JobStatus).find(([, value]) => value === view.status)?.[0] ?? "unknown";
   const outlook = settlementOf(facts).results[own];
-  const openings = `${facts.openings.length} of ${facts.committed.length} commitments are open`;
-  return `The job is ${name}: ${facts.committed.length} commitments, ${openings}. Settled as it stands, this provider would get ${format(outlook?.paid ?? 0n)}.`;
+  const openings = `${facts.openings.length} of ${facts.committed.length} revealed`;
+  return `The job is ${name}: ${facts.committed.length} answers locked in, ${openings}. If it ended now, this provider would get ${format(outlook?.paid ?? 0n)}.`;
 }
 
 function describe(
@@ -129,11 +130,11 @@ function describe(
     case "offer-fixed":
       return `Offered at ${format(entry.offer.price)}, bond ${format(entry.request.bond)}, valid until ${new Date(entry.offer.expiry * 1_000).toISOString()}, to requester ${entry.request.requester}.`;
     case "offer-published":
-      return "The sealed offer is at a relay.";
+      return "Sent the encrypted offer to a relay.";
     case "chain-fact":
       return describeFact(entry.fact, provider, before, format);
     case "chain-rolled-back":
-      return `The chain took back everything above block ${entry.toBlock}.`;
+      return `The chain rolled back everything after block ${entry.toBlock}.`;
     case "panel-judged":
       return entry.stays
         ? "The panel fits the policy."
@@ -141,15 +142,15 @@ function describe(
     case "vote-fixed":
       return describeVote(entry);
     case "commitment-published":
-      return "The signed commitment is at a relay.";
+      return "Sent the signed, locked-in answer to a relay.";
     case "set-commitment-published":
-      return "The commitment for a set is at a relay; nobody can carry it to the chain.";
+      return "Sent the locked-in answer to a relay, for joint signing. Nobody can submit it to the chain alone.";
     case "set-fixed": {
       const members = entry.commitments.flatMap((commitment, place) => (commitment === ZERO_HASH ? [] : [place]));
-      return `Votes by a set with places ${members.join(", ")}, and will sign no other.`;
+      return `Signs one set of answers with places ${members.join(", ")}, and won't sign another.`;
     }
     case "set-signature-published":
-      return "The signature over the set is at a relay.";
+      return "Sent its signature of the set to a relay.";
     case "transaction-handed-over":
       return `Sends a transaction to ${dutyWords[entry.duty]} (attempt ${entry.attempt}).`;
     case "transaction-ended": {
@@ -159,16 +160,16 @@ function describe(
     }
     case "opening-published":
       return before?.set !== undefined && factsOf(before)?.bySet === false
-        ? "All members have signed the set, or revealing is final; the opening is at a relay."
-        : "Revealing is final; the opening is at a relay.";
+        ? "Everyone has signed the set, or the time to reveal has begun for good. Revealed the answer on a relay."
+        : "The time to reveal has begun for good. Revealed the answer on a relay.";
     case "result-delivered":
-      return `Enough equal openings are final; the sealed result (${entry.bytes} bytes) is at a relay.`;
+      return `Enough matching answers are final. Sent the encrypted result (${entry.bytes} bytes) to a relay.`;
     case "result-redelivered":
-      return "Uploaded the sealed result again, as the requester asked.";
+      return "Uploaded the encrypted result again, as the requester asked.";
     case "keys-deleted":
-      return "Deleted the key of the offer.";
+      return "Deleted the offer's key.";
     case "job-closed":
-      return "Closed; what was kept of the result is deleted.";
+      return "Closed the job and deleted the stored result.";
     default:
       return entry satisfies never;
   }
@@ -198,28 +199,28 @@ function describeFact(
     case "JobOpened": {
       const { request, places, spares } = event.args;
       const place = places.findIndex((candidate) => candidate.provider.toLowerCase() === provider.toLowerCase());
-      const role = place < 0 ? "without a place for this provider" : `this provider has place ${place}`;
-      return `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} spares; ${role}.`;
+      const role = place < 0 ? "and this provider wasn't chosen" : `and this provider has place ${place}`;
+      return `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} spares, ${role}.`;
     }
     case "CommitmentPlaced":
-      return `On chain: commitment of ${who(event.args.place)}.`;
+      return `On chain: ${who(event.args.place)} locked in an answer.`;
     case "CommitmentSetPlaced": {
       const places = event.args.commitments.flatMap((commitment, place) => (commitment === ZERO_HASH ? [] : [place]));
       const isVoid = own !== undefined && ((event.args.voided >> own) & 1) === 1;
-      const note = isVoid ? "; this provider had committed to something else on chain and has no vote" : "";
-      return `On chain: a signed set, commitments of ${places.map(who).join(", ")}${note}.`;
+      const note = isVoid ? ". This provider had locked in something else on chain, so it has no vote" : "";
+      return `On chain: a signed set with the locked-in answers of ${places.map(who).join(", ")}${note}.`;
     }
     case "SeatDeclined":
       return `On chain: ${who(event.args.place)} declined.`;
     case "SparePromoted":
       return `On chain: spare ${who(event.args.spare)} took seat ${event.args.seat}.`;
     case "CommitmentOpened":
-      return `On chain: ${who(event.args.place)} opened ${outcomeWords[event.args.outcome] ?? "a malformed vote"}.`;
+      return `On chain: ${who(event.args.place)} revealed its vote: ${outcomeWords[event.args.outcome] ?? "a malformed vote"}.`;
     case "JobSettled": {
       const result = own === undefined ? undefined : event.args.results[own];
       const accepted =
         event.args.status === JobStatus.Accepted ? `accepted ${outcomeWords[event.args.outcome]}` : "no decision";
-      return `Settled by ${event.args.carrier}: ${accepted}; paid to this provider: ${format(result?.paid ?? 0n)}.`;
+      return `Settled by ${event.args.carrier}: ${accepted}. Paid to this provider: ${format(result?.paid ?? 0n)}.`;
     }
     default:
       return event satisfies never;

@@ -122,7 +122,7 @@ export function judgeRequest(
   const requester = request.requester.toLowerCase() as Address;
   const provider = facts.provider.toLowerCase();
 
-  if (requester === provider) against("OWN_REQUEST", "the requester is this provider: nobody serves itself");
+  if (requester === provider) against("OWN_REQUEST", "a provider can't take its own job");
   if (policy.requesters.deny.includes(requester)) against("REQUESTER_DENIED", `requester ${requester} is denied`);
   else if (policy.requesters.mode === "allow" && !policy.requesters.allow.includes(requester))
     against("REQUESTER_NOT_ALLOWED", `requester ${requester} is not on the allow list`);
@@ -131,7 +131,7 @@ export function judgeRequest(
   if (policy.panel.unknown === "no-veto" && known < request.quorum - 1)
     against(
       "PANEL_VETO",
-      `the policy knows ${known} other providers and would decline every panel; this job needs ${request.quorum - 1} of them`,
+      `the policy knows ${known} other providers and would decline every panel, because this job needs ${request.quorum - 1} of them`,
     );
   const { packageBytes } = facts;
   const terms = facts.engineSupported ? policy : { ...policy, engines: [] };
@@ -151,22 +151,22 @@ export function judgeRequest(
   if (toRequester.count > 0 && !isKnownRequester && holdsTooMuch)
     against(
       "UNOPENED_OFFERS",
-      `${toRequester.count} offers to this requester are live with bonds of ${format(toRequester.promised)}; one requester gets half of the offers and of the free balance`,
+      `${toRequester.count} offers to this requester are live with bonds of ${format(toRequester.promised)}, and one requester gets at most half of the offers and of the available balance`,
     );
   if (facts.promised + request.bond > facts.free)
     against(
       "BOND_NOT_COVERED",
-      `free balance is ${format(facts.free)}, live offers already promise ${format(facts.promised)}, this bond is ${format(request.bond)}`,
+      `the available balance is ${format(facts.free)}, live offers already promise ${format(facts.promised)}, and this bond is ${format(request.bond)}`,
     );
   if (facts.liveOffers >= policy.maxLiveOffers)
-    against("TOO_MANY_OFFERS", `${facts.liveOffers} offers are live, most is ${policy.maxLiveOffers}`);
+    against("TOO_MANY_OFFERS", `${facts.liveOffers} offers are live, and the limit is ${policy.maxLiveOffers}`);
   else if (allOffers >= MOST_OFFERS && !isKnownRequester)
-    against("TOO_MANY_OFFERS", `${allOffers} offers are live, most is ${MOST_OFFERS}`);
+    against("TOO_MANY_OFFERS", `${allOffers} offers are live, and the limit is ${MOST_OFFERS}`);
   const bound = escrowBound(request);
   if (facts.requesterFunds < bound)
     against(
       "REQUESTER_UNFUNDED",
-      `the requester holds ${format(facts.requesterFunds)}, the escrow may be ${format(bound)}`,
+      `the requester has ${format(facts.requesterFunds)}, but the job may cost ${format(bound)}`,
     );
 
   const gasJobs = facts.openJobs + facts.liveOffers + 1;

@@ -219,7 +219,7 @@ export function createOfferDesk(input: {
  */
 export function staticReason(request: Request, requirements: Requirements): Reason | undefined {
   if (hashRequirements(requirements) !== request.requirementsHash.toLowerCase())
-    return { code: "REQUIREMENTS_MISMATCH", message: "the requirements are not those whose hash the request carries" };
+    return { code: "REQUIREMENTS_MISMATCH", message: "the requirements don't match the hash in the request" };
   try {
     // The market's own windows are narrower or equal; the policy's windows are judged with reasons of their own.
     checkRequest(request, { minWindow: 1, maxWindow: 604_800 });

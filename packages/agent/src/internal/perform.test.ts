@@ -77,7 +77,10 @@ test("a job that was opened with an offer of another copy of the folder is told,
     told(without).map(({ fields }) => fields.jobId),
     [jobId],
   );
-  assert.match(String(told(without)[0]?.fields.reason), /another offer of this provider.*another computer/);
+  assert.match(
+    String(told(without)[0]?.fields.reason),
+    /a different offer from the one in this folder.*another computer/,
+  );
 
   // The requester chose the other copy's offer: the key of this one opens nothing.
   const twin = perform({ ...opened, offer, request });

@@ -27,7 +27,7 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
   const asked = config.policy.finality.endpoints;
   if (named < asked)
     throw configError(
-      `policy.finality.endpoints asks for ${asked} different endpoints, rpcUrls names ${named}. Name more; on a local chain, write 1 into the policy.`,
+      `policy.finality.endpoints asks for ${asked} different endpoints, but rpcUrls has ${named}. Add more. On a local chain, set it to 1 in the policy.`,
     );
   return config;
 }
@@ -38,7 +38,7 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
  * @param message Why, and what to do.
  */
 export function configError(message: string): FatalError {
-  return new FatalError("AGENT_CONFIG", `The agent's configuration cannot work. ${message}`, {
+  return new FatalError("AGENT_CONFIG", `The agent's configuration isn't valid. ${message}`, {
     docsPath: "guides/agent-policy.md",
   });
 }

@@ -199,6 +199,6 @@ function checkKey({ policy, provider, profile }: ReadConfig, account: KeyAccount
     );
   if (profile !== undefined && !("signature" in profile))
     throw configError(
-      "An agent cannot sign the provider's profile. Sign it with the provider's key, and name the signed one.",
+      "An agent can't sign the provider's profile. Sign it with the provider's key, and pass the signed one.",
     );
 }

@@ -79,7 +79,7 @@ export function assertFixedSet(set: FixedSet): void {
   if (!fixedSets.has(set))
     throw new FatalError(
       "VOTE_NOT_FIXED",
-      "a set may be signed only after the vote guard fixed it; call VoteGuard.fixSet first",
+      "a set may be signed only after the vote guard fixed it. Call VoteGuard.fixSet first",
     );
 }
 
@@ -93,7 +93,7 @@ export function assertFixed(vote: FixedVote): void {
   if (!fixedVotes.has(vote))
     throw new FatalError(
       "VOTE_NOT_FIXED",
-      "a vote may leave only after the vote guard fixed it; call VoteGuard.fix first",
+      "a vote may leave only after the vote guard fixed it. Call VoteGuard.fix first",
     );
 }
 
@@ -183,7 +183,7 @@ export function createVoteGuard(
     // Read back: what counts is what the file holds, whoever wrote it first.
     const fixed = get(jobId);
     if (fixed === undefined)
-      throw new FatalError("VOTE_NOT_DURABLE", `the vote of job ${jobId} was written and is not there`);
+      throw new FatalError("VOTE_NOT_DURABLE", `the vote of job ${jobId} was saved but can't be read back`);
     if (fixed.commitment !== commitment) throw conflict(jobId, fixed.commitment, commitment);
     return fixed;
   };
@@ -203,7 +203,7 @@ export function createVoteGuard(
     if (vote === undefined || commitments.filter((commitment) => commitment === vote.commitment).length !== 1)
       throw new FatalError(
         "SET_MALFORMED",
-        `the set for job ${jobId} does not have the fixed vote of this provider once`,
+        `the set for job ${jobId} must contain this provider's fixed vote exactly once`,
       );
     const other = seen.map(textOf).find((found) => found !== text);
     if (other !== undefined) throw setConflict(jobId, other, text);
@@ -211,7 +211,7 @@ export function createVoteGuard(
     // Read back, as for votes.
     const fixed = setOf(jobId);
     if (fixed === undefined)
-      throw new FatalError("VOTE_NOT_DURABLE", `the set of job ${jobId} was written and is not there`);
+      throw new FatalError("VOTE_NOT_DURABLE", `the set of job ${jobId} was saved but can't be read back`);
     if (textOf(fixed.commitments) !== text) throw setConflict(jobId, textOf(fixed.commitments), text);
     return fixed;
   };
@@ -228,7 +228,7 @@ function textOf(commitments: readonly Hex[]): string {
 function setConflict(jobId: Hex, first: string, second: string): FatalError {
   return new FatalError(
     "SET_CONFLICT",
-    `job ${jobId} already has a signed set; a second one is refused. The commitments go to the chain instead. If two computers run this provider, stop one`,
+    `job ${jobId} already has a signed set, so a second one is refused. The commitments go to the chain instead. If two computers run this provider, stop one`,
     { details: { jobId, first, second } },
   );
 }
@@ -237,13 +237,13 @@ function checkAnswer({ outcome, resultHash }: Answer): void {
   const computed = outcome === Outcome.Ok || outcome === Outcome.Failed;
   const shaped = /^0x[0-9a-f]{64}$/i.test(resultHash);
   if (!shaped || (computed ? resultHash === ZERO_HASH : outcome !== Outcome.Report || resultHash !== ZERO_HASH))
-    throw new FatalError("VOTE_MALFORMED", `outcome ${outcome} with result hash ${resultHash} is no vote`);
+    throw new FatalError("VOTE_MALFORMED", `outcome ${outcome} with result hash ${resultHash} isn't a valid vote`);
 }
 
 function conflict(jobId: Hex, first: Hex, second: Hex): FatalError {
   return new FatalError(
     "VOTE_CONFLICT",
-    `job ${jobId} already has a vote with commitment ${first}; a second one (${second}) is refused. If two computers run this provider, stop one`,
+    `job ${jobId} already has a vote with commitment ${first}, so a second one (${second}) is refused. If two computers run this provider, stop one`,
     { details: { jobId, first, second } },
   );
 }

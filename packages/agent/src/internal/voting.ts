@@ -94,7 +94,7 @@ export function fixedVote({ guard, state }: PerformPorts, jobId: Hex): FixedVote
   if (vote === undefined)
     throw new RetryableError(
       "VOTE_MISSING",
-      `job ${jobId} has a vote neither in its journal nor in the vote guard; restore the guard's file`,
+      `job ${jobId} has no vote in its journal or in the vote guard. Restore the guard's file`,
     );
   assertFixed(vote);
   return vote;
@@ -138,7 +138,7 @@ export async function signSet(
   own: number,
 ): Promise<SignedSet> {
   if (journaled === undefined)
-    throw new RetryableError("VOTE_MISSING", `job ${jobId} has no set in its journal; restore the journal`);
+    throw new RetryableError("VOTE_MISSING", `job ${jobId} has no set in its journal. Restore the journal`);
   fixedVote(ports, jobId);
   // The guard's file may be older than the journal: what the journal says is fixed again, or refused.
   const seen = (peers.sets[own] ?? []).map(({ commitments }) => commitments);

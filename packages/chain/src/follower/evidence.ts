@@ -321,7 +321,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
       Promise.all([...numbers].sort((a, b) => a - b).map((number) => node.header(number, inner))),
     );
     if (headers.includes(undefined))
-      throw new ChainMovedError(`${entry.source.name} lacks a block whose events it told`);
+      throw new ChainMovedError(`${entry.source.name} is missing a block it reported events for`);
     const blocks = await Promise.all(
       [...(headers as BlockHeader[]), own.last].map(async (header) => {
         const said = new Map(

@@ -210,7 +210,7 @@ class ChainFollower<T> implements Follower {
     const snapshot = await store.load();
     if (snapshot !== undefined && snapshot.chainId !== chainId)
       throw configError(
-        `The stored state is of chain ${snapshot.chainId}, not of ${chainId}. Use another state or correct the chain id.`,
+        `The stored state is for chain ${snapshot.chainId}, not ${chainId}. Use another state or correct the chain id.`,
       );
     if (snapshot !== undefined && snapshot.fromBlock > fromBlock)
       throw configError(

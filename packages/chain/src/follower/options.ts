@@ -114,7 +114,7 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
   ): void => {
     for (const name of names) {
       if (!Number.isSafeInteger(resolved[name]) || resolved[name] < least)
-        throw configError(`${name} is ${resolved[name]}; it must be a whole number of at least ${least}.`);
+        throw configError(`${name} is ${resolved[name]}, but it must be a whole number of at least ${least}.`);
     }
   };
   wholeFrom(0, "confirmations", "tipBlocks", "fromBlock");

@@ -201,7 +201,11 @@ export class SourcePool {
   async poll(stored: Hex | undefined, signal: AbortSignal): Promise<PoolEntry[]> {
     const asked = this.usable();
     if (asked.length === 0)
-      throw new SourceUnavailableError("every endpoint", "anything; all of them rest after failures", undefined);
+      throw new SourceUnavailableError(
+        "every endpoint",
+        "anything, because all of them are paused after failures",
+        undefined,
+      );
     const outcomes = await Promise.allSettled(
       asked.map(async (entry) => {
         await this.#identify(entry, signal);
@@ -235,7 +239,7 @@ export class SourcePool {
       if (!isRight(entry))
         this.blame(
           entry,
-          new SourceLiedError(entry.source.name, `block 0 is ${entry.genesisHash}, of others ${genesis}`),
+          new SourceLiedError(entry.source.name, `block 0 is ${entry.genesisHash}, but others have ${genesis}`),
         );
     }
     return right;

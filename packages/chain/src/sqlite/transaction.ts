@@ -26,7 +26,7 @@ export function inTransaction<R>(db: DatabaseSync, work: () => R): R {
     if (typeof (result as { then?: unknown } | null | undefined)?.then === "function")
       throw new FatalError(
         "TRANSACTION_ASYNC",
-        "The work of a transaction returned a promise. Do what waits before or after the transaction.",
+        "The work of a transaction returned a promise. Do asynchronous work before or after the transaction.",
       );
     db.exec(depth === 0 ? "COMMIT" : `RELEASE quorate_${depth}`);
   } catch (error) {

@@ -115,17 +115,17 @@ export function accountCommand(command: Command): void {
           `Address   ${owner}`,
           `Gas       ${formatGasMoney(client.chainId, ether)}`,
           `Wallet    ${token.format(funds.wallet)}`,
-          `Free      ${token.format(funds.free)} in the job market, can be withdrawn`,
+          `Available ${token.format(funds.free)} in the job market, can be withdrawn`,
           `Locked    ${token.format(funds.locked)} in bonds of open jobs`,
           ...(queries === undefined
             ? []
             : [
-                `Queries   ${token.format(queries.free)} free in the query market, ${token.format(queries.locked)} in bonds of open questions`,
+                `Queries   ${token.format(queries.free)} available in the query market, ${token.format(queries.locked)} in bonds of open questions`,
               ]),
           ...others.map(({ line }) => line),
           `Standing  ${standing.aligned} aligned, ${standing.faults} faults, ${standing.late} late, ${standing.reported} reports, ${standing.declined} declined` +
             (standing.onProbation
-              ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 alignments`
+              ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row`
               : ""),
         ]);
       }),
@@ -181,7 +181,7 @@ export function accountCommand(command: Command): void {
           },
         );
         context.output.result({ ...paid, to, amount: value }, [
-          `Withdrew ${value === undefined ? "all that was free" : token.format(value)} to ${to}.`,
+          `Withdrew ${value === undefined ? "all that was available" : token.format(value)} to ${to}.`,
           `Transaction ${paid.hash}`,
           ...sayResumed(paid),
         ]);
@@ -262,7 +262,7 @@ async function otherFunds(context: Context, account: Address) {
       const inQueries = queries === undefined ? 0n : queries.free + queries.locked;
       return {
         amounts: { token, wallet, free, locked, queries },
-        line: `${symbol.padEnd(9)} ${format(wallet)} in the wallet, ${format(free)} free, ${format(locked)} locked${inQueries === 0n ? "" : `, ${format(inQueries)} in the query market`}`,
+        line: `${symbol.padEnd(9)} ${format(wallet)} in the wallet, ${format(free)} available, ${format(locked)} locked${inQueries === 0n ? "" : `, ${format(inQueries)} in the query market`}`,
       };
     });
   return await Promise.all(all);

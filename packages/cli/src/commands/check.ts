@@ -105,16 +105,13 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const draw =
     elsewhere === undefined
       ? steps.find(({ id }) => id === "draw")?.words
-      : `The number that decided is said to be from "${elsewhere}". Look it up, and whether that was announced before the list was closed.`;
+      : `The number that decided is said to be from "${elsewhere}". Look it up, and check that this was announced before the list was closed.`;
   const { result, blocks } = certificate;
   if (options.out !== undefined) saveResult(options.out, result, options.overwrite);
   const shownFiles = [...(pkg?.files ?? [])];
   if (options.save !== undefined) {
     if (pkg === undefined)
-      throw new FatalError(
-        "USAGE_CERTIFICATE",
-        "The certificate shows its result alone, so there's nothing to --save.",
-      );
+      throw new FatalError("USAGE_CERTIFICATE", "The certificate only shows its result, so there's nothing to --save.");
     for (const [name, bytes] of shownFiles) writeWhole(join(options.save, name), bytes, SHARED);
   }
   if (options.badge !== undefined) {
@@ -131,7 +128,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     ...(pkg === undefined ? [] : [`Program: ${describeProgram(pkg)}`]),
     ...(pkg === undefined || pkg.manifest.args.length === 0 ? [] : [`Settings: ${pkg.manifest.args.join(" ")}`]),
     ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
-    "This doesn't prove that the data are true, or that the providers are independent of each other.",
+    "This doesn't prove that the data is true, or that the providers are independent of each other.",
     `Job ${jobId} on chain ${certificate.chainId}`,
     "",
     options.out === undefined ? shown(result, pkg) : `The result is in ${options.out}.`,

@@ -103,9 +103,9 @@ function withDomainOptions(command: Command): Command {
     .option("--prover <path>", "rapidsnark's prover, which is faster, or built-in (default: no change)")
     .option(
       "--host <address>",
-      "address to listen on; put a proxy with TLS in front (default: 127.0.0.1, or no change)",
+      "address to listen on. Put a proxy with TLS in front (default: 127.0.0.1, or no change)",
     )
-    .option("--port <number>", "port; 0 takes a free one (default: 7500, or no change)");
+    .option("--port <number>", "port, or 0 for any free one (default: 7500, or no change)");
 }
 
 async function init(context: Context, file: string, options: InitOptions): Promise<void> {
@@ -114,7 +114,7 @@ async function init(context: Context, file: string, options: InitOptions): Promi
   const made = { ...files, transactions: await send(context, chores) };
   context.output.result(made, [
     `Data provider ${made.provider}, agent ${made.agent}.`,
-    `Data set ${made.dataset}, registered on chain.`,
+    `Dataset ${made.dataset}, registered on chain.`,
     `Read and adapt the settings: ${made.settings}`,
     `Next: ${context.next("domain setup")}. It pays in money for bonds, and sends the agent gas money.`,
   ]);
@@ -180,8 +180,8 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   const transactions = await send(context, chores);
   requireNoProblem("Your data provider can't answer yet", problems);
   output.result({ ...files, transactions }, [
-    `${name} (${provider}) can answer questions about data set ${dataset}, once it has records.`,
-    `Its settings, which count from its next start: ${files.settings}`,
+    `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
+    `Its settings, which apply from its next start: ${files.settings}`,
     `Next: ${typed.next("domain mapping FILE")} and ${typed.next("domain import FILE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
   ]);
 }
@@ -193,7 +193,7 @@ function keptDefinition(home: string): string {
 
 async function readDefinition(file: string): Promise<DatasetDefinition> {
   const { proofs } = await loadQueries();
-  return readJsonFile(file, "definition of a data set", proofs.parseDatasetDefinition);
+  return readJsonFile(file, "definition of a dataset", proofs.parseDatasetDefinition);
 }
 
 /** A verifier for each kind of question: the one that was named, else the one in use, else the network's, else a person is asked. */
@@ -257,7 +257,7 @@ async function makeDomain(
   if (known !== undefined && !isAddressEqual(known.provider, provider)) {
     throw new FatalError(
       "USAGE_WRONG_KEY",
-      `The domain provider of ${home} is ${known.provider}, the chosen key is ${provider}. Name the provider's key with --account.`,
+      `The data provider of ${home} is ${known.provider}, but the chosen key is ${provider}. Name the provider's key with --account.`,
     );
   }
   const codeHashes: Hex[] = [];
@@ -270,7 +270,7 @@ async function makeDomain(
   if (options.agentKey !== undefined && options.agentKey !== agentKey) {
     throw new FatalError(
       "USAGE_WRONG_KEY",
-      `The agent's key is ${agentKey}: it opens the state, which no other one does. Leave out --agent-key.`,
+      `The agent's key is ${agentKey}, and no other key can decrypt its data. Leave out --agent-key.`,
     );
   }
   if (!keyNames(home).includes(agentKey)) {
@@ -311,10 +311,10 @@ async function makeDomain(
   const registered = await readDataset(client, { dataset });
   if (isAddressEqual(registered.provider, zeroAddress)) {
     const what = { definition: definitionHash, grace, publisher: agent, signal };
-    chores.push({ words: "register your data set", send: () => registerDataset(client, what) });
+    chores.push({ words: "register your dataset", send: () => registerDataset(client, what) });
   } else if (!isAddressEqual(registered.publisher, agent)) {
     const what = { dataset, publisher: agent, signal };
-    chores.push({ words: "let the agent publish your data set", send: () => setPublisher(client, what) });
+    chores.push({ words: "let the agent publish your dataset", send: () => setPublisher(client, what) });
   }
   const signing = await authorize(client, agent, token, settings.offers, lifetime, reserve, signal);
   if (signing !== undefined) chores.push(signing);
@@ -424,7 +424,7 @@ function offersOf(options: InitOptions, definition: DatasetDefinition, token: To
     if (needed[circuit] === undefined) {
       throw new FatalError(
         "USAGE_VERIFIER",
-        `--verifier ${text} names no circuit. Write sealed-answer=0x… or scorecard=0x….`,
+        `--verifier ${text} doesn't name a circuit. Write sealed-answer=0x… or scorecard=0x….`,
       );
     }
     return { circuit, verifier: parseAddress(text.slice(at + 1), "--verifier") };

@@ -166,10 +166,10 @@ async function start(context: Context): Promise<void> {
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
     onReady: ({ url, healthUrl }) => {
       output.result({ ready: true, pid: process.pid, url, healthUrl }, [
-        `Answering at ${url}${healthUrl === undefined ? "" : `; health at ${healthUrl}/health`}. Ctrl-C ends it.`,
+        `Answering at ${url}${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
       ]);
       if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "questions");
     },
   });
-  output.step("the agent has ended; open questions wait for it: start it again before their deadlines");
+  output.step("stopped. Open questions are waiting: start it again before their deadlines");
 }

@@ -39,7 +39,7 @@ export function jobCommand(command: Command): void {
         const { jobId, token, bound } = await request(context, program, options);
         context.output.result({ jobId, escrowBound: bound }, [
           `Job ${jobId}`,
-          `Opening it will escrow at most ${token.format(bound)}.`,
+          `Starting it costs at most ${token.format(bound)}, plus gas.`,
           `Next: ${context.next(`job open ${jobId.slice(0, 10)}`)}`,
         ]);
       }),
@@ -197,7 +197,7 @@ export function jobCommand(command: Command): void {
   withRequestOptions(withPackageOptions(map))
     .description("run a program for each line of a table, or for each file")
     .requiredOption("--out <folder>", "folder for the results. Run the same command again to continue")
-    .option("--resume", "go on with the last run, as it was started")
+    .option("--resume", "continue the last run, as it was started")
     .option("--retry", "keep the results in --out, and run only the tasks that failed")
     .option("--no-set-votes", "let each provider sign its own answer, which takes more gas")
     .option(
@@ -218,8 +218,7 @@ export function jobCommand(command: Command): void {
         requireTrust(context);
         if (options.resume === true) await resumeMap(context, options);
         else if (program !== undefined) await mapProgram(context, program, options);
-        else
-          throw new FatalError("USAGE_TASKS", "Name the program that is to run. --resume goes on with the last run.");
+        else throw new FatalError("USAGE_TASKS", "Name the program to run, or continue the last run with --resume.");
       }),
     );
   map.setOptionValueWithSource("setVotes", true, "default");
@@ -246,8 +245,8 @@ async function tokenOfJob(context: Context, jobId: Hex): Promise<Token> {
 
 const goesOn = {
   open: "The request stays published, and whatever was sent is found again",
-  watch: "The job goes on without this process",
-  result: "The job is settled and its result is kept on the relays for some time",
+  watch: "The job keeps running without this command",
+  result: "The job is finished, and the relays keep its result for a while",
 } as const;
 
 /** Runs a part that Ctrl-C may end while the job goes on, and says how to come back. */
@@ -265,7 +264,7 @@ async function comingBack<T>(
       const known = withCode(error);
       // A file that can't be written is no reason to request the job again.
       if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
-        context.output.warn(`${goesOn[part]}. Go on with: ${next}`);
+        context.output.warn(`${goesOn[part]}. Continue with: ${next}`);
       throw known;
     }
     throw new Interrupted(`Stopped. ${goesOn[part]}. Come back with: ${next}`, next);

@@ -32,7 +32,7 @@ export function migrateCommand(command: Command): void {
       "S3 bucket for a relay's blocks, with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION",
     )
     .option("--name <name>", "keeps it apart from other data in the same database")
-    .option("--force", "with --to sqlite: if PostgreSQL or the bucket has lost data, go on with this machine's copy")
+    .option("--force", "with --to sqlite: if PostgreSQL or the bucket has lost data, continue with this machine's copy")
     .action(action(migrate));
 }
 

@@ -28,7 +28,7 @@ export function networkCommand(command: Command): void {
     .option("--from-block <number>", "block of the deployment (default: detected)")
     .option(
       "--agreement <number>",
-      "nodes that must say the same where money or your data is at stake (default: 2); 1 if the node is yours",
+      "nodes that must agree when your money or data is at stake (default: 2). Use 1 if the node is yours",
     )
     .action(
       action(async (context, name: string, options: NetworkOptions) => {

@@ -65,7 +65,7 @@ test("a folder begins as an example, and another result than expected is refused
   const own = join(folder, "my seats");
   assert.match((await call("init")).said, /^seats +JavaScript: /m);
   assert.equal((await call("init", own, "--like", "JavaScript")).code, 0);
-  assert.match((await call("init", own)).said, /USAGE_PROJECT: .* has files already/);
+  assert.match((await call("init", own)).said, /USAGE_PROJECT: .* isn't empty/);
   writeFileSync(join(own, "states.csv"), "state,population\nUtah,3000000\nOhio,11000000\n");
   const refused = await call("run", own);
   assert.equal(refused.code, 5);
@@ -132,9 +132,9 @@ test("a folder that names files outside of it is refused, and nothing there is r
       write(command, { "quorate.json": project, "sum.js": "export default 1" }),
     );
     assert.equal(code, 2, said);
-    assert.match(said, /USAGE_PROJECT: .* names \.\.\/\w+\.js, which lies outside of the folder/);
+    assert.match(said, /USAGE_PROJECT: .* names \.\.\/\w+\.js, which is outside the folder/);
   }
   const linked = write("linked", { "quorate.json": sum });
   symlinkSync(join(folder, "secret.js"), join(linked, "sum.js"));
-  assert.match((await call("run", linked)).said, /which lies outside of the folder/);
+  assert.match((await call("run", linked)).said, /which is outside the folder/);
 });

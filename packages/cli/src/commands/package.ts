@@ -27,7 +27,7 @@ export function packageCommand(command: Command): void {
           output.result({ examples: list.map(({ name, title }) => ({ name, title })) }, [
             ...list.map(({ name, title }) => `${name.padEnd(width)}  ${title}`),
             "",
-            "Begin with one: quorate package init FOLDER --like NAME",
+            "Start with one: quorate package init FOLDER --like NAME",
           ]);
           return;
         }
@@ -38,7 +38,7 @@ export function packageCommand(command: Command): void {
         if (example === undefined)
           throw new FatalError("USAGE_PROJECT", `There is no example ${like}. See: quorate package init`);
         if (existsSync(folder) && readdirSync(folder).length > 0)
-          throw new FatalError("USAGE_PROJECT", `${folder} has files already. Name a new folder.`);
+          throw new FatalError("USAGE_PROJECT", `${folder} isn't empty. Choose a new folder.`);
         cpSync(join(examples, example.name), folder, { recursive: true });
         const name = shellWord(folder);
         output.result({ folder, files: readdirSync(folder) }, [
@@ -88,7 +88,7 @@ export function packageCommand(command: Command): void {
             `${found} If this one is right: quorate package run ${shellWord(folder)} --out ${shellWord(expected)}`,
           );
         }
-        context.output.step(`the result is that of ${project.expected}`);
+        context.output.step(`the result matches ${project.expected}`);
       }),
     );
 

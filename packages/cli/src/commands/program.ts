@@ -71,7 +71,7 @@ export function programCommand(command: Command): void {
         const relays = await publishProgram(context.relays(), program, signer, { signal: context.signal });
         const { name, version, author } = program;
         context.output.result({ ...facts(program), relays }, [
-          `${name}@${version} is published, SHA-256 ${program.sha256}. Relays keep it for 45 days: publish it again before.`,
+          `${name}@${version} is published, SHA-256 ${program.sha256}. Relays keep it for 45 days, so publish it again before then.`,
           `Others get it with: quorate program add ${name}@${version} --author ${author}`,
         ]);
       }),
@@ -87,7 +87,7 @@ export function programCommand(command: Command): void {
         await keepProgram(context.home, program);
         context.output.result(facts(program), [
           ...describe(program),
-          `It's by ${program.author}. Nobody else has looked at it: read it with quorate program show ${program.name} --source`,
+          `It's by ${program.author}. Nobody has reviewed it. Read it with quorate program show ${program.name} --source`,
         ]);
       }),
     );

@@ -102,7 +102,7 @@ export function providerCommand(command: Command): void {
         if (explanation === undefined) {
           throw new FatalError(
             "JOB_UNKNOWN",
-            `The agent's journal knows no job ${jobId}: it neither offered for it nor had a place. Check the id and the state folder.`,
+            `The agent's journal has no job ${jobId}. It didn't make an offer or take part. Check the ID and the state folder.`,
           );
         }
         // Amounts are told in the token where the chain, or an earlier command, says how it is written.

@@ -60,7 +60,7 @@ export function queryCommand(command: Command): void {
 
   command
     .command("status [query]")
-    .description("show where your questions stand")
+    .description("show the status of your questions")
     .action(
       action(async (context, query: string | undefined) => {
         const asker = await askerOf(context, { signs: false });
@@ -74,7 +74,7 @@ export function queryCommand(command: Command): void {
         context.output.result(
           { queries: views },
           views.length === 0
-            ? ["This key has prepared no query. Begin: quorate query ask --help"]
+            ? ["This key has no questions yet. Start with: quorate query ask --help"]
             : views.map(({ queryId, stage, statement }) => `${queryId}  ${stage.padEnd(8)}  ${statement}`),
         );
       }),
@@ -115,7 +115,10 @@ export function queryCommand(command: Command): void {
           { queryId, file: options.out, receipt: json, signature },
           options.out === undefined
             ? [JSON.stringify(json, null, 2), ...said]
-            : [`Receipt in ${options.out}. Whoever gets it knows question and answer, and can pass them on.`, ...said],
+            : [
+                `Receipt in ${options.out}. Whoever gets it sees the question and the answer, and can pass them on.`,
+                ...said,
+              ],
         );
       }),
     );
@@ -194,7 +197,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   if (options.out !== undefined) writeWhole(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const token = await readToken(context, prepared.offer.token);
   output.step(
-    `prepared: ${proofs.describeStatement(statement)}; an answer costs ${token.format(prepared.offer.price)}`,
+    `prepared: ${proofs.describeStatement(statement)}. An answer costs ${token.format(prepared.offer.price)}`,
   );
   output.result(
     {
@@ -208,7 +211,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       ? [JSON.stringify(json, null, 2)]
       : [
           `Query ${queryId}`,
-          `Hand ${options.out} to the subject: it says everything that is asked, and consents or not.`,
+          `Give ${options.out} to the person. It shows them the whole question, and they can agree or decline.`,
           `Next: ${context.next(`query ask ${queryId.slice(0, 10)} --consent FILE`)}`,
         ],
   );
@@ -240,7 +243,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       `the provider answers for ${token.format(quote.price)} within ${formatDuration(quote.window)}. Otherwise you get your payment back, and it loses ${token.format(quote.bond)}`,
     );
     if (stage === "quoted") await confirm(context, options.yes === true);
-    output.progress("asking: the price goes into escrow");
+    output.progress("asking: the contract holds your payment");
     return context.sending(() => asker.ask(queryId, { signal }));
   });
   output.result(asked, [
@@ -314,7 +317,7 @@ async function waited(
     if (limit?.aborted !== true || context.signal.aborted) throw error;
     throw new RetryableError(
       "QUERY_PENDING",
-      `Query ${queryId} is not answered yet. The provider has time: ask again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
+      `Query ${queryId} is not answered yet. The provider still has time. Check again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
       { cause: error },
     );
   }

@@ -77,7 +77,7 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
     `Your relay can take messages for the network ${name}${url === undefined ? "" : ` at ${url}`}. It needs no key and no money.`,
     `Its settings: ${file}`,
     url === undefined
-      ? "It's running. Changes count from its next start."
+      ? "It's running. Changes apply from its next start."
       : `Next: ${typed.next("relay start")}, or ${typed.next("relay install")} to keep it running`,
   ]);
 }

@@ -24,7 +24,7 @@ export function relayCommand(command: Command): void {
     .description("run a relay for your market until Ctrl-C")
     .action(
       action((context, options: RelayOptions) =>
-        runRelay(context, options, (url) => context.output.result({ url }, [`Relay at ${url}. Ctrl-C ends it.`])),
+        runRelay(context, options, (url) => context.output.result({ url }, [`Relay at ${url}. Press Ctrl-C to stop.`])),
       ),
     );
   withSettings(installCommand(command)).action(

@@ -30,7 +30,7 @@ export function subjectCommand(command: Command): void {
         context.output.result({ provider: address, subjectKey: publicKey }, [
           `Your key for ${address}:`,
           ...publicKey.map((part) => part.toString()),
-          "It follows from the key file. Keep the state folder too: it remembers what you saw and consented to.",
+          "It's derived from your key file. Keep the state folder too: it remembers what you saw and consented to.",
         ]);
       }),
     );
@@ -70,8 +70,8 @@ export function subjectCommand(command: Command): void {
         const subject = await subjectOf(context, domain);
         const enrolled = await context.sending(() => subject.enrol({ code: read, papers }));
         context.output.result({ provider: domain.provider, ...enrolled }, [
-          `Enrolled at ${domain.provider}${enrolled.person === 0n ? ", without papers" : ""}.`,
-          "Next: quorate subject record, once the provider has published; quorate subject card for whoever asks.",
+          `Enrolled with ${domain.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
+          "Next: quorate subject record, once the provider has published. Then quorate subject card, for anyone who wants to ask.",
         ]);
       }),
     );
@@ -92,14 +92,14 @@ export function subjectCommand(command: Command): void {
         context.output.result(
           { records: records.map((view) => viewOf(view, proofs)) },
           records.length === 0
-            ? ["The provider holds no record of you."]
+            ? ["The provider has no records about you."]
             : records.flatMap((view) => describeRecord(view, proofs)),
         );
       }),
     );
 
   withDomainOptions(command.command("consent <request>"))
-    .description("see what a question would tell about you, and agree or not")
+    .description("see what a question would reveal about you, and agree or not")
     .option("--valid <duration>", "how long your consent is valid (default: as long as the question)")
     .option("--out <file>", "file for the consent (default: standard output)")
     .option("-y, --yes", "agree without being asked again")
@@ -139,7 +139,7 @@ async function domainOf(context: Context, { provider, url, dataset }: DomainOpti
   if (provider === undefined) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      "With --url name the provider's address as well, from where you trust it: --provider 0x…. A URL alone proves nothing.",
+      "With --url, also give the provider's address, from a source you trust: --provider 0x…. A URL alone proves nothing.",
     );
   }
   const address = parseAddress(provider, "--provider");
@@ -147,7 +147,7 @@ async function domainOf(context: Context, { provider, url, dataset }: DomainOpti
   if (found.provider.toLowerCase() !== address.toLowerCase()) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      `${url} answers for ${found.provider}, not for ${address}. Check address and URL with the provider.`,
+      `${url} answers for ${found.provider}, not for ${address}. Check the address and URL with the provider.`,
     );
   }
   const domain = { provider: address, url, dataset: found.dataset };
@@ -188,7 +188,7 @@ async function consent(
     { ...json, file: options.out, answer: truth, words, warnings },
     options.out === undefined
       ? [JSON.stringify(json, null, 2)]
-      : [`Your consent is in ${options.out}: give it to the asker, who cannot read it.`],
+      : [`Your consent is in ${options.out}. Give it to whoever is asking. They can't read it.`],
   );
 }
 
@@ -210,7 +210,7 @@ type Proofs = typeof import("@quorate/proofs");
 const states: Readonly<Record<OwnRecordView["state"], string>> = {
   published: "published, recomputed with your key",
   unpublished: "not in the published data yet",
-  foreign: "NOT what your key makes of it: do not consent, ask the provider",
+  foreign: "does NOT match your key. Don't agree, and ask the provider",
   changed: "CHANGED",
 };
 

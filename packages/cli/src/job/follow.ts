@@ -22,7 +22,7 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
     if (view.statusName === "none" && last === undefined) await requireOpen(context, jobId);
     if (view.openingIsGone === true && last?.openingIsGone !== true) {
       output.warn(
-        `The chain took the opening of this job back, with your payment. If it doesn't return by itself, run ${context.next(`job open ${jobId.slice(0, 10)}`)}: you pay once.`,
+        `The chain undid the start of this job, and your payment with it. If the job doesn't come back by itself, run ${context.next(`job open ${jobId.slice(0, 10)}`)}. You only pay once.`,
       );
     }
     for (const { place, provider, role, state } of view.panel) {
@@ -35,7 +35,7 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
   }
   signal.throwIfAborted();
   if (last === undefined) {
-    throw new RetryableError("JOB_UNSEEN", `The watch of job ${jobId} ended before it saw the chain. Watch it again.`);
+    throw new RetryableError("JOB_UNSEEN", `Watching job ${jobId} stopped before the chain was read. Watch it again.`);
   }
   output.step(`settled: ${endOf(last)}`);
   return last;
@@ -144,7 +144,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
     const client = await context.signer();
     const { hash } = await context.sending(() => settleJob(client, { jobId, terms, signal }));
     output.result({ jobId, action: "settle", hash }, [
-      `Settled, transaction ${hash}. The carrier fee of this job is yours.`,
+      `Settled, transaction ${hash}. You get this job's settlement fee.`,
     ]);
     return;
   }
@@ -152,7 +152,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
     const client = await context.signer();
     const { hash } = await context.sending(() => promoteSpares(client, { jobId, terms, signal }));
     output.result({ jobId, action: "promote", hash }, [
-      `Promoted spares to seats ${view.vacant.join(", ")}, transaction ${hash}.`,
+      `Called in spare providers for seats ${view.vacant.join(", ")}, transaction ${hash}.`,
     ]);
     return;
   }

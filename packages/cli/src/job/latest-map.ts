@@ -39,7 +39,7 @@ export function readLatest(home: string): Latest {
   try {
     return schema.parse(parseFile(fileIn(home)));
   } catch (cause) {
-    throw new FatalError("USAGE_TASKS", "No earlier run is known here. Type its whole command again to go on.", {
+    throw new FatalError("USAGE_TASKS", "There's no earlier run here. Type its whole command again to continue.", {
       cause,
     });
   }

@@ -76,7 +76,7 @@ export function readMap(
     if (isCollected !== true && Object.keys(jobs).length > 0)
       throw new FatalError(
         "USAGE_TASKS",
-        `The run in ${folder} isn't finished, and you may have paid for jobs of it. Its program, data, tasks, limits or network have changed since. Finish it first: put them back as they were, and run the same command. With another --out, you pay for every task again.`,
+        `The run in ${folder} isn't finished, and you may have paid for some of its jobs. Its program, data, tasks, limits or network have changed since. Finish it first: put them back as they were, and run the same command. With another --out, you pay for every task again.`,
       );
     if (isRetry) return undefined;
     throw new FatalError(
@@ -87,7 +87,7 @@ export function readMap(
   if (state.token !== undefined && state.token.toLowerCase() !== own.token?.toLowerCase()) {
     throw new FatalError(
       "USAGE_TASKS",
-      `The jobs of ${folder} are paid in another token. Nothing was paid. Go on with --token ${state.token}.`,
+      `The jobs of ${folder} are paid in another token. Nothing was paid. Continue with --token ${state.token}.`,
     );
   }
   return {

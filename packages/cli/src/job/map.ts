@@ -86,7 +86,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
       state = { ...own, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
-    } else output.step(`going on with ${numberOf(state.jobs.size, "job")} of an earlier run`);
+    } else output.step(`continuing with ${numberOf(state.jobs.size, "job")} of an earlier run`);
     keepLatest(home, program, typed);
     const parameters: MapParameters = {
       ...pkg,
@@ -214,7 +214,7 @@ async function runJobs(
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new Interrupted(
-      `Stopped. Jobs that are open go on without this process. To go on with them: ${context.next("job map --resume")}`,
+      `Stopped. Open jobs keep running without this command. To pick them up again: ${context.next("job map --resume")}`,
     );
   }
   writeMap(folder, { ...state, jobs, isCollected });

@@ -48,10 +48,10 @@ export async function collect(
     if (offer.kind === "offer") {
       const { accepted, reasons } = offer.judgement;
       output.step(
-        `offer of ${offer.offer.provider}: ${token.format(offer.offer.price)}, ${accepted ? "taken" : "refused"}: ${reasons.join("; ")}`,
+        `offer from ${offer.offer.provider}: ${token.format(offer.offer.price)}, ${accepted ? "taken" : "refused"}: ${reasons.join("; ")}`,
       );
     } else {
-      output.step(`unusable offer of ${offer.sender}: ${offer.reason}`);
+      output.step(`unusable offer from ${offer.sender}: ${offer.reason}`);
     }
     selection = await requester.selectOffers(jobId, received);
     if (offer.kind === "offer" && offer.judgement.accepted) answered.add(offer.offer.provider.toLowerCase());
@@ -191,7 +191,7 @@ async function choosePanel(
   let highest = 0n;
   for (const { offer } of selection.chosen) if (offer.price > highest) highest = offer.price;
   output.step(
-    `${options.public === true ? "Everyone will be able to read program, data and result" : `${selection.chosen.length} providers will be able to read program and data`}. If there's no result, each that worked gets at most ${token.format(shareOf(highest, asked.calloutBps))}, and the rest comes back to you.`,
+    `${options.public === true ? "Everyone will be able to read the program, data and result" : `${selection.chosen.length} providers will be able to read the program and data`}. If there's no result, each that worked gets at most ${token.format(shareOf(highest, asked.calloutBps))}, and the rest comes back to you.`,
   );
   await confirm(
     context,

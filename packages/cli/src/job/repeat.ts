@@ -106,7 +106,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
       done.length === 0
         ? Object.keys(missing).length === 0
           ? "Nothing was due."
-          : "There are no new data yet."
+          : "There's no new data yet."
         : `Computed: ${done.join(", ")}. The page is ${join(folder, "index.html")}.`,
     ]);
   } finally {

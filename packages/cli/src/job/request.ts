@@ -85,7 +85,7 @@ export function withRequestOptions(command: Command): Command {
     .option("--callback-gas <units>", "gas for that call (default: 200000)")
     .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
     .option("--label <text>", "your name for the job, only you see it (default: the program's name)")
-    .option("--public", "let everyone read program, data and result");
+    .option("--public", "let everyone read the program, data and result");
 }
 
 /**
@@ -125,7 +125,7 @@ export async function request(
   const { commitWindow = 0 } = wishes;
   if (wallTimeMs > commitWindow * 500)
     output.warn(
-      `Providers take no program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s: choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
+      `Providers won't take a program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
     );
   // `job request` knows no preview: its job is opened some time later.
   for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
@@ -203,7 +203,7 @@ export async function requireFunds(context: Context, token: Token, needed: bigin
   if (free + wallet >= needed) return;
   throw new RetryableError(
     "FUNDS_MISSING",
-    `The job can need ${token.format(needed)}, and you have ${token.format(free + wallet)}, so no provider will answer. Nothing was paid. Get more, then go on with ${context.next(`job open ${jobId.slice(0, 10)}`)}, or ask for less.`,
+    `The job can need ${token.format(needed)}, and you have ${token.format(free + wallet)}, so no provider will answer. Nothing was paid. Get more, then continue with ${context.next(`job open ${jobId.slice(0, 10)}`)}, or ask for less.`,
   );
 }
 

@@ -145,7 +145,7 @@ export async function certify(
   writeWhole(out, utf8(text), SHARED);
   const check = howToCheck(network, basename(out));
   output.result({ jobId, file: out, shows, check: check[0] }, [
-    `${out} shows ${shownBy[shows]}. Hand it on: whoever has it can check it with`,
+    `${out} shows ${shownBy[shows]}. Share it. Whoever has it can check it with`,
     ...check.map((line) => `  ${line}`),
   ]);
 }
@@ -161,12 +161,12 @@ export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">,
   const { chainId, market, rpc } = network;
   const command = `quorate check ${shellWord(file)} --market ${market} --rpc`;
   if (isLocal(network)) return [`${command} ${rpc.join(" ")}`];
-  return [`${command} URL URL`, `Each URL is a node of chain ${chainId}. Choose two of different operators.`];
+  return [`${command} URL URL`, `Each URL is a node of chain ${chainId}. Choose two from different operators.`];
 }
 
 const shownBy: Readonly<Record<CertificateShows, string>> = {
   result: "the result. Program and data stay secret",
-  program: "the result, the program and its options. The data stay secret",
+  program: "the result, the program and its options. The data stays secret",
   everything: "program, data and result",
 };
 

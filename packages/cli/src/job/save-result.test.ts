@@ -45,7 +45,7 @@ test("nothing is replaced without a word, and the same may be written again", as
   const [first, second] = [await resultWith({ a: "1", b: "1" }), await resultWith({ a: "2", c: "2" })];
   saveResult(folder, first);
   saveResult(folder, first);
-  assert.throws(() => saveResult(folder, second), { code: "FILE_EXISTS", message: /a is there already/ });
+  assert.throws(() => saveResult(folder, second), { code: "FILE_EXISTS", message: /a already exists/ });
   assert.deepEqual(readdirSync(folder), ["a", "b"]);
   saveResult(folder, second, true);
   assert.equal(readFileSync(join(folder, "a"), "utf8"), "2");

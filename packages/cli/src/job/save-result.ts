@@ -89,9 +89,9 @@ function isTaken(folder: string, name: string, content: Uint8Array, overwrite: b
 }
 
 function inTheWay(path: string, count: number): FatalError {
-  const others = count === 1 ? "" : `, and so are ${count - 1} more`;
+  const others = count === 1 ? "" : `, and so do ${count - 1} more`;
   return new FatalError(
     "FILE_EXISTS",
-    `${path} is there already${others}. Nothing was replaced. Choose another folder, or add --overwrite. It replaces files, but not folders or links.`,
+    `${path} already exists${others}. Nothing was replaced. Choose another folder, or add --overwrite. It replaces files, but not folders or links.`,
   );
 }

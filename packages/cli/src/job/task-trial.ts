@@ -96,7 +96,7 @@ export async function planJobs(
     const what = `The program fails for ${wordsOf(number)}. ${limitOf(result) ?? ""}`.trim();
     // Whoever is asked before paying can decide about one bad line.
     if (options.yes !== true && failed.length < tried.length)
-      output.warn(`${what} If you go on, you pay for this task too.${withAdvice(said)}`);
+      output.warn(`${what} If you continue, you pay for this task too.${withAdvice(said)}`);
     else
       throw new FatalError(
         "JOB_FAILED",

@@ -48,11 +48,11 @@ test("each file is a task that finds it by a name of its own", async () => {
 
 test("a table that could be misread is refused with its cause", async () => {
   const cases: readonly [string, RegExp, (readonly string[])?][] = [
-    ["rate\n", /no line below its first/],
+    ["rate\n", /has only one line/],
     ["a,b\n1\n", /line 2 has 1 cell, line 1 names 2 columns/],
     ["Ada,1\nLou,2\n", /Does line 1 hold the names of the columns/],
     ['a,b\n1,"2\n', /quote/],
-    ["id\n1\n", /no such column. There is: id/, ["{idd}"]],
+    ["id\n1\n", /no such column. The columns are: id/, ["{idd}"]],
   ];
   for (const [text, message, arg = []] of cases) {
     const error = await assertCode(() => readTasks({ each: file("table.csv", text), arg }), "USAGE_TASKS");

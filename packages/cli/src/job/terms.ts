@@ -129,7 +129,7 @@ export async function checkTerms(
       "TERMS_NOT_TAKEN",
       `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,
     );
-  context.output.warn(`Too few providers would take this job: ${problem}. The request is published all the same.`);
+  context.output.warn(`Too few providers would take this job: ${problem}. The request is published anyway.`);
   return takers;
 }
 
@@ -149,7 +149,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
   const job = { wishes, requirements: requirementsOf(pkg.manifest), packageBytes: encryptedBytes(pkg) };
   const { takers, others } = compareTerms(online, job);
   const wordsOf = ({ provider, price, objections }: TermsAnswer): string => {
-    if (objections.length === 0) return price === undefined ? "a price that it keeps to itself" : token.format(price);
+    if (objections.length === 0) return price === undefined ? "a price it doesn't publish" : token.format(price);
     const { changes, reasons } = compareTerms([provider], job);
     return changes.length > 0
       ? `takes it only with ${changes.map(optionFor(token)).join(" ")}`

@@ -170,7 +170,7 @@ function withFile(name: string, saved: Network | undefined, file: NetworkFile): 
   if (saved.chainId !== file.chainId || differs("market") || differs("queryMarket")) {
     throw new FatalError(
       "USAGE_NETWORK",
-      `Network "${name}" is another market than the file's. Nothing was changed. Add the file under another name.`,
+      `Network "${name}" has a different market from the file. Nothing was changed. Add the file under another name.`,
     );
   }
   const tokens = tokensOfNetwork({ tokens: [...tokensOfNetwork(saved), ...tokensOfNetwork(file)] });
@@ -269,7 +269,7 @@ async function askChainId(url: string, limits: NodeLimits | undefined, signal: A
     signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `${endpointName(url)} does not say which chain it serves. ${keyProblem(error) ?? "Check the URL and whether the node runs, or add --chain-id."}`,
+      `${endpointName(url)} does not say which chain it serves. ${keyProblem(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
       { cause: error },
     );
   }

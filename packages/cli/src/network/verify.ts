@@ -114,7 +114,7 @@ async function nodesOf(network: Network, output: Context["output"]): Promise<Rea
   return nodes;
 }
 
-const OTHER_CODE = "has other code than this version deploys";
+const OTHER_CODE = "doesn't have the code this version deploys";
 
 /** Whether code is that of a build, but for what its constructor wrote: the build pushes a word of zeros there. */
 function isLike(code: Hex, built: Hex): boolean {
@@ -172,7 +172,7 @@ function checksOf({ market, queryMarket, deployments, verifiers, verifierAddress
         contract: `verifier of ${circuit}`,
         address,
         judge: async (_, code) =>
-          verifiers?.[circuit]?.includes(keccak256(code)) !== true && "has another code hash than the network names",
+          verifiers?.[circuit]?.includes(keccak256(code)) !== true && "doesn't have the code hash the network names",
       }),
     ),
   ];

@@ -60,7 +60,7 @@ export function agentCommand(): Command {
           context.output.result({ hash, agent: address, validUntil, reserve: kept }, [
             `Agent ${address} may lock at most ${token.format(maxBondPerSeat)} per place until ${new Date(validUntil * 1_000).toISOString()}.`,
             kept === 0n
-              ? "It may lock your whole available balance, one place after the other. Set a limit with --reserve."
+              ? "It may lock your whole available balance, one job after another. Set a limit with --reserve."
               : `It never touches ${token.format(kept)} of your available balance.`,
             `Transaction ${hash}. The agent pays its own gas: ${context.next("provider setup")} sends it some money.`,
           ]);

@@ -39,7 +39,7 @@ export async function init(context: Context, options: InitOptions): Promise<void
   const made = await makeProvider(context, options);
   const { provider, agent, isolation, policy } = made;
   context.output.result(made, [
-    `Provider ${provider}, agent ${agent}. Programs run under ${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process; install bubblewrap for the stronger wall"}.`,
+    `Provider ${provider}, agent ${agent}. Programs run under ${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process. Install bubblewrap for stronger isolation"}.`,
     `Read and adapt the policy: ${policy}`,
     `Next: ${context.next("provider setup")}. It pays in money for bonds, lets the agent sign, and sends it gas money.`,
   ]);
@@ -75,7 +75,7 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   if (!keyNames(home).includes(options.agentKey)) {
     if (options.force === true) {
       output.warn(
-        "The agent before may sign for you until its time ends. Take that back: quorate provider agent list, then quorate provider agent revoke ADDRESS",
+        "The previous agent can sign for you until its authorization expires. To revoke it: quorate provider agent list, then quorate provider agent revoke ADDRESS",
       );
     }
     await context.createKey(options.agentKey);
@@ -119,7 +119,7 @@ async function strongestIsolation(): Promise<Isolation> {
     problem ??
     new FatalError(
       "ISOLATION_UNAVAILABLE",
-      "This system offers no way to keep programs apart from it. Run the provider on Linux, best with bubblewrap installed.",
+      "This system can't isolate programs. Run the provider on Linux, ideally with bubblewrap installed.",
     )
   );
 }

@@ -28,7 +28,7 @@ export async function list(context: Context, options: { readonly token?: string 
       const price = from === undefined ? `no price in ${token.symbol}` : `from ${token.format(from)}`;
       return `${provider}  ${describeLimits(terms)}, ${price}  ${name}`;
     }),
-    "The names are their own words. To choose one: quorate trust allow ADDRESS",
+    "Providers choose their own names. To choose one: quorate trust allow ADDRESS",
   ]);
 }
 

@@ -15,7 +15,7 @@ export async function start(context: Context): Promise<void> {
   if (running !== undefined) {
     throw new FatalError(
       "ALREADY_RUNNING",
-      `An agent runs on this state folder already (process ${running.pid}). Two would vote twice. Stop it: quorate provider stop.`,
+      `An agent is already running in this state folder (process ${running.pid}). Two would vote twice. Stop it: quorate provider stop.`,
     );
   }
   const problem = await memoryProblemOf(home);
@@ -54,7 +54,7 @@ const STOP_TIMEOUT_MS = 30_000;
 export async function stop({ home, output, signal }: Context): Promise<void> {
   const running = readRunning(home);
   if (running === undefined) {
-    output.result({ stopped: false }, ["No agent runs on this state folder."]);
+    output.result({ stopped: false }, ["No agent is running in this state folder."]);
     return;
   }
   process.kill(running.pid, "SIGTERM");

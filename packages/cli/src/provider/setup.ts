@@ -83,7 +83,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   if (words !== undefined) {
     requireProviderKey(context);
     writeProvider(home, { ...settings, profile: await signedProfile(context, words, agent, policy) });
-    output.step("signed your profile anew: the agent shows it from its next start");
+    output.step("signed your profile again. The agent shows it from its next start");
   }
   const supplyIn = (token: Token, most: bigint, bond: ReturnType<typeof levelOf>): Promise<void> =>
     supply(
@@ -123,9 +123,9 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
-    `It takes up to ${token.format(most)} of bond for a job, also beside providers that you don't know. Change what it takes, and for how much: ${policyFile(home)}`,
+    `It takes up to ${token.format(most)} of bond for a job, even with providers you don't know. Change what it takes, and for how much: ${policyFile(home)}`,
     isRunning
-      ? `It's running, and takes changed settings at its next start. To see how it does: ${typed.next("provider status")}`
+      ? `It's running, and picks up changed settings at its next start. To see how it's doing: ${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);
 }

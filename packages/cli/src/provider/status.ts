@@ -130,7 +130,7 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
     left > 0
       ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for another ${formatDuration(left)}`
       : "Limits    the agent is not authorized: quorate provider setup",
-    `Standing  ${standing.aligned} matching answers, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `; on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
+    `Standing  ${standing.aligned} matching answers, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
   ];
 }
 

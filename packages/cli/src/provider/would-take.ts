@@ -39,7 +39,7 @@ function readRequestFile(file: string): { request: Request; requirements: Requir
   } catch (error) {
     throw new FatalError(
       "USAGE_REQUEST",
-      `${file} holds no {"request", "requirements"} as relays carry them. Check the file.`,
+      `${file} doesn't contain {"request", "requirements"} in the relays' format. Check the file.`,
       { cause: error },
     );
   }

@@ -18,5 +18,5 @@ export function findProgram(name: string): DemoProgram {
   const found = programs.find((program) => program.name === name);
   if (found !== undefined) return found;
   const names = programs.map((program) => program.name).join(", ");
-  throw new FatalError("UNKNOWN_PROGRAM", `There is no demo program "${name}". There are: ${names}.`);
+  throw new FatalError("UNKNOWN_PROGRAM", `There's no demo program "${name}". Choose one of these: ${names}.`);
 }

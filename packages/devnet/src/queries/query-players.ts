@@ -72,7 +72,7 @@ export async function startQueryPlayers(
     { token: site.token, amount: dollars(500) },
   );
 
-  onStep("a lender and the applicants start; each applicant derives its key from its wallet and enrols");
+  onStep("starting a lender and the applicants. Each applicant gets a key from their wallet and enrolls");
   const lenderFile = join(lenderHome, "lender.json");
   const lenderConfig: LenderConfig = { ...site, home: lenderHome, passphraseFile: join(lenderHome, "passphrase") };
   writePrivate(lenderFile, writeSettings(lenderConfig));

@@ -123,7 +123,7 @@ export async function startQuerySide(
     };
     const { people, applicants: players } = await castPeople(count);
     onStep(
-      `two domain providers take in the records of ${people.length.toLocaleString("en")} people, drawn from the distribution of household incomes in vega-datasets`,
+      `two data providers import records of ${people.length.toLocaleString("en")} made-up people, based on the household incomes in vega-datasets`,
     );
     const homes = { payroll: join(folder, "payroll"), credit: join(folder, "credit") };
     const keys = {

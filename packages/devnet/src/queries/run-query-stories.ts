@@ -121,7 +121,7 @@ async function runStory(
 
   const at = { provider: provider.address, url: provider.url };
   const [subjectKey] = side.cast[ownerSlug]?.subjectKeys ?? [];
-  if (subjectKey === undefined) fail(story.name, `${ownerSlug} has enrolled nowhere`);
+  if (subjectKey === undefined) fail(story.name, `${ownerSlug} hasn't enrolled anywhere`);
   lender.send({
     type: "prepare",
     providerUrl: provider.url,
@@ -132,7 +132,7 @@ async function runStory(
   });
   const { queryId, request, secret } = await lender.until("prepared", STEP_TIMEOUT_MS, signal);
   const begun = { story, statement, queryId, secret };
-  narrator.item("question", `query ${short(queryId)}, for ${papers.name}; the lender asks for consent`);
+  narrator.item("question", `${short(queryId)}, about ${papers.name}. The lender asks for consent`);
 
   owner.send({ type: "consent", at, request, manner: story.manner });
   const said = await owner.until(["consented", "refused"], STEP_TIMEOUT_MS, signal);
@@ -145,7 +145,7 @@ async function runStory(
     await expectUntouched(side, provider, queryId, story);
     return { ...begun, outcome: "RefusedBySubject", answer: null };
   }
-  narrator.item("consent", "signed, and sealed to the provider: the lender carries it and cannot read it");
+  narrator.item("consent", "signed, and encrypted for the provider. The lender passes it on but can't read it");
 
   lender.send({ type: "quote", queryId, consent: said.sealed });
   try {
@@ -153,7 +153,7 @@ async function runStory(
     narrator.item("quote", `price ${money(price)}, bond ${money(bond)}`);
   } catch (error) {
     if (!(error instanceof FatalError && error.code === "CANNOT_ANSWER")) throw error;
-    narrator.item("no quote", "the provider says no more than that it cannot answer");
+    narrator.item("no quote", "the provider only says that it can't answer");
     await expectUntouched(side, provider, queryId, story);
     return { ...begun, outcome: "RefusedByProvider", answer: null };
   }
@@ -164,9 +164,9 @@ async function runStory(
     lender.send({ type: "ask", queryId });
     if (story.goesSilent) await provider.kill();
     const { transaction } = await lender.until("asked", STEP_TIMEOUT_MS, signal);
-    if (story.goesSilent) narrator.mishap(`the process of ${provider.name} is killed`);
+    if (story.goesSilent) narrator.mishap(`${provider.name} is shut down`);
     const ask = await readSent(client, transaction);
-    narrator.item("asked", `price in escrow, bond locked; ${gas(ask.gas)}`);
+    narrator.item("asked", `the contract holds the payment and the provider's bond, ${gas(ask.gas)}`);
     lender.send({ type: "finish", queryId });
     const end = await lender.until(["answered", "refunded"], STEP_TIMEOUT_MS, signal);
     const settled = await readSent(client, end.transaction);
@@ -176,14 +176,14 @@ async function runStory(
     );
     if (end.type === "refunded") {
       expect(status === QuestionStatus.Expired, story.name, "the question is not expired on chain");
-      narrator.item("refunded", `the price went back to the lender, the bond is burnt; ${gas(settled.gas)}`);
+      narrator.item("refunded", `the lender got its money back and the provider lost its bond, ${gas(settled.gas)}`);
       return { ...begun, outcome: "Refunded", answer: null, ask, settled };
     }
     expect(status === QuestionStatus.Answered, story.name, "the question is not answered on chain");
-    const proveMs = proofs.get(BigInt(queryId)) ?? fail(story.name, "the provider's process told of no proof");
+    const proveMs = proofs.get(BigInt(queryId)) ?? fail(story.name, "the provider didn't report a proof");
     narrator.item(
       "answered",
-      `${end.answer}; proved in ${proveMs} ms, answer and payment in one transaction, ${gas(settled.gas)}`,
+      `${end.answer}, proved in ${proveMs} ms, answered and paid in one transaction, ${gas(settled.gas)}`,
     );
     const answered = { ...begun, outcome: "Answered", answer: end.answer, ask, settled, proveMs } as const;
     return story.actsOnChain
@@ -193,7 +193,7 @@ async function runStory(
     stopListening();
     if (story.goesSilent && !signal.aborted) {
       await provider.restart();
-      narrator.mishap(`${provider.name} is back, on the data it had`);
+      narrator.mishap(`${provider.name} is back, with the data it had`);
     }
   }
 }
@@ -211,7 +211,7 @@ async function actOnChain(
   expect(approved, story.name, "the contract did not approve the loan");
   narrator.item(
     "contract",
-    "made the query again, saw who asked and which verifier took the proof, opened the answer, approved the loan",
+    "rebuilt the question, checked the asker and the verifier, decrypted the answer and approved the loan",
   );
   return transactions;
 }
@@ -247,8 +247,8 @@ async function readSent(client: PublicClient, hash: Hex): Promise<Sent> {
 async function searchLeaks(side: QueryStage, observed: readonly Observed[], narrator: Narrator): Promise<number> {
   const { client, site, desk } = side;
   narrator.chapter(
-    "What the chain saw, and did not",
-    "Every byte of every transaction and log, and of everything that the relays store, is searched for what must not be there. What the contract of the last question was told is left out: that is public on purpose.",
+    "What the chain saw, and what it didn't",
+    "We search every byte of every transaction and log, and everything the relays store, for leaked secrets. We skip what the contract was told in the last question, because that's public on purpose.",
   );
   const toDesk = new Set(observed.flatMap((item) => item.desk ?? []).concat(side.deskDeployment));
   const all = await chainBytes(client, site.fromBlock);
@@ -279,7 +279,7 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
     narrator.item("saw", `query  ${hexOf(sample.query)}`);
     narrator.item("saw", `cipher ${hexOf(sample.cipher)}`);
   }
-  narrator.item("saw not", "who was asked about, what was asked, what the record says, what the answer is");
+  narrator.item("didn't see", "who was asked about, what was asked, what the record says, what the answer is");
   narrator.item(
     "searched",
     `${bytes(onChain)} bytes on chain and ${bytes(relayed)} at the relays for ${canaries.length} secrets: ${found.length} found`,
@@ -290,7 +290,7 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   );
   narrator.item(
     "twins",
-    `the answers true and false: ${differences.length === 0 ? "alike in length, shape and gas" : "differ"}`,
+    `the answers true and false: ${differences.length === 0 ? "same length, shape and gas" : "differ"}`,
   );
   return found.length + hits.length + differences.length;
 }

@@ -158,7 +158,7 @@ export const enrolments: Readonly<Record<DomainSlug, readonly string[]>> = {
 export const queryStories: readonly QueryStory[] = [
   {
     name: "income-true",
-    title: "Is the income high enough? It is",
+    title: "Is the income high enough? Yes",
     explanation:
       "The lender asks the payroll provider about someone whose ID it has seen. The applicant reads what the lender would learn, and agrees. The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
     applicant: "ada",
@@ -189,9 +189,9 @@ export const queryStories: readonly QueryStory[] = [
   },
   {
     name: "stale-record",
-    title: "A record that has ended proves nothing",
+    title: "An expired record proves nothing",
     explanation:
-      "The applicant's record ended last month, but a careless app agrees anyway. Nothing can be proved, so the provider refuses without saying why.",
+      "The applicant's record expired last month, but a careless app agrees anyway. Nothing can be proved, so the provider refuses without saying why.",
     applicant: STALE_APPLICANT,
     at: "payroll",
     manner: "blindly",
@@ -223,9 +223,9 @@ export const queryStories: readonly QueryStory[] = [
   },
   {
     name: "silent",
-    title: "A provider is paid nothing for silence",
+    title: "A provider that doesn't answer isn't paid",
     explanation:
-      "The credit provider's process is killed once it is asked. When its time is up, anyone can end the question. The lender gets its money back, and the provider loses its bond.",
+      "The credit provider is shut down right after it's asked. When its time is up, anyone can end the question. The lender gets its money back, and the provider loses its bond.",
     applicant: "hugo",
     at: "credit",
     manner: "looks",
@@ -237,7 +237,7 @@ export const queryStories: readonly QueryStory[] = [
     name: "contract",
     title: "A contract acts on an answer",
     explanation:
-      "This applicant agreed that lender and contract may show the answer. The contract makes the query again from its own statement, opens the answer and approves the loan. What it is told is public from then on.",
+      "This applicant agreed that the lender and the contract may show the answer. The contract checks that it fits its own question, decrypts it and approves the loan. Everything it's told is public from then on.",
     applicant: "ines",
     at: "payroll",
     manner: "looks",

@@ -56,7 +56,7 @@ export async function serveAdmin(input: {
     const expected = markOf(account, body);
     const given = Buffer.from(mark, "hex");
     const refused: Reply = {
-      error: { code: "STATE_KEY_WRONG", message: "The order was not made with the agent's key, or not just now." },
+      error: { code: "STATE_KEY_WRONG", message: "The command wasn't made with the agent's key, or it's too old." },
     };
     // Before a byte of it is read.
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return refused;
@@ -100,7 +100,7 @@ export async function serveAdmin(input: {
   chmodSync(path, 0o600);
   return {
     async close() {
-      stop.abort(new Error("the agent stops"));
+      stop.abort(new Error("the agent is stopping"));
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       server.closeIdleConnections();
       await closed;

@@ -133,7 +133,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     if (reserved !== undefined) return reserved;
     const next = uses.free(budgetOf(body)).next();
     if (next.done === true)
-      throw refusal("BUDGET_SPENT", "Every answer that the record may give is used on chain, or promised.");
+      throw refusal("BUDGET_SPENT", "All of this record's answers are used on chain or promised.");
     uses.reserve(question.id, body.lane, next.value);
     return next.value.i;
   };

@@ -247,7 +247,7 @@ export function parseDomainConfig(input: unknown): DomainConfig {
  * @param message Why, and what to do.
  */
 export function domainConfigError(message: string): FatalError {
-  return new FatalError("DOMAIN_CONFIG", `The domain agent's configuration cannot work. ${message}`, {
+  return new FatalError("DOMAIN_CONFIG", `The data provider's configuration isn't valid. ${message}`, {
     docsPath: "guides/domain.md",
   });
 }

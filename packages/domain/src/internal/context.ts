@@ -107,7 +107,7 @@ export function findDataset(datasets: readonly Dataset[], wanted?: string): Data
   if (only !== undefined && found.length === 1) return only;
   throw new FatalError(
     "DATASET_UNKNOWN",
-    `${wanted === undefined ? "A dataset has to be named" : `"${wanted}" names ${found.length} datasets`}: the state has ${
+    `${wanted === undefined ? "Choose a dataset" : `"${wanted}" names ${found.length} datasets`}: the state has ${
       datasets.map(({ definition }) => `"${definition.name}"`).join(", ") || "none"
     }.`,
     { docsPath: "guides/domain.md" },

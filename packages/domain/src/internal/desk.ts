@@ -163,7 +163,7 @@ export function createDesk(ports: DeskPorts): Desk {
       statement.kind === "attribute"
         ? definition.attributes.some((attribute) => attributeOf(attribute) === attributeOf(statement.attribute))
         : definition.scorecards.some((scorecard) => schemaOf(scorecard) === schemaOf(statement.scorecard));
-    if (!isDefined) throw refusal("STATEMENT_NOT_OFFERED", "The dataset does not define what the statement is about.");
+    if (!isDefined) throw refusal("STATEMENT_NOT_OFFERED", "The dataset doesn't have what the question is about.");
     const { circuit } = encodeStatement(statement);
     const offer = offers.find(
       (candidate) =>
@@ -171,7 +171,10 @@ export function createDesk(ports: DeskPorts): Desk {
     );
     if (offer === undefined) throw refusal("VERIFIER_NOT_OFFERED", "The policy does not offer this verifier.");
     if (offer.window <= ports.leastWindowS())
-      throw refusal("WINDOW_TOO_SHORT", "No answer would be in time. Offer a window longer than finality and a proof.");
+      throw refusal(
+        "WINDOW_TOO_SHORT",
+        "The answer would be late. Offer a window that's long enough for finality and a proof.",
+      );
     return offer;
   };
 
@@ -207,7 +210,8 @@ export function createDesk(ports: DeskPorts): Desk {
     const { keys } = subject;
     if (keys === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
     const askable = publications.askable(dataset.id, content.root, now, ports.graceOf(dataset.id));
-    if (askable === undefined) throw refusal("ROOT_NOT_ASKABLE", "The root is not one that can be asked about.");
+    if (askable === undefined)
+      throw refusal("ROOT_NOT_ASKABLE", "This version of the data (its root) can't be asked about.");
     const record = records
       .of(subject.id, dataset.id)
       .find(({ slot }) => slot !== undefined && isPlaced(askable.tree, slot, consent.leaf));
@@ -220,7 +224,7 @@ export function createDesk(ports: DeskPorts): Desk {
       );
     const expiry = Math.min(now + policy.quoteLifeS, askable.until ?? Number.MAX_SAFE_INTEGER, consent.notAfter);
     if (expiry < now + LEAST_QUOTE_LIFE_S)
-      throw refusal("TOO_LATE", "Root or consent end before anybody could ask with the quote.");
+      throw refusal("TOO_LATE", "The root or the consent expires before anyone could use the quote.");
     const data = recordDataOf(dataset.definition, record.body);
     const { topic, validFrom, budget } = record.body;
     const lane = uses.laneOf(subject.id, topic, validFrom);
@@ -318,7 +322,7 @@ export function createDesk(ports: DeskPorts): Desk {
     const verifierCodeHash = await pinnedCodeHash(offer.verifier);
     // It would refuse every proof of this version's circuits, and the bond be lost.
     if (!isCipherFirm(offer.circuit, verifierCodeHash)) {
-      throw refusal("VERIFIER_OUTDATED", "The verifier is of the first release. Deploy the one of this version.");
+      throw refusal("VERIFIER_OUTDATED", "The verifier is from the first release. Deploy this version's verifier.");
     }
     const means = await pledges.look(offer.token);
     const question = { chainId, market, provider, asker, ...content, statement };
@@ -359,7 +363,7 @@ export function createDesk(ports: DeskPorts): Desk {
         // What is wrong with a record must look like every other reason.
         throw isQuorateError(error)
           ? error
-          : refusal("INTERNAL", "Something failed while the record was looked at.", error);
+          : refusal("INTERNAL", "Something went wrong while checking the record.", error);
       }
     });
   };
@@ -372,7 +376,7 @@ export function createDesk(ports: DeskPorts): Desk {
       // Nobody signs for a key. Askers keep theirs for a day, so that subjects have room of their own.
       const open = questions.openKeys(isNobody(asker) ? "subjects" : "askers", source, now);
       if (!hasShare({ most, mostOfSource }, open.all, open.ofSource))
-        throw domainError("TOO_MANY_KEYS", "Too many one-time keys are open. Use those that you have, or wait.");
+        throw domainError("TOO_MANY_KEYS", "Too many one-time keys are open. Use the ones you have, or wait.");
       const { publicKey, privateKey } = generateEncryptionKeyPair();
       const key: QuestionKey = {
         provider,

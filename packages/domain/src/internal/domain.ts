@@ -411,7 +411,7 @@ class DomainAgent implements Domain {
       // Any of them ends by itself only with an error that waiting cannot cure.
       await Promise.race([...tasks, untilAborted(signal)]);
     } finally {
-      stop.abort(new Error("the agent stops"));
+      stop.abort(new Error("the agent is stopping"));
       await Promise.allSettled(tasks);
       logger.info("domain_stopped");
     }

@@ -81,7 +81,7 @@ export function registerIn(state: State, order: RegisterOrder): RegisteredSubjec
     if (near !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
-        `Nobody is known as "${reference}", but somebody is as "${near.reference}". Name that reference, or say --new if this is another person (in code: the option \`isNew\`).`,
+        `Nobody has the reference "${reference}", but somebody has "${near.reference}". Use that one, or add --new if this is another person (in code: the option \`isNew\`).`,
         { docsPath: "guides/domain.md#subjects" },
       );
     const found = subjects.upsert(reference, papers, { correct, respell: correct });
@@ -108,13 +108,13 @@ export function renameIn(state: State, order: RenameOrder): void {
   inTransaction(state.db, () => {
     const subject = subjects.byReference(reference);
     if (subject === undefined)
-      throw new FatalError("SUBJECT_UNKNOWN", `Nobody is known as "${reference}". Check the reference.`, {
+      throw new FatalError("SUBJECT_UNKNOWN", `Nobody has the reference "${reference}". Check it.`, {
         docsPath: "guides/domain.md#subjects",
       });
     if (to !== reference && subjects.byReference(to) !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
-        `"${to}" is somebody already, with records of their own. Nothing was changed. If both are one person, keep both references: that person enrols under each.`,
+        `"${to}" already belongs to someone with their own records. Nothing was changed. If both are one person, keep both references. That person enrolls under each.`,
         { docsPath: "guides/domain.md#subjects" },
       );
     subjects.rename(subject, to);
@@ -124,7 +124,7 @@ export function renameIn(state: State, order: RenameOrder): void {
 function referenceOf(typed: string): string {
   const reference = typed.trim().normalize("NFC");
   if (reference !== "" && reference.length <= 200) return reference;
-  throw new FatalError("SUBJECT_MISSING", "A reference has 1 to 200 characters. Name the one of your records.", {
+  throw new FatalError("SUBJECT_MISSING", "A reference has 1 to 200 characters. Use the one from your records.", {
     docsPath: "guides/domain.md#subjects",
   });
 }

@@ -63,7 +63,7 @@ export function createPledges({ policy, provider, agent, reader, questions }: Pl
         throw refusal("BOND_SHORT", "The provider's available balance doesn't cover the bond for another quote.");
       const most = policy.maxLockedBonds[token];
       if (most !== undefined && promised + locked + bond > most)
-        throw refusal("BOND_LIMIT", "One more quote would bind more than the policy allows in this token.");
+        throw refusal("BOND_LIMIT", "One more quote would tie up more than the policy allows in this token.");
       const { maxFeePerGasWei } = policy.gas;
       if (gasPrice > maxFeePerGasWei)
         throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");

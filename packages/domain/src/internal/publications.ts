@@ -232,6 +232,6 @@ export function createPublications(
 function damaged({ definition }: Dataset): FatalError {
   return new FatalError(
     "STATE_CORRUPT",
-    `The records of "${definition.name}" do not give the root that was published last. Restore a backup.`,
+    `The records of "${definition.name}" don't match the last published root. Restore a backup.`,
   );
 }

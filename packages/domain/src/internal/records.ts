@@ -73,7 +73,7 @@ export function recordDataOf(definition: DatasetDefinition, body: RecordBody): R
   if (attribute !== undefined && value !== undefined) return { kind: "attribute", attribute, value, ...meta };
   const scorecard = definition.scorecards.find((candidate) => schemaOf(candidate) === topic);
   if (scorecard !== undefined) return { kind: "scorecard", scorecard, values, ...meta };
-  throw new FatalError("STATE_CORRUPT", "A record is about nothing that its dataset defines. Restore a backup.");
+  throw new FatalError("STATE_CORRUPT", "A record doesn't match anything its dataset defines. Restore a backup.");
 }
 
 /**
@@ -158,7 +158,7 @@ export function createRecords({ db, vault }: State): Records {
     const free: number[] = [];
     for (let place = 0; place < places; place += 1) if (!taken.has(place)) free.push(place);
     if (free.length < count)
-      throw new FatalError("TREE_FULL", `The dataset holds ${CAPACITY} records and is full. Begin another one.`);
+      throw new FatalError("TREE_FULL", `The dataset holds ${CAPACITY} records and is full. Start a new one.`);
     setSize.run(places, datasetId);
     return Array.from({ length: count }, () => {
       const at = randomInt(free.length);

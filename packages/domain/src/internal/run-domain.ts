@@ -182,7 +182,7 @@ async function lead(
     ports.onReady?.({ url: server.url, ...(health === undefined ? {} : { healthUrl: health.url }), domain });
     await running;
   } finally {
-    stop.abort(new Error("the agent stops"));
+    stop.abort(new Error("the agent is stopping"));
     await closeAll(closers);
   }
 }

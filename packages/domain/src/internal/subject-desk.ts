@@ -60,7 +60,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
   const enrol = (request: SubjectRequest, now: number): SubjectReply | FatalError => {
     const { subjectKey, code, nk, papers } = request;
     if (nk === undefined || nk === 0n || nk >> NK_BITS !== 0n || !isPublicKey(subjectKey))
-      throw refusal("KEYS_INVALID", "The subject's keys cannot be used.");
+      throw refusal("KEYS_INVALID", "The person's keys aren't valid.");
     const known = subjects.byKey(subjectKey);
     const found = code === undefined ? undefined : subjects.byCode(code, now);
     // The reply was lost on its way. The code is looked at first: it may be for other records of the same person.
@@ -75,19 +75,22 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
       const left = subjects.failCode(code);
       const next =
         left === 0
-          ? "The code is void. Ask the provider for another one"
+          ? "The code is no longer valid. Ask the provider for another one"
           : `The code takes ${left} more ${left === 1 ? "try" : "tries"}`;
       return refused("PAPERS_DIFFER", `${problem.message} ${next}.`);
     }
     const claim = subjects.claimOf(subject.id, subjectKey, nk);
     if (claim === "bound" || found.isUsed)
-      return refused("KEY_TAKEN", "This key is bound to other records of yours. Enrol with a further key.");
+      return refused("KEY_TAKEN", "This key is already linked to other records of yours. Enroll with a different key.");
     if (claim === "foreign") {
       // Only its subject and this provider know a nullifier key. Whoever tries another's learns nothing: neither this code nor the
       // next words tell whether there is such a subject.
       subjects.dropCode(code);
       logger.error("nullifier_key_foreign", { subject: subject.id });
-      return refusal("NULLIFIER_KEY_FOREIGN", "The nullifier key is another subject's. The code is void.");
+      return refusal(
+        "NULLIFIER_KEY_FOREIGN",
+        "The nullifier key belongs to someone else. The code is no longer valid.",
+      );
     }
     const done = inTransaction(state.db, () => {
       const changed = subjects.enrol(subject.id, subjectKey, nk, papers);
@@ -153,9 +156,9 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
     const request = await openSubjectRequest(message.sealed, privateKey, context);
     const { signature, ...draft } = request;
     if (request.action !== action || Math.abs(request.at - now) > MAX_SUBJECT_SKEW_S)
-      throw refusal("MESSAGE_STALE", "The message is for something else, or from another time. Set the clock.");
+      throw refusal("MESSAGE_STALE", "The message is for something else, or its time is wrong. Check your clock.");
     if (!verifySignature(request.subjectKey, subjectRequestHash(draft, encryptionKey, context), signature))
-      throw refusal("SIGNATURE_INVALID", "The subject's key did not sign the message.");
+      throw refusal("SIGNATURE_INVALID", "The message isn't signed with the person's key.");
     // Whoever waited for the key to open meanwhile finds it used: one key, one message.
     if (questions.keyOf(encryptionKey, dataset.id, zeroAddress, now) === undefined)
       throw refusal("KEY_USED", "The one-time key was used before.");
@@ -200,13 +203,13 @@ function problemOf(
   if (papers === undefined) {
     if (person === NOBODY) return undefined;
     return {
-      message: "The provider saw your papers. Enrol with name, birth date and document number.",
+      message: "The provider saw your ID. Enroll with your name, birth date and document number.",
       isGuess: false,
     };
   }
   if (person === NOBODY)
     return {
-      message: "The provider registered you without papers. Enrol without them, or ask it to add them.",
+      message: "The provider registered you without ID details. Enroll without them, or ask it to add them.",
       isGuess: false,
     };
   try {

@@ -226,7 +226,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (hasNewPapers && !correct)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `${differenceWords(differing)} not what this person was registered with. Check the reference. If it is the same person, correct the papers: repeat with --correct (in code: the mode or option \`correct\`).`,
+          `${differenceWords(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct (in code: the mode or option \`correct\`).`,
           { docsPath: "guides/domain.md#subjects" },
         );
       const isKnown = differing !== undefined && differing.length <= 1;

@@ -97,7 +97,7 @@ export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSec
       } catch (cause) {
         throw new FatalError(
           "STATE_CORRUPT",
-          `What is stored as ${context} does not open: it is damaged or was moved. Restore a backup.`,
+          `The data stored as ${context} can't be decrypted. It's damaged or was moved. Restore a backup.`,
           { cause },
         );
       }
@@ -113,7 +113,7 @@ function unwrap(wrapping: Uint8Array, stored: Uint8Array, address: string): Uint
   } catch (cause) {
     throw new FatalError(
       "STATE_KEY_WRONG",
-      `The data was not encrypted for ${address}. Use the keystore with which the state was made.`,
+      `The data was not encrypted for ${address}. Use the key file it was created with.`,
       { cause },
     );
   }

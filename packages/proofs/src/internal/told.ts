@@ -147,7 +147,7 @@ function describeFigure({ attribute, told, known, after }: Figure): string {
   const counted = told.flatMap(({ question, left }) => (left === undefined ? [] : [question]));
   const before =
     told.length === 0
-      ? "Before this question nothing is known."
+      ? "Nothing is known before this question."
       : counted.length === 0
         ? ""
         : `With ${consentsOf(counted)}, all put together: ${describeIntervals(known, attribute)}. `;
@@ -164,7 +164,7 @@ function describeList(
     .filter(({ isTold, told }) => isTold || told.some(({ left }) => left !== undefined))
     .map(({ attribute, after }) => describeIntervals(after, attribute));
   const then = fixed.length === 0 ? "" : ` After it: ${fixed.join("; ")}.`;
-  if (related.length === 0) return `You have consented to no earlier question about these figures.${then}`;
+  if (related.length === 0) return `You haven't agreed to any earlier question about these figures.${then}`;
   const list = related.map((question) => {
     const { statement } = question;
     const about = recordOf(question, [record, ...stored]);
@@ -179,7 +179,7 @@ function notCounted(told: readonly Told[]): string {
   const count = told.filter(({ left }) => left === undefined).length;
   if (count === 0) return "";
   const consents = count === 1 ? "1 earlier consent about it isn't" : `${count} earlier consents about it aren't`;
-  return `${consents} counted here: the question took in other figures too, or was about another record. `;
+  return `${consents} counted here: the question included other figures too, or was about another record. `;
 }
 
 function consentsOf(questions: readonly AnsweredQuestion[]): string {

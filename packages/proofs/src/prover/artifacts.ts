@@ -31,7 +31,7 @@ async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> 
   } catch (cause) {
     throw new FatalError(
       "ARTIFACTS_MISSING",
-      `There is no proving key and witness calculator of ${circuit} in ${folder}. Install the package again, or name their folder with artifactsDir.`,
+      `The proving key and witness calculator for ${circuit} aren't in ${folder}. Install the package again, or name their folder with artifactsDir.`,
       { cause, docsPath: "guides/proofs.md#artifacts" },
     );
   }

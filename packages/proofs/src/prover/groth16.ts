@@ -116,7 +116,7 @@ function gather(items: Uint8Array, indices: readonly number[], bytes: number): U
 function sectionsOf(file: Uint8Array, magic: string): ReadonlyMap<number, Uint8Array> {
   const view = viewOf(file);
   if (file.length < 12 || new TextDecoder().decode(file.subarray(0, 4)) !== magic) {
-    throw new Error(`the file is no ${magic}`);
+    throw new Error(`the file isn't a valid ${magic}`);
   }
   const sections = new Map<number, Uint8Array>();
   let offset = 12;
@@ -137,7 +137,7 @@ function matricesOf(section: Uint8Array, rows: number, variables: number): reado
   const entryBytes = 12 + WORD;
   const entries = (section.length - 4) / entryBytes;
   if (entries < 0 || view.getUint32(0, true) !== entries) {
-    throw new Error("the proving key has another number of coefficients than it says");
+    throw new Error("the proving key doesn't have as many coefficients as it says");
   }
   // Numbers lie there times the square of Montgomery's factor.
   const unscale = inverse((MONTGOMERY * MONTGOMERY) % FIELD_MODULUS);
@@ -172,7 +172,7 @@ export async function proveGroth16(
 ): Promise<{ readonly proof: Groth16Proof; readonly publicSignals: readonly string[] }> {
   const { G1, G2 } = curve;
   const scalars = sectionsOf(witnessFile, "wtns").get(2);
-  if (scalars?.length !== key.variables * WORD) throw new Error("the witness is of another circuit");
+  if (scalars?.length !== key.variables * WORD) throw new Error("the witness is for another circuit");
   // The workers add points while this thread evaluates the constraints.
   const scalarsB = gather(scalars, key.variablesB, WORD);
   const sums = Promise.all([

@@ -154,7 +154,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
     const timer = setTimeout(() => {
       end(busy);
       finish({
-        error: new RetryableError("PROVER_TIMEOUT", `The proof took longer than ${timeoutMs} ms and was given up.`),
+        error: new RetryableError("PROVER_TIMEOUT", `The proof took longer than ${timeoutMs} ms and was stopped.`),
       });
     }, timeoutMs);
     const onMessage = (reply: ChildReply): void => {
@@ -171,7 +171,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
         });
         return;
       }
-      logger.warn("the prover's process died; once more", { circuit: task.request.circuit });
+      logger.warn("the prover's process died, trying again", { circuit: task.request.circuit });
       waiting.unshift(task);
       release();
       runNext();
@@ -261,7 +261,7 @@ function wordsOf({ a, b, c }: ProofPoints): ProofWords {
 }
 
 function failureOf(reply: ChildReply): QuorateError {
-  if (reply.kind !== "failed") return new RetryableError("PROVER_FAILED", "The prover answered something else.");
+  if (reply.kind !== "failed") return new RetryableError("PROVER_FAILED", "The prover gave an unexpected response.");
   switch (reply.stage) {
     case "witness":
       return new FatalError(
@@ -279,5 +279,5 @@ function failureOf(reply: ChildReply): QuorateError {
 }
 
 function proverClosed(): FatalError {
-  return new FatalError("PROVER_CLOSED", "The prover is closed: this proof was not made.");
+  return new FatalError("PROVER_CLOSED", "The prover was shut down before it made this proof.");
 }

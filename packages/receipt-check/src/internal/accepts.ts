@@ -57,10 +57,10 @@ export type CheckedAccepts = Pick<VerifyReceiptParameters, "chainId" | "market" 
 };
 
 const number = (least: number): z.ZodMiniType<number> =>
-  z.custom<number>((value) => typeof value === "number" && value >= least, "is no number of seconds");
+  z.custom<number>((value) => typeof value === "number" && value >= least, "isn't a number of seconds");
 const points = z.custom<object>(
   (value) => typeof value === "object" && value !== null && "alpha" in value && "signals" in value,
-  "is no verification key: read the published file with parseVerificationKey",
+  "isn't a verification key. Read the published file with parseVerificationKey",
 );
 const text = z.string().check(z.minLength(1));
 
@@ -74,12 +74,12 @@ const acceptsSchema = z.object({
   challenge: z.optional(
     z.object({
       text,
-      signature: z.string().check(z.regex(/^0x(?:[0-9a-fA-F]{2})*$/, "is no hex")),
+      signature: z.string().check(z.regex(/^0x(?:[0-9a-fA-F]{2})*$/, "isn't hex")),
       party: z.optional(text),
     }),
   ),
   verificationKeys: z.optional(z.record(z.string(), points)),
-  now: z.custom<number>(isUnixTime, "is no time in seconds since 1970"),
+  now: z.custom<number>(isUnixTime, "isn't a time in seconds since 1970"),
 });
 
 /**

@@ -6,7 +6,7 @@ import { FIELD_MODULUS } from "../field.ts";
 
 /** An address in any spelling that passes its checksum; with the checksum afterwards. */
 export const address: z.ZodMiniType<`0x${string}`> = z.pipe(
-  z.string().check(z.refine((text) => isAddress(text), "is no address")),
+  z.string().check(z.refine((text) => isAddress(text), "isn't an address")),
   z.transform((text) => getAddress(text)),
 );
 
@@ -31,7 +31,7 @@ export const word: z.ZodMiniType<bigint> = decimalBelow(1n << 256n, "2^256");
 export function decimalBelow(limit: bigint, name: string): z.ZodMiniType<bigint> {
   return z
     .pipe(
-      z.string().check(z.regex(/^(0|[1-9][0-9]{0,77})$/, "is no non-negative integer in decimal digits")),
+      z.string().check(z.regex(/^(0|[1-9][0-9]{0,77})$/, "isn't a non-negative integer in decimal digits")),
       z.transform((text) => BigInt(text)),
     )
     .check(z.refine((value) => value < limit, `is not below ${name}`));

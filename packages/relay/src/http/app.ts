@@ -36,7 +36,7 @@ export function createApp(context: RelayContext, troubleOf: () => "closing" | "a
     .route(routes.getReady.path)
     .get((_req, res) => {
       const trouble = troubleOf();
-      if (trouble === "closing") throw relayError("RELAY_BUSY", "The relay is closing.");
+      if (trouble === "closing") throw relayError("RELAY_BUSY", "The relay is shutting down.");
       if (trouble === "away") throw relayError("RELAY_BUSY", "The relay can't reach its storage.");
       if (trouble === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
       res.set("Cache-Control", "no-store").json({ ok: true });

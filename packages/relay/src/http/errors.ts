@@ -41,7 +41,7 @@ export const notFound: RequestHandler = (req, res) => {
 export function methodNotAllowed(allowed: string): RequestHandler {
   return (req, res) => {
     res.set("Allow", allowed);
-    sendError(res, "METHOD_NOT_ALLOWED", `${req.method} is not possible here, ${allowed} is.`);
+    sendError(res, "METHOD_NOT_ALLOWED", `${req.method} isn't allowed here. Use ${allowed}.`);
   };
 }
 

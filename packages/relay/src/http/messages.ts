@@ -64,7 +64,7 @@ async function post(json: unknown, source: string, context: RelayContext): Promi
     throw relayError(
       "BAD_SIGNATURE",
       `The message is not signed by ${envelope.sender} for a market of this relay, or contradicts itself. ` +
-        "Only ECDSA signatures of EOAs count; the markets are listed at /v1/info.",
+        "Only ECDSA signatures of EOAs count. The markets are listed at /v1/info.",
     );
   }
   return context.messages.post({ envelope, digest, source, trusted: context.isTrusted(envelope.sender) });

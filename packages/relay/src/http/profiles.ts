@@ -45,7 +45,7 @@ export function mountProfiles(router: Router, context: RelayContext): void {
     .get((req, res) => {
       const provider = addressOf(req.params.provider);
       const json = context.profiles.get(provider, unixSeconds(context.clock));
-      if (json === undefined) throw relayError("PROFILE_NOT_FOUND", `No profile of ${provider} is here.`);
+      if (json === undefined) throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
       res.set("Cache-Control", "no-store").type("application/json").send(json);
     })
     .put(async (req, res) => {
@@ -110,7 +110,7 @@ async function readOwn<T extends { readonly provider: Address }>(
   const body = parseWire(schema, await readJsonBody(req, res, MAX_PROFILE_BYTES), "INVALID_PROFILE", what);
   const inPath = addressOf(req.params.provider);
   if (isAddressEqual(body.provider, inPath)) return body;
-  throw relayError("INVALID_PROFILE", `The body is of ${body.provider}, the path names ${inPath}.`);
+  throw relayError("INVALID_PROFILE", `The body is for ${body.provider}, but the path names ${inPath}.`);
 }
 
 function addressOf(value: unknown): Address {

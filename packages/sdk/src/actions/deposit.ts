@@ -58,7 +58,7 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
   if (allowance < amount) {
     throw new RetryableError(
       "TOKEN_ALLOWANCE_TOO_LOW",
-      `The market may take ${allowance} base units of ${token}, ${amount} are needed. Call \`approveToken\` first.`,
+      `The market may take ${allowance} base units of ${token}, but ${amount} are needed. Call \`approveToken\` first.`,
       { details: { found: allowance.toString(), required: amount.toString(), token } },
     );
   }
@@ -91,7 +91,7 @@ export async function requireTokens(
   if (balance < amount) {
     throw new RetryableError(
       "TOKEN_BALANCE_TOO_LOW",
-      `${payer} holds ${balance} base units of ${token}, ${amount} are needed. Get more tokens, or ask for less: a lower maximum price, or fewer providers.`,
+      `${payer} holds ${balance} base units of ${token}, but ${amount} are needed. Get more tokens, or ask for less: a lower maximum price, or fewer providers.`,
       { details: { found: balance.toString(), required: amount.toString(), token } },
     );
   }

@@ -123,11 +123,11 @@ export function parseCertificate(text: string): Certificate {
     const [, part] = /#\/certificate\/(\S+)\s*$/.exec(trimmed) ?? [];
     json = part === undefined ? JSON.parse(trimmed) : fromLinkPart(part);
   } catch {
-    throw invalid("it is neither its file nor a link to one");
+    throw invalid("it isn't a certificate file or a link to one");
   }
   const { type, version } = (json ?? {}) as { readonly type?: unknown; readonly version?: unknown };
   if (type !== "quorate-certificate") throw invalid("it is something else");
-  if (version !== 1) throw invalid("its version is none that this program knows. Update, and try again");
+  if (version !== 1) throw invalid("this program doesn't know its version. Update, and try again");
   const parsed = certificateSchema.safeParse(json);
   if (!parsed.success) throw invalid(fieldsOf(parsed.error));
   const { type: _type, ...certificate } = parsed.data;
@@ -143,7 +143,7 @@ export function parseCertificate(text: string): Certificate {
 /** Names of fields that are ours: those of others may say anything. */
 function fieldsOf({ issues }: z.core.$ZodError): string {
   const fields = issues.map(({ code, path }) =>
-    code === "unrecognized_keys" ? "a field that is unknown" : path.map(String).join("."),
+    code === "unrecognized_keys" ? "an unknown field" : path.map(String).join("."),
   );
   return [...new Set(fields)].join(", ");
 }

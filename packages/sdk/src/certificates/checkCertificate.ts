@@ -135,7 +135,7 @@ export async function checkCertificate(
   const { accepts } = options;
   if (chainId !== accepts.chainId || market.toLowerCase() !== accepts.market.toLowerCase()) {
     return {
-      ...refuse("here", `It is of market ${market} on chain ${chainId}, which is not the one you trust.`),
+      ...refuse("here", `It's from market ${market} on chain ${chainId}, which isn't the one you trust.`),
       ...common,
     };
   }
@@ -162,7 +162,7 @@ export async function checkCertificate(
     } catch (error) {
       options.signal?.throwIfAborted();
       if (error instanceof FatalError) return { ...refuse("chain", error.message), ...common };
-      silence = isQuorateError(error) ? error.message : "The chain did not answer. Try again, or name another node.";
+      silence = isQuorateError(error) ? error.message : "The chain did not answer. Try again, or use another node.";
       steps.push({ id: "chain", state: "unknown", words: silence });
     }
   }
@@ -185,7 +185,7 @@ export async function checkCertificate(
 
 const shownWords: Readonly<Record<CertificateShows, string>> = {
   result: "The certificate is complete. Only the chain can say whether its result was accepted.",
-  program: "The certificate is complete, and shows the program that the job was given. Its data stay secret.",
+  program: "The certificate is complete, and shows the program that the job was given. Its data stays secret.",
   everything: "The certificate is complete, and shows the program and the data that the job was given.",
 };
 
@@ -200,8 +200,8 @@ function requireSettings(options: CheckCertificateOptions): void {
   const refuse = (why: string): never => {
     throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${why}.`);
   };
-  if (!(Number.isInteger(accepts?.chainId) && accepts.chainId > 0)) refuse("chainId is no chain's number");
-  if (!isAddress(accepts.market, { strict: false })) refuse("market is no address");
+  if (!(Number.isInteger(accepts?.chainId) && accepts.chainId > 0)) refuse("chainId isn't a chain ID");
+  if (!isAddress(accepts.market, { strict: false })) refuse("market isn't an address");
   const isUrl = (url: unknown): boolean => typeof url === "string" && /^https?:/i.test(url) && URL.canParse(url);
   if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc isn't a list of URLs");
 }
@@ -224,12 +224,10 @@ function conclude(
 
 function wordsOf({ isFinal, confirmed, providers }: Settlement): string {
   return [
-    "The market settled the job with this very result.",
-    ...(isFinal === false
-      ? ["That's recent, and the chain could still take it back: look again in half an hour."]
-      : []),
-    ...(providers === undefined ? ["Who took part, and when, can't be told: the nodes don't have it."] : []),
-    ...(confirmed ? [] : ["One node alone says so: ask a second one before much depends on it."]),
+    "The market settled the job with this exact result.",
+    ...(isFinal === false ? ["That's recent, and the chain could still undo it. Check again in half an hour."] : []),
+    ...(providers === undefined ? ["The nodes don't have the details of who took part, or when."] : []),
+    ...(confirmed ? [] : ["Only one node says so. Ask a second one if a lot depends on it."]),
   ].join(" ");
 }
 
@@ -269,21 +267,21 @@ async function readSettlement(
   if (served !== chainId) {
     throw new RetryableError(
       "NODE_REFUSED",
-      `The node serves chain ${served}, not ${chainId}. Name one of that chain.`,
+      `The node serves chain ${served}, not ${chainId}. Use a node on that chain.`,
     );
   }
   const read = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   const { phase, outcome, resultHash, agreeing, seats } = await client.readContract(read);
   if (phase === 0) {
     throw contradiction(
-      "The market has no such job. If it's only minutes old, your node may be behind: ask another one.",
+      "The market has no such job. If it's only minutes old, your node may be behind. Ask another one.",
     );
   }
   if (phase !== ACCEPTED || outcome !== Outcome.Ok) {
-    throw contradiction("The market has accepted no result of this job.");
+    throw contradiction("The market hasn't accepted a result for this job.");
   }
   if (!resultHashOf(hexToBytes(resultKey), result).startsWith(resultHash)) {
-    throw contradiction("The market accepted another result of this job.");
+    throw contradiction("The market accepted a different result for this job.");
   }
   const isFinal = await client.readContract({ ...read, blockTag: "finalized" }).then(
     (state) => state.phase === ACCEPTED,
@@ -386,11 +384,11 @@ async function runAgain(
     ...(signal === undefined ? {} : { signal }),
   });
   if (run.kind === "report") {
-    return { id, state: "unknown", words: `This computer can't run the program to its end. ${run.detail}` };
+    return { id, state: "unknown", words: `This computer can't finish running the program. ${run.detail}` };
   }
   return run.kind === "ok" && equalBytes(run.output, certificate.result)
     ? { id, state: "passed", words: "Run again here, the program gives the same result." }
-    : { id, state: "refused", words: "Run again here, the program gives another result. Don't rely on this one." };
+    : { id, state: "refused", words: "Run again here, the program gives a different result. Don't rely on this one." };
 }
 
 function clientOf(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {

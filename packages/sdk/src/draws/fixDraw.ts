@@ -154,6 +154,6 @@ function fixedOtherwise(text: string): FatalError {
   const settings = text.split("\n").slice(3, -1).join(" ");
   return new FatalError(
     "DRAW_FIXED",
-    `This list was fixed for a draw before, with ${settings === "" ? "no settings" : settings}. Only that draw counts: whoever could change it now would choose who wins. Put the program and its settings back, or draw from another list.`,
+    `This list was fixed for a draw before, with ${settings === "" ? "no settings" : settings}. Only that draw counts, because anyone who could change it now could choose who wins. Put the program and its settings back, or draw from another list.`,
   );
 }

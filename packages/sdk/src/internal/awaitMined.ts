@@ -163,7 +163,7 @@ function unseen(hashes: ReadonlySet<Hex>, tooDear: boolean): RetryableError {
     : "It may still be mined.";
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    `Transaction ${hash} isn't in a block yet. ${why} Find out what became of it before you pay again.`,
+    `Transaction ${hash} isn't in a block yet. ${why} Find out what happened to it before you pay again.`,
     { details: { hash } },
   );
 }

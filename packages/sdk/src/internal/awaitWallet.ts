@@ -126,7 +126,7 @@ export async function awaitReceipt(
     options.signal?.throwIfAborted();
     throw new RetryableError(
       "TRANSACTION_UNKNOWN",
-      `No receipt of transaction ${hash} came in time. It may still be mined: look for its hash before you send anything again.`,
+      `Transaction ${hash} wasn't confirmed in time. It may still be mined. Look for its hash before you send anything again.`,
       { cause, details: { hash } },
     );
   }

@@ -125,7 +125,7 @@ async function payInTurn<Purpose extends string>(
   if (funding === "none") {
     throw new RetryableError(
       "FUNDS_MISSING",
-      `${needed} base units are needed and the account's free balance is ${free}. Deposit ${amount} first.`,
+      `${needed} base units are needed, but the account's available balance is ${free}. Deposit ${amount} first.`,
       { details: { needed: needed.toString(), free: free.toString(), missing: amount.toString() } },
     );
   }

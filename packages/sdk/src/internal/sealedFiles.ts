@@ -232,7 +232,7 @@ function unseal(file: Sealed, id: Hex, what: string, key: Uint8Array): string {
   } catch (cause) {
     throw new FatalError(
       "KEY_STORE_PASSPHRASE_WRONG",
-      `The record of ${what} ${id} does not open with this ${file.kdf === "key" ? "key" : "passphrase"}, or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, else restore a backup.`,
+      `The record of ${what} ${id} can't be decrypted with this ${file.kdf === "key" ? "key" : "passphrase"}, or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, or restore a backup.`,
       { cause },
     );
   }

@@ -122,7 +122,7 @@ export async function awaitBatch(
     if (performance.now() > until) {
       throw new RetryableError(
         "TRANSACTION_UNKNOWN",
-        "The wallet has the calls and has not seen them mined. Come back, or look at its history; nothing is sent again meanwhile.",
+        "The wallet has the calls, but they aren't mined yet. Try again later, or check its history. Nothing is sent again in the meantime.",
       );
     }
     await pause(POLL_MS, signal);

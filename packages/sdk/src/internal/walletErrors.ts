@@ -47,7 +47,7 @@ export function declined(cause: unknown): FatalError {
 export function unanswered(what: "transaction" | "calls", cause: unknown): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    `The wallet gave no answer that says whether it sent the ${what} (${shortMessageOf(cause)}). Look at the chain or the wallet's history before you try again.`,
+    `The wallet didn't say whether it sent the ${what} (${shortMessageOf(cause)}). Check the chain or the wallet's history before you try again.`,
     { cause },
   );
 }

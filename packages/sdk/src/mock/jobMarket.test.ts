@@ -11,7 +11,7 @@ test("a check finds of each certificate what its kind says", async () => {
   assert.match(good.sentence, /^Accepted by 3 of 3 providers on \d+ \w+ \d{4}\.$/);
   assert.equal(new TextDecoder().decode(good.certificate?.result), "42\n");
   const forged = await checkCertificate(market.certificate("42\n", { kind: "forged" }), market);
-  assert.match(forged.sentence, /accepted another result/);
+  assert.match(forged.sentence, /accepted a different result/);
   const undone = await checkCertificate(market.certificate("42\n", { kind: "undone" }), market);
   assert.match(undone.sentence, /no such job/);
 });

@@ -56,7 +56,7 @@ export function defineResultElement(registry: CustomElementRegistry | undefined 
   if (registry === undefined || typeof HTMLElement === "undefined") {
     throw new FatalError(
       "ELEMENT_UNSUPPORTED",
-      "There are no custom elements here. Call defineResultElement in a browser; elsewhere use checkCertificate.",
+      "There are no custom elements here. Call defineResultElement in a browser. Elsewhere, use checkCertificate.",
     );
   }
   if (registry.get(RESULT_ELEMENT) !== undefined) return;
@@ -83,7 +83,7 @@ function show({ verdict, sentence, steps, settlement, certificate }: CheckedCert
     ),
     ...steps.map(({ words }) => element("p", { textContent: words })),
     element("p", {
-      textContent: "It doesn't prove that the data are true, or that these providers are independent of each other.",
+      textContent: "It doesn't prove that the data is true, or that these providers are independent of each other.",
     }),
   );
   // Nobody has said yet that this is the result.

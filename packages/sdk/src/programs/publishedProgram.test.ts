@@ -58,6 +58,6 @@ test("a program that its author didn't sign as it is, is refused", async () => {
 test("what is missing or wrong in a description is named", async () => {
   const wrong = { ...description, name: "Lottery!", about: "" };
   const error = await assertCode(signProgram(wrong, source, author), "PROGRAM_MALFORMED");
-  assert.match(error.message, /name: expected small letters.*about: /s);
+  assert.match(error.message, /name: expected lowercase letters.*about: /s);
   await assertCode(readProgram("<html>"), "PROGRAM_MALFORMED");
 });

@@ -15,7 +15,7 @@ export type PublishedProgram = Program & {
 /** Names of programs and of their options. */
 export const PROGRAM_NAME: RegExp = /^[a-z][a-z0-9-]{0,39}$/;
 
-const name = z.string().regex(PROGRAM_NAME, "expected small letters, digits and dashes");
+const name = z.string().regex(PROGRAM_NAME, "expected lowercase letters, digits and dashes");
 const words = (most: number) =>
   z
     .string()

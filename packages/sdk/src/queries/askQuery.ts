@@ -128,7 +128,7 @@ export async function refundQuery(
   if (status === QuestionStatus.Answered) {
     throw new FatalError(
       "QUERY_ANSWERED",
-      `Query ${queryId} has its answer already, so the provider keeps the price. Read the answer.`,
+      `Query ${queryId} is already answered, so the provider keeps the price. Read the answer.`,
     );
   }
   if (status === QuestionStatus.Expired) return { queryId, amount };

@@ -81,7 +81,7 @@ export async function requireQuery(context: AskerContext, queryId: Hex): Promise
   if (record.chainId !== chainId || record.market.toLowerCase() !== market.toLowerCase()) {
     throw new FatalError(
       "QUERY_OF_OTHER_MARKET",
-      `Query ${queryId} belongs to market ${record.market} on chain ${record.chainId}; this client is for ${market} on chain ${chainId}.`,
+      `Query ${queryId} belongs to market ${record.market} on chain ${record.chainId}, but this client is for ${market} on chain ${chainId}.`,
       { details: { queryId } },
     );
   }

@@ -82,7 +82,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
       return { ...answer, isProven };
     }
   }
-  throw notFound(record, `transaction ${log.transactionHash} carries no proof of it in the open`);
+  throw notFound(record, `transaction ${log.transactionHash} doesn't show its proof`);
 }
 
 /**

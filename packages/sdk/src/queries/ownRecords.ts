@@ -48,7 +48,7 @@ export function personIn(state: SubjectState, dataset: Hex): bigint {
   if (person !== undefined) return person;
   throw new FatalError(
     "SUBJECT_NOT_ENROLLED",
-    `You aren't enrolled for dataset ${dataset}. Enrol with the code from your data provider, or restore a backup.`,
+    `You aren't enrolled for dataset ${dataset}. Enroll with the code from your data provider, or restore a backup.`,
   );
 }
 

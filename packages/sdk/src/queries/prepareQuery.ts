@@ -206,7 +206,7 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
   const known = [...definition.attributes, ...definition.scorecards].map((item) => item.name);
   throw new FatalError(
     "STATEMENT_NOT_OFFERED",
-    `The dataset "${definition.name}" does not define "${name}" as the statement does. It knows: ${known.join(", ")}.`,
+    `The dataset "${definition.name}" does not define "${name}" the way your question does. It has: ${known.join(", ")}.`,
   );
 }
 
@@ -219,13 +219,13 @@ function requireOffer(
   if (offer === undefined) {
     throw new FatalError(
       "STATEMENT_NOT_OFFERED",
-      `The provider answers no statement of the circuit ${circuit} about dataset ${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
+      `The provider doesn't answer questions of the kind ${circuit} about dataset ${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
     );
   }
   if (maxPrice !== undefined && offer.price > maxPrice) {
     throw new FatalError(
       "PRICE_TOO_HIGH",
-      `An answer costs ${offer.price} base units of ${offer.token}, more than the ${maxPrice} that were allowed.`,
+      `An answer costs ${offer.price} base units of ${offer.token}, more than your limit of ${maxPrice}.`,
       { details: { price: offer.price.toString(), allowed: maxPrice.toString() } },
     );
   }

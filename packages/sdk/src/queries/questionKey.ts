@@ -30,7 +30,7 @@ export async function doubtAboutKey(
     profile: async () => profile,
     fromBlock: addresses[client.chainId]?.deployedAtBlock ?? 0,
   });
-  if (standing === "none") return "neither the provider nor an agent of it in force signed it";
+  if (standing === "none") return "it wasn't signed by the provider or one of its authorized agents";
   if (standing !== "unproven") return undefined;
   return `only one node says that ${address} may sign for the provider, and no signature of the provider does. Add a second node`;
 }

@@ -123,7 +123,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
   if (!isAddressEqual(account.address, asker)) {
     throw new FatalError(
       "QUERY_OF_OTHER_ASKER",
-      `Query ${record.queryId} is ${asker}'s; this client signs as ${account.address}. Use the asker's wallet.`,
+      `Query ${record.queryId} is ${asker}'s, but this client signs as ${account.address}. Use the asker's wallet.`,
     );
   }
   const { verifier } = record.offer;
@@ -195,7 +195,7 @@ async function requireGoodQuote(
   if (standing === "none") {
     throw new FatalError(
       "QUOTE_MISMATCH",
-      "Neither the provider nor an agent of it within its limits signed the quote. Nothing was paid.",
+      "The quote wasn't signed by the provider, or by an agent acting within its limits. You haven't paid.",
       { details: { fields: "signature" } },
     );
   }

@@ -136,19 +136,19 @@ export async function diagnoseOffers(
   };
   const head = await getBlockHead(context.client);
   if (head.timestamp >= request.expiry) {
-    add("REQUEST_EXPIRED", "The request has expired: no provider answers it any more. Request again.");
+    add("REQUEST_EXPIRED", "The request has expired, so providers won't answer it any more. Request again.");
   }
   if (funds.available < funds.needed) {
     add(
       "REQUESTER_CANNOT_FUND",
-      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}; providers ignore requests that could not be paid. Deposit more, or ask for less.`,
+      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}. Providers ignore requests that can't be paid for. Deposit more, or ask for less.`,
     );
   }
   const offers = received.filter((item) => item.kind === "offer");
   const refused = offers.filter(({ judgement }) => !judgement.accepted);
   if (offers.length > 0 && refused.length === offers.length) {
     const reasons = [...new Set(refused.flatMap(({ judgement }) => judgement.reasons))].join("; ");
-    add("ALL_OFFERS_REFUSED", `${offers.length} offers came and the trust policy refused each: ${reasons}.`);
+    add("ALL_OFFERS_REFUSED", `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`);
   }
   let known: readonly KnownProvider[];
   try {
@@ -175,7 +175,7 @@ export async function diagnoseOffers(
   const { takers, others, needed, changes } = comparison;
   const codes = others.map(({ objections }) => objections.map(({ code }) => code));
   if (known.length === 0) {
-    add("NO_PROFILES", "The relays know no provider. Use relays on which providers listen.");
+    add("NO_PROFILES", "The relays don't know any providers. Use relays that providers listen on.");
   } else if (online.length === 0) {
     add(
       "NO_PROVIDER_ONLINE",

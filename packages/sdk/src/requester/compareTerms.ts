@@ -97,7 +97,7 @@ function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   if (price !== undefined && priceCeiling !== undefined && price > priceCeiling)
     objections.push({
       code: "PRICE_ABOVE_CEILING",
-      message: `price is at least ${price}, the ceiling is ${priceCeiling}`,
+      message: `price is at least ${price}, the maximum is ${priceCeiling}`,
       figure: "priceCeiling",
       least: price,
     });

@@ -148,7 +148,7 @@ async function fetchDelivery(
   if (body.size > most || body.cids.length > Math.ceil(most / MAX_BLOCK_BYTES) + 1) {
     throw new FatalError(
       "DELIVERY_TOO_LARGE",
-      `The delivery of ${body.provider} says ${body.size} bytes; the job's output is limited to ${outputBytes}.`,
+      `The delivery of ${body.provider} says ${body.size} bytes, but the job's output is limited to ${outputBytes}.`,
     );
   }
   const sealed = new Uint8Array(body.size);

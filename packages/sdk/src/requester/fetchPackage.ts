@@ -71,7 +71,7 @@ export async function readBack(
 export function gone(jobId: Hex, cause: unknown): RetryableError {
   return new RetryableError(
     "PACKAGE_NOT_ON_RELAYS",
-    `No relay has program and data of job ${jobId} any more. Its result can still be read and shown to others.`,
+    `No relay has the program and data of job ${jobId} any more. Its result can still be read and shown to others.`,
     { cause },
   );
 }

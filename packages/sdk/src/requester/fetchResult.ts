@@ -90,7 +90,7 @@ export async function fetchResult(
   if (job.outcome === Outcome.Report) {
     throw new FatalError(
       "JOB_REPORTED",
-      `The panel of job ${jobId} agreed that it could not compute. The answers on the relays say why. Usually the program and data couldn't be loaded, or didn't match the request. Check them, then request the job again.`,
+      `The providers of job ${jobId} agreed that they couldn't run it. The answers on the relays say why. Usually the program and data couldn't be loaded, or didn't match the request. Check them, then request the job again.`,
     );
   }
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
@@ -196,7 +196,7 @@ function unreached(jobId: Hex): RetryableError {
 }
 
 function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: boolean): RetryableError {
-  const outlook = asked ? "They were asked again and keep results for some time: come back" : "Come back";
+  const outlook = asked ? "They were asked again and keep results for a while. Try again later" : "Come back";
   if (problems.length === 0) {
     return new RetryableError(
       "RESULT_NOT_DELIVERED",
@@ -208,8 +208,8 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
   return new RetryableError(
     mismatch ? "RESULT_MISMATCH" : "RESULT_NOT_DELIVERED",
     mismatch
-      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ${asked ? "The other aligned providers were asked to deliver: come back" : "Come back"}, and deny these providers.`
-      : `The deliveries of job ${jobId} could not be fetched. ${words}. Come back, or add relays.`,
+      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, and deny these providers.`
+      : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
     { details: { deliveries: problems.length } },
   );
 }

@@ -254,7 +254,7 @@ async function requirePackage(context: RequesterContext, record: JobRecord, sign
     signal?.throwIfAborted();
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `No relay gives the package of job ${record.jobId}, so no provider could run it. Upload it again with \`requestJob\`, then open the job. You haven't paid.`,
+      `No relay has the program and data of job ${record.jobId}, so no provider could run it. Upload it again with \`requestJob\`, then open the job. You haven't paid.`,
       { cause, details: { cid: record.packageCid } },
     );
   }

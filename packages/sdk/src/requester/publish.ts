@@ -100,7 +100,7 @@ export async function publishRequest(
   } else if (signer === undefined) {
     throw new FatalError(
       "SIGNER_MISSING",
-      'Relays accept requests of plain accounts only, and this wallet signs none. Publish with `via: "chain"`.',
+      'Relays only accept requests signed by plain accounts, and this wallet cannot sign one. Publish with `via: "chain"`.',
     );
   } else {
     relays = await send(
@@ -131,7 +131,7 @@ async function send(
     const what = content.kind === "request" ? "request" : "requirements of the request";
     throw new RetryableError(
       "REQUEST_NOT_PUBLISHED",
-      `${report.accepted.length} relays took the ${what}, ${context.leastRelays} are asked for. Try again: a repeated message does no harm.`,
+      `${report.accepted.length} relays took the ${what}, but ${context.leastRelays} are needed. It's safe to try again.`,
       { details: { found: report.accepted.length, required: context.leastRelays } },
     );
   }

@@ -84,7 +84,7 @@ export async function requestJob(
   });
   const jobId = jobIdOf(request, domain);
   if ((await keyStore.get(jobId)) !== undefined) {
-    throw new FatalError("JOB_KNOWN", `Job ${jobId} is in the key store already. Resume it, or choose another nonce.`);
+    throw new FatalError("JOB_KNOWN", `Job ${jobId} is already in the key store. Resume it, or choose another nonce.`);
   }
   const record: JobRecord = {
     version: 1,

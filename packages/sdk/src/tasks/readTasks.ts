@@ -72,7 +72,7 @@ function fill(text: string, row: TaskRow): string {
     const cell = Object.hasOwn(row, name) ? row[name] : undefined;
     if (cell === undefined)
       throw refuse(
-        `An argument names {${name}}, and there is no such column. There is: ${Object.keys(row).join(", ")}`,
+        `An argument names {${name}}, but there's no such column. The columns are: ${Object.keys(row).join(", ")}`,
       );
     return cell;
   });
@@ -89,8 +89,7 @@ export function rowsOfTable(
   name: string,
   { columns, rows }: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] },
 ): readonly TaskRow[] {
-  if (rows.length === 0)
-    throw refuse(`${name} has no line below its first, which is taken for the names of the columns.`);
+  if (rows.length === 0) throw refuse(`${name} has only one line, and that's read as the column names.`);
   return rows.map((cells) =>
     Object.fromEntries(columns.map((column, index) => [column, withoutApostrophe(cells[index] ?? "")])),
   );

@@ -23,11 +23,11 @@ export type Genuine = {
   readonly pkg: Package;
 };
 
-const OTHER_RESULT = /accepted another result/;
+const OTHER_RESULT = /accepted a different result/;
 const OTHER_PACKAGE = /not those of the job/;
 const NO_PART = /no part of it/;
 const NO_JOB = /has no such job/;
-const OTHER_MARKET = /not the one you trust/;
+const OTHER_MARKET = /isn't the one you trust/;
 
 /**
  * Ways to forge a certificate: another result, program, data, job, chain.

@@ -37,13 +37,13 @@ export type OfferJudgement = {
 };
 
 const faultReasons: Readonly<Record<keyof typeof OfferFault, string>> = {
-  BadSignature: "its signature is neither by the provider nor by an agent of the provider",
+  BadSignature: "it isn't signed by the provider or one of its agents",
   Expired: "it has expired",
-  PriceAboveCeiling: "its price is above the request's ceiling",
-  RoleNotAccepted: "it accepts no role that the job has",
-  DuplicateProvider: "its provider has offered already; one provider takes one place",
+  PriceAboveCeiling: "its price is above the request's maximum",
+  RoleNotAccepted: "it doesn't accept any of the job's roles",
+  DuplicateProvider: "its provider has already made an offer, and can only take one place",
   ProviderIsRequester: "its provider is the requester",
-  BondExceedsFree: "the provider's free balance does not cover the bond",
+  BondExceedsFree: "the provider's available balance doesn't cover the bond",
   OnProbation: "the provider is on probation, which this request does not accept for seats",
   BondBeyondAgent: "the bond is above what the provider lets this agent offer, or would touch what it keeps in reserve",
   WindowBeyondAgent: "the commit window is shorter than the provider lets this agent accept",
@@ -89,7 +89,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
     against.push(`its price ${offer.price} is above the policy's highest price ${highestPrice}`);
   }
   if (leastBond !== undefined && facts.request.bond < leastBond) {
-    against.push(`the request's bond ${facts.request.bond} is below the policy's least bond ${leastBond}`);
+    against.push(`the request's bond ${facts.request.bond} is below the policy's minimum bond ${leastBond}`);
   }
 
   if (trusted !== undefined) inFavour.push("the provider is on the allow list");
@@ -103,7 +103,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
         : faultReasons.RoleNotAccepted,
     );
   } else if (facts.onProbation && roles === Role.Shadow) {
-    inFavour.push("the provider is on probation: as a shadow only, its vote weighs nothing");
+    inFavour.push("the provider is on probation, so it can only take part without a vote");
   }
   const accepted = against.length === 0;
   return {
@@ -129,13 +129,13 @@ export function doubtAbout(
   { signer: { address, standing }, historySure }: OfferBacking,
 ): string | undefined {
   if (!historySure) {
-    return "only one node, or an index, tells its track record: add a second node, or put the provider on your allow list";
+    return "only one node, or an index, reports its track record. Add a second node, or put the provider on your allow list";
   }
   if (standing === "own") return undefined;
   const pinned = policy.allow.find((trusted) => isAddressEqual(trusted.provider, provider))?.agents;
   if (pinned !== undefined) {
     const isPinned = pinned.some((agent) => address !== undefined && isAddressEqual(agent, address));
-    return isPinned ? undefined : `${address} signed it, which is none of the agents that your trust policy names`;
+    return isPinned ? undefined : `${address} signed it, but your trust policy doesn't list that agent`;
   }
   if (standing === "none") return faultReasons.BadSignature;
   if (standing === "proven") return undefined;
@@ -160,13 +160,14 @@ function judgeStranger(policy: TrustPolicy, history: ProviderHistory, inFavour: 
       const { leastAligned, mostFaults, mostMissedShare } = policy.history;
       const missedShare = history.jobs === 0 ? 0 : history.missed / history.jobs;
       if (history.aligned < leastAligned) {
-        against.push(`it aligned in ${history.aligned} jobs that count, ${leastAligned} are asked for`);
+        against.push(`its answer was accepted in ${history.aligned} jobs that count, but ${leastAligned} are needed`);
       }
       if (history.faults > mostFaults) against.push(`it was at fault in ${history.faults} jobs that count`);
       if (missedShare > mostMissedShare) {
         against.push(`it was late or declined in ${history.missed} of ${history.jobs} jobs that count`);
       }
-      if (against.length === 0) inFavour.push(`it aligned in ${history.aligned} of ${history.jobs} jobs that count`);
+      if (against.length === 0)
+        inFavour.push(`its answer was accepted in ${history.aligned} of ${history.jobs} jobs that count`);
       return;
     }
     default:

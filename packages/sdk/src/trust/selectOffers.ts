@@ -121,12 +121,12 @@ function onePlaceEach(
     const provider = `provider ${candidate.offer.provider.toLowerCase()}`;
     const organization = `organization ${nameKey(candidate.judgement.organization)}`;
     if (taken.has(provider)) {
-      passedOver.push({ offer: candidate.offer, reasons: ["another offer of the same provider was preferred"] });
+      passedOver.push({ offer: candidate.offer, reasons: ["another offer from the same provider was preferred"] });
     } else if (perOrganization && taken.has(organization)) {
       passedOver.push({
         offer: candidate.offer,
         reasons: [
-          `another offer of the organization ${candidate.judgement.organization} was preferred; one place each`,
+          `another offer from the organization ${candidate.judgement.organization} was preferred, and each gets only one place`,
         ],
       });
     } else {

@@ -171,7 +171,7 @@ test("one organization gets one place, and its other offers are told why", () =>
   );
   assert.deepEqual(
     selection.refused.map(({ reasons }) => reasons),
-    [["another offer of the organization ember  grid  was preferred; one place each"]],
+    [["another offer from the organization ember  grid  was preferred, and each gets only one place"]],
   );
   assert.deepEqual(
     select(offers, {}, false).chosen.map(({ offer }) => offer.price),

@@ -40,7 +40,7 @@ export class StateDatabase extends DatabaseSync {
 export function alreadyRunning(path: string, cause?: unknown): FatalError {
   return new FatalError(
     "ALREADY_RUNNING",
-    `Another process uses ${path}. Stop it first. Two processes with the same state could vote or pay twice.`,
+    `Another process is using ${path}. Stop it first. Two processes with the same state could vote or pay twice.`,
     { cause, details: { path } },
   );
 }
@@ -53,14 +53,14 @@ function explain(path: string, cause: unknown): unknown {
   if (/malformed|not a database/i.test(message)) {
     return new FatalError(
       "STATE_CORRUPT",
-      `${path} is damaged. Restore it from a backup; do not start without it.`,
+      `${path} is damaged. Restore it from a backup. Don't start without it.`,
       options,
     );
   }
   if (!/unable to open|readonly/i.test(message)) return cause;
   return new FatalError(
     "STATE_NOT_WRITABLE",
-    `Nothing can be written in ${dirname(path)}. Check that the disk is not read-only and that the folder belongs to this user, or name another folder.`,
+    `Nothing can be written in ${dirname(path)}. Check that the disk is not read-only and that the folder belongs to this user, or choose another folder.`,
     options,
   );
 }
@@ -128,7 +128,7 @@ function migrate(db: StateDatabase, migrations: readonly string[]): void {
   if (version > migrations.length)
     throw new FatalError(
       "STATE_NEWER",
-      `${db.path} has schema ${version}, this program knows ${migrations.length}. Use the newer program, or another state directory.`,
+      `${db.path} has schema ${version}, but this program only knows ${migrations.length}. Use the newer program, or another state directory.`,
       { details: { version, known: migrations.length } },
     );
   for (const [index, script] of migrations.entries()) {

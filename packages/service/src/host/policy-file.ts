@@ -126,7 +126,7 @@ function nodeAt(tree: Node | undefined, path: readonly PropertyKey[]): Node | un
 
 /** In the words of somebody who never heard of a parser. */
 const mistakes: Readonly<Record<string, string>> = {
-  InvalidSymbol: "this word isn't JSON: texts and names stand in double quotes",
+  InvalidSymbol: "this word isn't JSON: put text and names in double quotes",
   InvalidNumberFormat: "this isn't a number",
   PropertyNameExpected: "a name in double quotes is missing",
   ValueExpected: "a value is missing",
@@ -137,7 +137,7 @@ const mistakes: Readonly<Record<string, string>> = {
   EndOfFileExpected: "the JSON has ended before this",
   UnexpectedEndOfComment: "the comment doesn't end",
   UnexpectedEndOfString: "the closing quote is missing",
-  InvalidEscapeCharacter: "a backslash is written twice, as in C:\\\\data",
+  InvalidEscapeCharacter: "write a backslash twice, as in C:\\\\data",
 };
 
 function parseWritten(text: string): { readonly tree: Node | undefined; readonly problems: readonly PolicyProblem[] } {

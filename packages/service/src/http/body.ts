@@ -26,14 +26,11 @@ export async function readBody(
   if (!types.includes(type.split(";", 1)[0]?.trim().toLowerCase() ?? ""))
     throw new FatalError("UNSUPPORTED_MEDIA_TYPE", `Send the body with Content-Type: ${types[0]}.`);
   if (encoding.toLowerCase() !== "identity")
-    throw new FatalError("UNSUPPORTED_MEDIA_TYPE", "Compressed bodies are not accepted. Send it as it is.");
+    throw new FatalError("UNSUPPORTED_MEDIA_TYPE", "Compressed bodies are not accepted. Send it uncompressed.");
   const refuse = (): FatalError => {
     request.pause();
     response.setHeader("Connection", "close");
-    return new FatalError(
-      "PAYLOAD_TOO_LARGE",
-      `The body is larger than ${most} bytes, the most that is accepted here.`,
-    );
+    return new FatalError("PAYLOAD_TOO_LARGE", `The body is larger than ${most} bytes, which is the limit here.`);
   };
   if (Number(request.headers["content-length"] ?? 0) > most) throw refuse();
   return new Promise((resolve, reject) => {

@@ -90,8 +90,8 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
     throw new FatalError(
       isTaken ? "PORT_IN_USE" : "CANNOT_LISTEN",
       isTaken
-        ? `Port ${port} of ${host} is taken. Choose another port, or stop what listens there.`
-        : `Nothing can listen on ${host}:${port}: ${(cause as Error).message}.`,
+        ? `Port ${port} of ${host} is taken. Choose another port, or stop the program that's using it.`
+        : `Can't listen on ${host}:${port}: ${(cause as Error).message}.`,
       { cause, docsPath, details: { host, port } },
     );
   }

@@ -62,7 +62,7 @@ export async function writeSecretFile(path: string, content: string): Promise<vo
     if ((error as { code?: string }).code === "EEXIST")
       throw new FatalError(
         "FILE_EXISTS",
-        `${path} exists already and is not replaced. Choose another name, or move it away.`,
+        `${path} already exists, so it wasn't replaced. Choose another name, or move it away.`,
         {
           cause: error,
           details: { path },

@@ -79,7 +79,7 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
   } catch (error) {
     // Neither message nor cause goes on: ethers attaches the passphrase's argument value to its errors.
     if (/password/i.test((error as Error).message))
-      throw new FatalError("PASSPHRASE_WRONG", `The passphrase does not open ${file}.`, { details: { file } });
+      throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}.`, { details: { file } });
     throw invalid(file);
   }
   return keyAccountFrom(privateKey as Hex);

@@ -90,7 +90,7 @@ async function settle(
   if (kind === "cancel")
     context.finish(current, "abandoned", {
       code: "EXPIRED",
-      message: `Chain time passed ${item.validUntil}; the nonce was used up by a cancelling transfer.`,
+      message: `Chain time passed ${item.validUntil}, so a canceling transfer used up the nonce.`,
     });
   else if (receipt.succeeded) context.finish(current, "mined");
   else context.finish(current, "reverted", await whyReverted(context, current, receipt, pass));
@@ -129,7 +129,7 @@ async function doubtNonce(
   if (rounds < STRANGER_ROUNDS)
     return context.waitFor(item, {
       code: "NONCE_USED",
-      message: `Nonce ${item.nonce} is used, and no endpoint shows by which of our transactions yet. It may be another program with this key.`,
+      message: `Nonce ${item.nonce} is used, but no endpoint shows yet which of our transactions used it. It may be another program with this key.`,
     });
   doubts.delete(item.id);
   logger.error("outbox.nonce-taken", { key: item.key, nonce: item.nonce });
@@ -138,7 +138,7 @@ async function doubtNonce(
     nonce: null,
     problem: {
       code: "NONCE_TAKEN",
-      message: `Another program used nonce ${item.nonce} of ${address}. The call gets a new nonce; let only one program send with this key.`,
+      message: `Another program used nonce ${item.nonce} of ${address}. The call gets a new nonce. Let only one program send with this key.`,
     },
   });
 }

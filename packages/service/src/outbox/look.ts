@@ -33,7 +33,7 @@ export async function look(context: OutboxContext, signal: AbortSignal): Promise
     const cause = answers.find((answer) => "error" in answer);
     throw new RetryableError(
       "SOURCE_UNAVAILABLE",
-      `${views.length} of ${endpoints.length} endpoints answer, ${policy.agreement} must. Transactions wait; check the RPC URLs.`,
+      `Only ${views.length} of ${endpoints.length} endpoints answer, and ${policy.agreement} are needed. Transactions are waiting. Check the RPC URLs.`,
       { cause: cause !== undefined && "error" in cause ? cause.error : undefined },
     );
   }

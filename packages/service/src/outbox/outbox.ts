@@ -83,7 +83,8 @@ export function createOutbox(options: OutboxOptions): Outbox {
       }
     },
     async run(signal) {
-      if (isRunning) throw new FatalError("OUTBOX_CONFIG", "This outbox is already running; one writer a key.");
+      if (isRunning)
+        throw new FatalError("OUTBOX_CONFIG", "This outbox is already running. Each key can have only one writer.");
       isRunning = true;
       let failures = 0;
       try {

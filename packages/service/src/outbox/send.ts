@@ -74,7 +74,7 @@ export async function send(
   if (said("insufficient-funds")) {
     context.waitFor(stored, {
       code: "INSUFFICIENT_FUNDS",
-      message: `${address} cannot pay for gas. Send it native coins; the transaction waits.`,
+      message: `${address} cannot pay for gas. Send it some of the chain's own currency. The transaction is waiting.`,
     });
     return "refused";
   }
@@ -82,7 +82,8 @@ export async function send(
   if (said("invalid"))
     context.waitFor(stored, {
       code: "REFUSED_BY_NODE",
-      message: "The endpoints refuse the transaction as invalid. Check gas limit and chain; it is offered again.",
+      message:
+        "The endpoints refuse the transaction as invalid. Check the gas limit and the chain. It will be sent again.",
     });
   return "refused";
 }

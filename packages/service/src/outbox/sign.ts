@@ -64,7 +64,7 @@ async function feesOf(
   if (baseFee === undefined) {
     context.waitFor(item, {
       code: "NO_BASE_FEE",
-      message: "The chain has no base fee (EIP-1559); this outbox cannot price transactions there.",
+      message: "The chain has no base fee (EIP-1559), so this outbox can't price transactions there.",
     });
     return undefined;
   }

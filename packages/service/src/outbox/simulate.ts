@@ -36,7 +36,7 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
       if (judgeBroadcast(error) === "insufficient-funds")
         context.waitFor(item, {
           code: "INSUFFICIENT_FUNDS",
-          message: `${context.address} cannot pay for the call. Send it native coins.`,
+          message: `${context.address} cannot pay for the call. Send it some of the chain's own currency.`,
         });
       else reverted = revertData(error) ?? reverted;
     }
@@ -102,7 +102,7 @@ export async function whyReverted(
   }
   return {
     code: "REVERTED",
-    message: "The transaction was mined and reverted; the endpoints do not tell why any more.",
+    message: "The transaction was mined and reverted, and the endpoints no longer say why.",
   };
 }
 

@@ -218,7 +218,7 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
           if (!same)
             throw new FatalError(
               "OUTBOX_KEY_CONFLICT",
-              `The key ${intent.key} already names a different call. A key stands for one call for ever; use another one.`,
+              `The key ${intent.key} already names a different call. A key can't be reused, so choose another one.`,
               { details: { key: intent.key } },
             );
           return { item: itemOf(existing), created: false };

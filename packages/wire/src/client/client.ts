@@ -52,7 +52,7 @@ type Outcome<T> = { readonly url: string; readonly value?: T; readonly error?: Q
 export function createRelayClient(options: RelayClientOptions): RelayClient {
   const urls = [...new Set(options.urls.map(normalizeUrl))];
   if (urls.length === 0 || urls.length > MAX_RELAYS) {
-    throw new FatalError("INVALID_RELAY_URL", `A client needs 1 to ${MAX_RELAYS} relays, ${urls.length} were named.`);
+    throw new FatalError("INVALID_RELAY_URL", `A client needs 1 to ${MAX_RELAYS} relays, but got ${urls.length}.`);
   }
   const {
     domain,
@@ -163,7 +163,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       timeoutMs,
       maxBytes: MAX_BLOCK_BYTES,
     });
-    if (!(await verifyBlockAsync(cid, bytes))) throw badResponse(target, "its bytes are not those of the CID");
+    if (!(await verifyBlockAsync(cid, bytes))) throw badResponse(target, "its bytes don't match the CID");
     return bytes;
   }
 
@@ -216,7 +216,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     putBlock: async (cid, bytes, { signal, until }: PutBlockOptions = {}) => {
       if (!(await verifyBlockAsync(cid, bytes))) {
-        throw relayError("BLOCK_MISMATCH", `The bytes are not the block of ${cid.slice(0, 80)}, or above 1 MiB.`);
+        throw relayError("BLOCK_MISMATCH", `The bytes don't match ${cid.slice(0, 80)}, or are larger than 1 MiB.`);
       }
       // Read where it is sent: a page's thread copies it once, whatever the number of relays.
       const body = new Blob([new Uint8Array(bytes)]);
@@ -320,7 +320,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
           const headers = { accept: "application/json" };
           const exchange = { url: target, method: "GET" as const, headers, signal: inner, timeoutMs, maxBytes: 65_536 };
           const info = relayInfoSchema.safeParse(parseJson(await exchangeBytes(fetch_, exchange), target));
-          if (!info.success) throw badResponse(target, "it is no description of a relay", info.error);
+          if (!info.success) throw badResponse(target, "it doesn't describe a relay", info.error);
           return info.data;
         });
         return outcomes.map(
@@ -348,14 +348,13 @@ function normalizeUrl(text: string): string {
 
 function assertSize(json: string, maxBytes: number, code: "INVALID_MESSAGE" | "INVALID_PROFILE", what: string): void {
   const size = new TextEncoder().encode(json).byteLength;
-  if (size > maxBytes)
-    throw relayError(code, `The ${what} has ${size} bytes as JSON, at most ${maxBytes} are allowed.`);
+  if (size > maxBytes) throw relayError(code, `The ${what} has ${size} bytes as JSON, but the limit is ${maxBytes}.`);
 }
 
 function slow(url: string, graceMs: number): QuorateError {
   return new RetryableError(
     "RELAY_SLOW",
-    `The relay ${new URL(url).host} had not answered ${graceMs} ms after another one accepted; it may still.`,
+    `The relay ${new URL(url).host} hadn't answered ${graceMs} ms after another one accepted. It may still answer.`,
   );
 }
 

@@ -65,7 +65,7 @@ async function readPages(
   do {
     const url = routeUrl(request.url, route, {}, { after });
     const page = pageOf(await getJson(request, url, MAX_PAGE_PROFILES * MAX_RECORD_BYTES));
-    if (page === undefined) throw badResponse(url, "it is no page of providers");
+    if (page === undefined) throw badResponse(url, "it isn't a page of providers");
     for (const [index, item] of page.items.entries()) {
       if (index % 8 === 7) await new Promise((resolve) => setTimeout(resolve, 0));
       await take(item);
@@ -169,7 +169,7 @@ export async function readProfile(request: ProfileRequest, provider: Address): P
   const url = routeUrl(request.url, routes.getProfile, { provider });
   const record = await checkRecord(await getJson(request, url, MAX_RECORD_BYTES), request);
   if (record === undefined || !isAddressEqual(record.profile.provider, provider)) {
-    throw badResponse(url, "it is no valid profile of this provider");
+    throw badResponse(url, "it isn't a valid profile for this provider");
   }
   return record;
 }

@@ -83,7 +83,7 @@ export function createSubscription(
   return {
     cursors: (): RelayCursors => Object.fromEntries(cursors),
     [Symbol.asyncIterator]: () => {
-      if (started) throw new TypeError("a subscription is iterated once; call subscribe again");
+      if (started) throw new TypeError("a subscription can only be iterated once. Call subscribe again");
       started = true;
       return follow(context, topic, options.signal, cursors);
     },

@@ -45,7 +45,7 @@ export async function readPage(request: PageRequest): Promise<MessagePage> {
     maxBytes: MAX_PAGE_ANSWER_BYTES,
   });
   const page = messagePageSchema.safeParse(parseJson(bytes, url));
-  if (!page.success) throw badResponse(url, "it is no page of messages", page.error);
+  if (!page.success) throw badResponse(url, "it isn't a page of messages", page.error);
   return page.data;
 }
 

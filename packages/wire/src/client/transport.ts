@@ -28,7 +28,7 @@ const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Party and host for messages, as "the relay example.org". */
 function nameOf(party: Party | undefined, host: string): string {
-  return `${party === "domain" ? "domain provider" : "relay"} ${host}`;
+  return `${party === "domain" ? "data provider" : "relay"} ${host}`;
 }
 
 /**
@@ -47,7 +47,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   const controller = new AbortController();
   const timeout = new RetryableError(
     party === "domain" ? "DOMAIN_TIMEOUT" : "RELAY_TIMEOUT",
-    `The ${nameOf(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or name other relays"}.`,
+    `The ${nameOf(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
   );
   const timer = setTimeout(() => controller.abort(timeout), timeoutMs);
   const onAbort = (): void => controller.abort(signal?.reason);
@@ -197,7 +197,7 @@ export function badResponse(url: string, why: string, cause?: unknown, party?: P
   const { host } = new URL(url);
   return new FatalError(
     party === "domain" ? "DOMAIN_BAD_RESPONSE" : "RELAY_BAD_RESPONSE",
-    `The answer of the ${nameOf(party, host)} cannot be used: ${why}.`,
+    `The ${nameOf(party, host)}'s response can't be used: ${why}.`,
     { cause, details: { host } },
   );
 }

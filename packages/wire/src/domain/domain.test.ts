@@ -213,7 +213,7 @@ describe("client of a domain provider", () => {
       (cause: unknown) => cause,
     );
     assert.ok(isQuorateError(error, "CANNOT_ANSWER"));
-    assert.match(error.message, /^The domain provider 127\.0\.0\.1:\d+ refused: cannot answer$/);
+    assert.match(error.message, /^The data provider 127\.0\.0\.1:\d+ refused: cannot answer$/);
   });
 
   it("bounds what a hostile provider sends", async () => {

@@ -105,7 +105,7 @@ export async function askAndCheck(stage: Stage): Promise<void> {
   await takeFile(stranger.page, file);
   await stranger.page.getByText("The proof is good. Do you trust the data provider?").waitFor();
   await stranger.page.getByRole("button", { name: "How it was checked" }).click();
-  for (const part of ["Computed here", "Compared with the chain", "Judged by the verifier on chain"]) {
+  for (const part of ["Computed here", "Compared with the chain", "Checked by the verifier on chain"]) {
     const item = stranger.page
       .getByRole("listitem")
       .filter({ has: stranger.page.getByRole("heading", { name: part }) });

@@ -46,7 +46,7 @@ export async function showToOthers(stage: Stage): Promise<void> {
   writeFileSync(forged, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), result: btoa("[]") }));
   await stranger.page.getByRole("button", { name: "Check something else" }).click();
   await takeFile(stranger.page, forged);
-  await stranger.page.getByText("Not accepted. The market accepted another result of this job.").waitFor();
+  await stranger.page.getByText("Not accepted. The market accepted a different result for this job.").waitFor();
 }
 
 async function takeFile(page: Page, file: string): Promise<void> {

@@ -62,7 +62,10 @@ it("reasons of the policy have units", () => {
     reasonInUnits("its price 80000000 is above the policy's highest price 50000000", format),
     "its price 80 tUSD is above the policy's highest price 50 tUSD",
   );
-  assert.equal(reasonInUnits("it aligned in 3 jobs that count", format), "it aligned in 3 jobs that count");
+  assert.equal(
+    reasonInUnits("its answer was accepted in 3 jobs that count", format),
+    "its answer was accepted in 3 jobs that count",
+  );
   assert.equal(sentence("it has expired"), "It has expired.");
   assert.equal(roleWords(Role.Seat | Role.Shadow), "seat, non-voting");
 });

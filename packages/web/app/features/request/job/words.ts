@@ -141,7 +141,7 @@ export function eventWords(event: JobEvent): EventWords {
   }
 }
 
-const amountInReason = /\b(price|highest price|bond|least bond) (\d+)\b/g;
+const amountInReason = /\b(price|highest price|bond) (\d+)\b/g;
 
 /**
  * A reason of the trust policy with amounts in the token's unit.
