@@ -138,7 +138,7 @@ function parseAsOf(text: string, proofs: typeof import("@quorate/proofs"), now: 
   if (/^\d{1,12}$/.test(text)) return Number(text);
   const { value, problem } = readDay(text);
   if (problem !== undefined) throw misstated(`--as-of ${text} ${problem.replace(/\.$/, "")}`);
-  if (value < "1970") throw misstated(`--as-of ${text} lies before 1970`);
+  if (value < "1970") throw misstated(`--as-of ${text} is before 1970`);
   return proofs.asOfDay(value, now);
 }
 

@@ -158,15 +158,11 @@ export function judgeByTerms(
     });
   const { least, most } = token.bond;
   if (bond !== undefined && bond < least)
-    against(
-      "BOND_TOO_LOW",
-      `bond is ${format(bond)}, the minimum is ${format(least)}, so that careless answers cost something`,
-      {
-        figure: "bond",
-        found: bond,
-        least,
-      },
-    );
+    against("BOND_TOO_LOW", `bond is ${format(bond)}, the minimum is ${format(least)} to deter carelessness`, {
+      figure: "bond",
+      found: bond,
+      least,
+    });
   if (bond !== undefined && bond > most)
     against("BOND_TOO_HIGH", `bond is ${format(bond)}, the maximum is ${format(most)}`, {
       figure: "bond",

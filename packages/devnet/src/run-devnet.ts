@@ -127,7 +127,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       if (web !== undefined) narrator.say(`  web app      ${web.url}`);
       narrator.say(`  logs         ${join(market.folder, "logs")}`);
       narrator.say(
-        `  go on with   ${command} --home ${market.requester.home} --passphrase-file ${join(market.requester.home, "passphrase")} account show`,
+        `  try next     ${command} --home ${market.requester.home} --passphrase-file ${join(market.requester.home, "passphrase")} account show`,
       );
       narrator.say(`  your own key ${command} ${networkLine(market, side?.site.market)}`);
       await stayUp(

@@ -117,6 +117,6 @@ export const signalWords: Readonly<
   query: {
     title: "The question",
     meaning:
-      "A fingerprint of the question: who asked whom, about whom and what. Change a word in the receipt, and this number changes.",
+      "A fingerprint of the question: who asked, which provider, about which person, and what. Change a word in the receipt, and this number changes.",
   },
 };

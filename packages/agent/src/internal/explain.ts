@@ -160,8 +160,8 @@ function describe(
     }
     case "opening-published":
       return before?.set !== undefined && factsOf(before)?.bySet === false
-        ? "Everyone has signed the set, or the time to reveal has begun for good. Revealed the answer on a relay."
-        : "The time to reveal has begun for good. Revealed the answer on a relay.";
+        ? "Everyone has signed the set, or the start of the reveal phase is final. Revealed the answer on a relay."
+        : "The start of the reveal phase is final. Revealed the answer on a relay.";
     case "result-delivered":
       return `Enough matching answers are final. Sent the encrypted result (${entry.bytes} bytes) to a relay.`;
     case "result-redelivered":

@@ -235,7 +235,7 @@ function describeRecord(view: OwnRecordView, proofs: Proofs): string[] {
   return [
     name,
     ...Object.entries(valuesOf(record, proofs)).map(([label, value]) => `  ${label}: ${value}`),
-    `  valid ${record.validUntil === proofs.NO_END ? `from ${day(record.validFrom)} on` : `${day(record.validFrom)} to ${day(record.validUntil)}`}; ${used} of ${record.budget} answers used or promised`,
+    `  valid ${record.validUntil === proofs.NO_END ? `from ${day(record.validFrom)} on` : `${day(record.validFrom)} to ${day(record.validUntil)}`}, ${used} of ${record.budget} answers used or promised`,
     changes === undefined
       ? `  ${states[state]}`
       : `  ${states[state]}: ${changes.join(", ")}. If that's right: quorate subject record --accept. If not, ask the provider.`,

@@ -24,8 +24,8 @@ export type Genuine = {
 };
 
 const OTHER_RESULT = /accepted a different result/;
-const OTHER_PACKAGE = /not those of the job/;
-const NO_PART = /no part of it/;
+const OTHER_PACKAGE = /don't belong to this job/;
+const NO_PART = /isn't part of it/;
 const NO_JOB = /has no such job/;
 const OTHER_MARKET = /isn't the one you trust/;
 
