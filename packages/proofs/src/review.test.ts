@@ -240,7 +240,7 @@ describe("a review refuses", () => {
       "a verifier that says yes to everything",
       facts({ verifierCodeHash: `0x${"00".repeat(32)}` }),
       "VERIFIER",
-      /known verifier of sealed-answer/,
+      /known verifier for sealed-answer/,
     ],
     ["a root that was never published", root({ publishedAt: 0 }), "ROOT", /never published/],
     ["a revoked root", root({ revoked: true }), "ROOT", /revoked/],
@@ -302,7 +302,7 @@ describe("a review refuses", () => {
       "STATEMENT",
       /digits would be lost/,
     ],
-    ["a record that is over", reviewOf(incomeOf("5", { validUntil: NOW - 1 })), "RECORD", /expired on/],
+    ["a record that is over", reviewOf(incomeOf("5", { validUntil: NOW - 1 })), "RECORD", /ended on/],
   ];
   for (const [name, parameters, code, words] of cases) {
     test(`${name}: CONSENT_REFUSED_${code}`, async () => {
