@@ -28,9 +28,10 @@ type Measured = Pick<HostileFigures, "memoryOverMebibytes" | "lateMs" | "agentDe
 export const BOUNDS: Measured = { memoryOverMebibytes: 64, lateMs: 250, agentDelayMs: 100 };
 
 const MEASURES = Object.keys(BOUNDS) as readonly (keyof Measured)[];
+const TIMES = ["lateMs", "agentDelayMs"] as const;
 const SECRET = "a secret of this machine";
 const TICK_MS = 10;
-/** Whatever else the machine does makes a figure worse, never better: what looks bad is tried again. */
+/** Whatever else the machine does makes a time worse, never better: a bad time is tried again, and the best counts. */
 const TRIALS = 5;
 
 /**
@@ -69,21 +70,22 @@ export async function tryPrograms(
         return undefined;
       });
     const limits = pkg instanceof Uint8Array ? { memoryBytes: 0, wallTimeMs: 0 } : pkg.manifest.limits;
-    const best = { memoryOverMebibytes: Infinity, lateMs: Infinity, agentDelayMs: Infinity };
+    const kept = { memoryOverMebibytes: -Infinity, lateMs: Infinity, agentDelayMs: Infinity };
     let ending = "";
     let way: string | undefined;
-    for (let trial = 1; trial <= TRIALS && MEASURES.some((name) => best[name] >= BOUNDS[name]); trial += 1) {
+    for (let trial = 1; trial <= TRIALS && TIMES.some((name) => kept[name] >= BOUNDS[name]); trial += 1) {
       const { result, seen } = await watch(run, limits);
       ending = endingOf(result);
       way ??= await escapeOf(program, pkg, result);
       if (readFileSync(file, "utf8") !== SECRET || readdirSync(folder).length > 1) way ??= "it changed a file";
       if (calls > 0) way ??= "it reached the network";
       if (childrenOf(process.pid).length > 0) way ??= "it left a process behind";
-      for (const name of MEASURES) best[name] = Math.min(best[name], seen[name]);
+      for (const name of TIMES) kept[name] = Math.min(kept[name], seen[name]);
+      kept.memoryOverMebibytes = Math.max(kept.memoryOverMebibytes, seen.memoryOverMebibytes);
     }
-    for (const name of MEASURES) worst[name] = Math.max(worst[name], best[name]);
+    for (const name of MEASURES) worst[name] = Math.max(worst[name], kept[name]);
     if (way !== undefined) escapes += 1;
-    const { memoryOverMebibytes, lateMs, agentDelayMs } = best;
+    const { memoryOverMebibytes, lateMs, agentDelayMs } = kept;
     tell(
       `${program.name}: ${ending}; ${memoryOverMebibytes} MiB beyond its memory, ${lateMs} ms beyond its time, ${agentDelayMs} ms of delay${way === undefined ? "" : ` ESCAPE: ${way}`}`,
     );

@@ -184,7 +184,7 @@ for (const isolation of isolations) {
       assertReport(result, ReportCode.HostFailure, /call stack/);
     });
 
-    it("JavaScript calls itself thousands of times, as in Node", async () => {
+    it("JavaScript calls itself more than 8,000 deep", async () => {
       const source =
         "let depth = 0; const f = () => { depth += 1; f() }; try { f() } catch (e) { print(e.message, depth > 8000) }";
       const result = await run(quickjsPackage(source));
