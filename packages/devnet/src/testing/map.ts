@@ -30,8 +30,8 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     const { market, requester } = site;
     const { manifest, files } = sumPackage;
     const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
-    // A job with a seat of whoever is killed waits for the end of this.
-    const wishes = { ...site.wishes, commitWindow: 240 };
+    // The panel of `quorate job map` unless told. A job with a seat of whoever is killed waits for a part of the window.
+    const wishes = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
     const jobs = new Map<number, Hex>();
     const done = new Set<number>();
