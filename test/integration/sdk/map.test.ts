@@ -39,8 +39,13 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
       return args[0] + files.text("common") + files.text("own" + args[0]);
     }`;
     const { manifest, files } = smallPackage(program, { common: "+" }).package;
-    const tasks = ["1", "2", "3"].map((number) => ({ args: [number], files: { [`own${number}`]: number } }));
-    const parameters: MapParameters = { manifest, files, tasks, perJob: 2, wishes: wishes(chain) };
+    const tasks = ["1", "left out", "2", "3"].map((number) => ({
+      args: [number],
+      files: { [`own${number[0]}`]: number },
+    }));
+    tasks.push({ args: ["left out with its whole job"], files: {} });
+    const leaveOut = new Set([1, 4]);
+    const parameters: MapParameters = { manifest, files, tasks, perJob: 2, leaveOut, wishes: wishes(chain) };
     const jobs = new Map<number, Hex>();
     let escrows = 0;
     const options = {
@@ -59,11 +64,12 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     for await (const { first, results, error } of requester.map({ ...parameters, jobs }, options)) {
       found.splice(first, 2, ...(results ?? assert.fail(String(error))));
     }
+    const leftOut = { kind: "failed", cause: "Trap", exitCode: 0 };
     assert.deepEqual(
       found.map((result) => (result.kind === "ok" ? new TextDecoder().decode(result.output) : result)),
-      ["1+1", "2+2", { kind: "failed", cause: "NonZeroExit", exitCode: 1 }],
+      ["1+1", leftOut, "2+2", { kind: "failed", cause: "NonZeroExit", exitCode: 1 }, leftOut],
     );
-    const done = new Set([0, 1]);
+    const done = new Set([0, 1, 2]);
     for await (const { number } of requester.map({ ...parameters, done })) assert.fail(`job ${number} was done`);
     assert.equal(escrows, 2);
     assert.equal((await requester.listJobs()).length, 2);

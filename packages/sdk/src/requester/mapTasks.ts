@@ -1,7 +1,7 @@
 import { type Hex, Mutex, readTaskResults, type TaskResult } from "@quorate/core";
 import { getBlockHead } from "../internal/head.ts";
 import { type MapTask, packageOfTasks } from "../tasks/packageOfTasks.ts";
-import { MOST_PER_JOB } from "../tasks/trial.ts";
+import { isOver, MOST_PER_JOB } from "../tasks/trial.ts";
 import type { Selection } from "../trust/selectOffers.ts";
 import type { JobWishes } from "./buildRequest.ts";
 import { collectOffers } from "./collectOffers.ts";
@@ -30,6 +30,11 @@ export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {
   readonly jobs?: ReadonlyMap<number, Hex>;
   /** Numbers of jobs whose results you have: they are left out. */
   readonly done?: ReadonlySet<number>;
+  /**
+   * Numbers of tasks that would end their whole job, from `findStoppers`: nobody runs them, and they fail as a crash (`Trap`). Add one only
+   * while its job isn't among `jobs`.
+   */
+  readonly leaveOut?: ReadonlySet<number>;
 };
 
 /** Options of `Requester.map`. */
@@ -61,11 +66,18 @@ export type MappedJob = {
       readonly cost: bigint;
       readonly error?: undefined;
     }
-  /** Why there are none. Another call without this job among `jobs` asks again. */
-  | { readonly results?: undefined; readonly error: unknown }
+  | {
+      readonly results?: undefined;
+      /** What the job took all the same, if it's settled. */
+      readonly cost?: bigint;
+      /** Why there are none. Another call without this job among `jobs` asks again. */
+      readonly error: unknown;
+    }
 );
 
 type Options = MapOptions & { readonly secret?: Uint8Array | undefined };
+
+const LEFT_OUT: TaskResult = { kind: "failed", cause: "Trap", exitCode: 0 };
 
 /** Offers that come together with the one that fills the panel, milliseconds. */
 const LINGER_MS = 2_000;
@@ -132,7 +144,14 @@ async function runJob(
   parameters: MapParameters,
   options: Options,
   place: Place,
-): Promise<{ readonly jobId: Hex; readonly cost: bigint; readonly results: readonly TaskResult[] }> {
+): Promise<
+  { readonly jobId?: Hex; readonly cost: bigint } & (
+    | { readonly results: readonly TaskResult[] }
+    | { readonly error: unknown }
+  )
+> {
+  const own = tasksOfJob(parameters, place.number);
+  if (own.every((task) => task === undefined)) return { cost: 0n, results: own.map(() => LEFT_OUT) };
   const { signal, sending = (send) => send() } = options;
   const { jobId: earlier, opening, busy } = place;
   const call = signal === undefined ? {} : { signal };
@@ -146,11 +165,16 @@ async function runJob(
     await opening.run(() => sending(() => openSelectedJob(context, sent, undefined, call)), signal);
   }
   for (const provider of taken) busy.set(provider, (busy.get(provider) ?? 0) + 1);
+  let cost = 0n;
   try {
-    let cost = 0n;
     for await (const { money } of watchJob(context, jobId, call)) cost = money.escrow - (money.refunded ?? 0n);
     signal?.throwIfAborted();
-    return { jobId, cost, results: readTaskResults((await fetchResult(context, jobId, call)).bytes) };
+    const results = readTaskResults((await fetchResult(context, jobId, call)).bytes);
+    for (const [at, task] of own.entries()) if (task === undefined) results.splice(at, 0, LEFT_OUT);
+    return { jobId, cost, results };
+  } catch (error) {
+    if (isOver(error)) return { jobId, cost, error };
+    throw error;
   } finally {
     for (const provider of taken) busy.set(provider, (busy.get(provider) ?? 1) - 1);
   }
@@ -188,12 +212,21 @@ async function openNext(
   }, signal);
 }
 
-async function prepare(
-  context: RequesterContext,
-  { shared, tasks, perJob = MOST_PER_JOB, ...parts }: MapParameters,
+/** Undefined for those that are left out. */
+function tasksOfJob(
+  { tasks, perJob = MOST_PER_JOB, leaveOut }: MapParameters,
   number: number,
-): Promise<PreparedPackage> {
-  const pkg = packageOfTasks(parts, tasks.slice(number * perJob, (number + 1) * perJob));
+): readonly (MapTask | undefined)[] {
+  const first = number * perJob;
+  return tasks.slice(first, first + perJob).map((task, at) => (leaveOut?.has(first + at) ? undefined : task));
+}
+
+async function prepare(context: RequesterContext, parameters: MapParameters, number: number): Promise<PreparedPackage> {
+  const { shared } = parameters;
+  const pkg = packageOfTasks(
+    parameters,
+    tasksOfJob(parameters, number).filter((task) => task !== undefined),
+  );
   return await context.makePackage({ ...pkg, ...(shared === undefined ? {} : { shared }) });
 }
 

@@ -26,6 +26,8 @@ export type TaskRun = {
   readonly opened: readonly number[];
   /** What each job took whose results are here, base units. */
   readonly costs: Readonly<Record<number, bigint>>;
+  /** Numbers of tasks that would end their whole job. */
+  readonly leftOut?: readonly number[] | undefined;
   /** An earlier one whose tasks of these numbers are tried again. */
   readonly again?: { readonly id: string; readonly numbers: readonly number[] } | undefined;
 };

@@ -37,7 +37,10 @@ export async function allResults(
   const work = await readWork(run.id);
   if (work === undefined) return undefined;
   const results = await readResults(run);
-  const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
+  // One that was left out would end this look too.
+  const failed = results.flatMap((result, number) =>
+    result?.kind === "failed" && !run.leftOut?.includes(number) ? [number] : [],
+  );
   const reasons = failed.length === 0 ? new Map<number, string>() : await explain(work, failed, signal);
   const own = { work, rows: work.rows, results, reasons };
   const earlier = run.again === undefined ? undefined : await readRun(network, run.again.id);

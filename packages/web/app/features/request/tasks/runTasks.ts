@@ -1,8 +1,9 @@
 import { isQuorateError } from "@quorate/core";
 import { emptyAccount, fundAccount, type MarketClient, type Requester } from "@quorate/sdk";
-import { isOver } from "@quorate/sdk/tasks";
+import { findStoppers, isOver } from "@quorate/sdk/tasks";
 import { changeRun, jobsOf, keepResults, readRun, readWork, type TaskRun } from "../../../data/taskRuns.ts";
 import { explain } from "../../../lib/explain.ts";
+import { run as runHere } from "../../../workers/run.ts";
 import { escrowBound } from "../terms.ts";
 
 /** What a run is at. */
@@ -54,6 +55,7 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
     ...{ perJob, wishes, label: label.slice(0, 200) },
     jobs: new Map(Object.entries(run.jobs).map(([number, jobId]) => [Number(number), jobId])),
     done: new Set(Object.keys(run.costs).map(Number)),
+    leaveOut: new Set(run.leftOut),
   };
   for await (const job of requester.map(parameters, {
     signal,
@@ -65,7 +67,16 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
       continue;
     }
     ports.onProblem(await reasonOf(job.error, (await readRun(network, id))?.jobs[job.number], ports));
-    if (isOver(job.error)) await changeRun(network, id, (now) => without(now, job.number));
+    if (!isOver(job.error)) continue;
+    // The job that takes its place goes without the tasks that ended it.
+    const stoppers = isQuorateError(job.error, "JOB_REPORTED")
+      ? await findStoppers(parameters, job.first, (pkg) => runHere(pkg, signal))
+      : new Map<number, string>();
+    signal.throwIfAborted();
+    await changeRun(network, id, (now) => ({
+      ...without(now, job.number),
+      leftOut: [...(now.leftOut ?? []), ...stoppers.keys()],
+    }));
   }
   const ended = await readRun(network, id);
   if (purse === undefined || ended === undefined || Object.keys(ended.costs).length < jobs.all) return;
