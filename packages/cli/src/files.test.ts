@@ -95,8 +95,14 @@ test("the runtime follows from the extension or from what is said", async () => 
 
 test("a file whose path has an equals sign is taken as it stands when it exists", () => {
   const path = write("x=y.csv", "1");
-  assert.throws(() => packageFromFiles(program, { ...options, data: [path] }), { code: "USAGE_FILE" });
+  assert.equal([...packageFromFiles(program, { ...options, data: [path] }).files.keys()][1], "x_y.csv");
   assert.deepEqual([...packageFromFiles(program, { ...options, data: [`z.csv=${path}`] }).files.keys()][1], "z.csv");
+});
+
+test("a name that a package can't have becomes a similar one, and that is said", () => {
+  const { manifest, files, notes } = packageFromFiles(program, { ...options, stdin: write("Umsätze 2026.csv", "1") });
+  assert.deepEqual([manifest.stdin, String(files.get("Umsatze_2026.csv"))], ["Umsatze_2026.csv", "1"]);
+  assert.deepEqual(notes, ['The program finds "Umsätze 2026.csv" under the name Umsatze_2026.csv.']);
 });
 
 test("a folder travels whole under its name, without what is hidden", () => {
@@ -109,15 +115,10 @@ test("a folder travels whole under its name, without what is hidden", () => {
   assert.deepEqual(namesOf(`lib=${join(folder, "stats/deep")}`), ["lib/__init__.py"]);
 });
 
-test("what cannot be packed is refused by name: missing, the working folder, twice, unfit name, too large", async () => {
+test("what cannot be packed is refused by name: missing, the working folder, twice, outside, too large", async () => {
   await assertCode(() => packageFromFiles(join(folder, "none.js"), options), "USAGE_FILE");
   await assertCode(() => packageFromFiles(program, { ...options, data: ["."] }), "USAGE_FILE");
   await assertCode(() => packageFromFiles(program, { ...options, data: [program] }), "USAGE_FILE");
-  const spaced = await assertCode(
-    () => packageFromFiles(program, { ...options, data: [write("with space.csv", "")] }),
-    "USAGE_FILE",
-  );
-  assert.match(spaced.message, /with_space\.csv='.*with space\.csv'$/);
   await assertCode(() => packageFromFiles(program, { ...options, data: [`../up=${program}`] }), "USAGE_FILE");
   await assertCode(() => packageFromFiles(program, { ...options, env: ["=x"] }), "USAGE_ENV");
   const large = openSync(join(folder, "large.bin"), "w");

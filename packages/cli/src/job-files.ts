@@ -12,6 +12,7 @@ import {
   MAX_OUTPUT_BYTES,
   MAX_PACKAGE_BYTES,
   type Manifest,
+  ownFiles,
   type Package,
   parseManifest,
   safeFileNames,
@@ -52,19 +53,28 @@ export type PackageOptions = {
 const LIMITS = { memoryBytes: 2 ** 28 };
 
 /** Extensions of files that programs read as text. */
-const TEXT = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
+export const TEXT: RegExp = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
+/** Extensions of workbooks. */
+export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
 
 /**
- * Names what a program in JavaScript or SQL would read garbled: it takes text for UTF-8, which spreadsheets often don't write.
+ * Names what a program may read garbled: most take text for UTF-8, which spreadsheets often don't write, and few read workbooks.
  *
  * @param pkg - Manifest and files.
  * @returns A warning for each such file.
  */
-export function garbledTexts({ manifest, files }: Package): readonly string[] {
-  if (manifest.engine.name !== "quickjs" && !manifest.program.startsWith("sqlite-")) return [];
-  return [...files]
-    .filter(([name, bytes]) => TEXT.test(name) && !isUtf8(bytes))
-    .map(([name]) => `${name} isn't UTF-8 text, so the program finds its letters garbled. Save it as UTF-8.`);
+export function garbledTexts(pkg: Package): readonly string[] {
+  const { manifest, files } = pkg;
+  // Other languages can be told the encoding.
+  const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
+  const own = ownFiles(pkg);
+  const readsWorkbooks = own.some((name) => name.startsWith("openpyxl"));
+  return own.flatMap((name) => {
+    if (WORKBOOK.test(name) && !readsWorkbooks)
+      return `${name} is a workbook, and the program gets it as it is. To give it one sheet as CSV, add --sheet NAME.`;
+    if (!TEXT.test(name) || isUtf8(files.get(name) as Uint8Array)) return [];
+    return `${name} isn't UTF-8 text, so the program ${finds} its letters garbled. Save it as UTF-8, or name its encoding, such as --encoding windows-1252.`;
+  });
 }
 
 /**
@@ -104,14 +114,16 @@ export async function interpreterOf(
  * @param interpreter - Runs the program, which is a script then.
  * @throws FatalError `USAGE_FILE`, `USAGE_RUNTIME`, `USAGE_ENV`, `MANIFEST_MALFORMED` and those of the limits.
  * @returns Manifest and files, named by their last part of the path, by all of it where several share that, or as `name=path` says.
+ * A name that a package can't have becomes a similar one, with a note.
  */
 export function packageFromFiles(
   program: string,
   options: PackageOptions,
   source?: Uint8Array,
   interpreter?: LoadedRuntime,
-): Package {
+): Package & { readonly notes?: readonly string[] } {
   const files = new Map<string, Uint8Array>();
+  const notes: string[] = [];
   let bytes = 0;
   const data = (options.data ?? []).flatMap(dataFiles);
   if (data.length >= MAX_FILES)
@@ -125,7 +137,9 @@ export function packageFromFiles(
     // `runs/*/out.csv` names many files: those keep their folders.
     const isShared = path === text && given.filter(({ name }) => name === short).length > 1;
     const content = known ?? readInput(path, MAX_PACKAGE_BYTES - bytes);
-    const name = isShared && isSafeFileName(normalize(path)) ? normalize(path) : short;
+    const wished = isShared && isSafeFileName(nameInPackage(normalize(path))) ? normalize(path) : short;
+    const name = nameInPackage(wished);
+    if (name !== wished) notes.push(`The program finds "${wished}" under the name ${name}.`);
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
@@ -164,7 +178,21 @@ export function packageFromFiles(
     },
   } satisfies Manifest);
   const pkg = { manifest, files };
-  return interpreter === undefined ? pkg : interpretedBy(interpreter, pkg);
+  return {
+    ...(interpreter === undefined ? pkg : interpretedBy(interpreter, pkg)),
+    ...(notes.length === 0 ? {} : { notes }),
+  };
+}
+
+/**
+ * The name of a file, in letters that a package allows.
+ *
+ * @param name - May have folders. One that leads outside stays as it is.
+ */
+export function nameInPackage(name: string): string {
+  const safe = (part: string): string =>
+    isSafeFileName(part) || /^\.*$/.test(part) ? part : `${safeFileNames([part])[0]}`;
+  return name.split("/").map(safe).join("/");
 }
 
 /** The files that `--data` names by a word. Those of a folder stay in a folder of that name, as a package of Python needs it. */

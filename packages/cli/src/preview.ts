@@ -15,6 +15,7 @@ import { availableIsolations, runIsolated } from "@quorate/sandbox/node";
 import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
 import { isFolder } from "./find-files.ts";
+import { nameInPackage } from "./job-files.ts";
 import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
@@ -132,6 +133,9 @@ function forgottenFile(said: string): string {
   const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
   if (name === undefined || !existsSync(name)) return "";
   const inside = normalize(name);
+  const there = nameInPackage(inside);
+  if (there !== inside && isSafeFileName(there))
+    return ` A program can't get a file called "${name}". Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`;
   // A file alone would lose its folder.
   const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
   return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;

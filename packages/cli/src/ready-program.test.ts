@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
+import { readTasks } from "./job/tasks.ts";
+import { warningsOf } from "./job-files.ts";
 import { packageOf, refuseKnownNumber, withNumber } from "./ready-program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate ready "));
@@ -131,4 +134,32 @@ test("a file with the name of a ready program is never taken for it, nor the oth
       "export default 1",
     );
   await assertCode(() => packageOf("stv", { ...limits, runtime: "js", set }, folder), "USAGE_PROGRAM");
+});
+
+test("--sheet and --encoding say how a file is read, and without them an own program gets it as it is", async () => {
+  // The column "name" has Ada in the sheet May, and Bela in June.
+  const book = readFileSync(new URL("testing/two-sheets.xlsx", import.meta.url));
+  writeFileSync("book.xlsx", book);
+  writeFileSync("ansi.csv", Buffer.from("J\xf6rg;1,5 \x80\r\n", "latin1"));
+  writeFileSync("utf.csv", "Jörg");
+  writeFileSync("own.js", "export default 1");
+  const textOf = ({ files }: Package, name: string): string => new TextDecoder().decode(files.get(name));
+
+  const draw = { ...limits, data: ["book.xlsx"], set };
+  assert.match((await assertCode(packageOf("draw", draw, folder), "USAGE_FILE")).message, /--sheet May.*--sheet June/);
+  assert.equal(textOf(await packageOf("draw", { ...draw, sheet: "June" }, folder), "book.csv"), "name\nBela\n");
+  assert.deepEqual((await readTasks({ each: "book.xlsx", sheet: "May" })).rows, [{ name: "Ada" }]);
+
+  const own = { ...limits, stdin: "book.xlsx", data: ["ansi.csv", "utf.csv"] };
+  const raw = await packageOf("own.js", own, folder);
+  assert.deepEqual(raw.files.get("book.xlsx"), book);
+  assert.match(warningsOf(raw).join("\n"), /^(?=.*book.xlsx [^\n]*--sheet)(?=.*ansi.csv [^\n]*--encoding)/s);
+  const told = await packageOf("own.js", { ...own, sheet: "June", encoding: "windows-1252" }, folder);
+  assert.deepEqual(
+    [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => textOf(told, name)),
+    ["name\nBela\n", "Jörg;1,5 €\r\n", "Jörg"],
+  );
+  assert.equal(warningsOf(told).length, 2);
+  for (const wrong of [{ delimiter: ";" }, { encoding: "klingon" }])
+    await assertCode(packageOf("own.js", { ...own, ...wrong }, folder), "USAGE_FILE");
 });

@@ -15,15 +15,18 @@ import {
 } from "@quorate/tables";
 import { interpreterOf, type PackageOptions, packageFromFiles } from "./job-files.ts";
 import { findAnyProgram } from "./own-programs.ts";
+import { withAskedCopies } from "./own-tables.ts";
 import { findProject, optionsOfProject } from "./project.ts";
 import { shellWord } from "./shell-word.ts";
+import { answersTo, readingOf, type TableOptions } from "./table-options.ts";
 
 /** Options of a package whose program may be a ready one. */
-export type ProgramOptions = PackageOptions & {
-  readonly set?: readonly string[];
-  /** `name=Schüler`: what a column of the program is called in the table. */
-  readonly column?: readonly string[] | undefined;
-};
+export type ProgramOptions = PackageOptions &
+  TableOptions & {
+    readonly set?: readonly string[];
+    /** `name=Schüler`: what a column of the program is called in the table. */
+    readonly column?: readonly string[] | undefined;
+  };
 
 /** A package whose program may be a ready one. */
 export type ReadyPackage = Package & {
@@ -120,7 +123,10 @@ export async function packageOf(
         `There is no file ${program}, and you have no program of that name. See: quorate program list. If somebody published it: quorate program add ${program}`,
       );
     }
-    return packageFromFiles(program, options, undefined, await interpreterOf(program, options));
+    return withAskedCopies(
+      packageFromFiles(program, options, undefined, await interpreterOf(program, options)),
+      options,
+    );
   }
   if (isFile) {
     throw new FatalError(
@@ -147,14 +153,16 @@ export async function packageOf(
 async function withPlainTables(
   { manifest, files }: Package,
   program: Program,
-  { data = [], column = [] }: ProgramOptions,
+  { data = [], column = [], ...options }: ProgramOptions,
 ): Promise<ReadyPackage> {
   const notes: string[] = [];
+  const reading = readingOf(options);
+  const isTold = Object.keys(reading).length > 0;
   const plain = [...files].map(async ([name, bytes]): Promise<[string, Uint8Array]> => {
     if (name === manifest.program) return [name, bytes];
     const path = data.length === 1 ? `${data[0]}` : name;
-    const isText = isUtf8(bytes) && !bytes.includes(0);
-    const table = await readOfficeTable(path, bytes).catch((error: unknown) => {
+    const isText = !isTold && isUtf8(bytes) && !bytes.includes(0);
+    const table = await readOfficeTable(path, bytes, reading, answersTo).catch((error: unknown) => {
       if (!isQuorateError(error, "TABLE_UNREADABLE")) throw error;
       // The program says what it can't read.
       if (isText) return undefined;

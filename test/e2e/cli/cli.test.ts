@@ -374,9 +374,9 @@ test("a stranger without key and state checks a result by its certificate, and r
   assert.match(refused.message, /accepted a different result/);
 });
 
-test("a program is published and run for each line of a table; the public results are read by a stranger", async () => {
+test("a program is published and run for each line of a table, stopped, resumed and retried; the public results are read by a stranger", async () => {
   const stranger = { home: join(folder, "reader") };
-  const source = 'export default ({ args }) => ({ square: Number(args[0].split("=")[1]) ** 2 });\n';
+  const source = 'export default ({ args }) => ({ square: Number(BigInt(args[0].split("=")[1])) ** 2 });\n';
   const name = "square";
   const option = { name: "side", about: "Length of a side.", otherwise: "1" };
   const example = { file: "sides.csv", text: "side\n2\n", options: { side: "2" } };
@@ -391,17 +391,29 @@ test("a program is published and run for each line of a table; the public result
 
   const table = join(files, "sides.csv");
   const out = join(folder, "squares");
-  writeFileSync(table, "side\n2\n3\n");
+  writeFileSync(table, "side\n2\nthre\n4\n5\n");
   const map = ["job", "map", "square@1.0", "--each", table, "--out", out, ...WISHES, "--public", "--yes"];
-  const { cost, ...mapped } = await ok(map, user);
-  assert.deepEqual(mapped, { folder: out, tasks: 2, done: 2, failed: 0 });
+  const jobsOfMap = (): Record<string, string> => JSON.parse(readFileSync(join(out, "map.json"), "utf8")).jobs;
+  const begun = startCommand(map, user);
+  running.push(begun);
+  await begun.says(/job 1 started/);
+  begun.child.kill("SIGINT");
+  assert.match((await begun.ended()).stderr, /Stopped\..*job map --resume/);
+  const jobs = jobsOfMap();
+  const { cost, ...mapped } = await ok(["job", "map", "--resume"], user);
+  assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1 });
   assert.ok(BigInt(cost as string) > 0n);
-  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n");
-  assert.equal((await ok(["job", "map", "--resume"], user)).done, 2);
-  assert.match((await fails([...map, "--retry"], { code: "USAGE_TASKS", exit: 2 }, user)).message, /nothing to retry/);
-  const { jobs } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
-  assert.equal(Object.keys(jobs).length, 1);
-  const checked = await ok(["check", jobs[0], "--again"], stranger);
+  assert.deepEqual(jobsOfMap(), { 0: jobs[0] }, "the job is paid for once");
+  assert.equal(readFileSync(join(out, "failed.csv"), "utf8"), "side\r\nthre\r\n");
+  assert.match(readFileSync(join(out, "results.csv"), "utf8"), /\nthre,,.*SyntaxError/);
+
+  writeFileSync(table, "side\n2\n3\n4\n5\n");
+  assert.equal((await ok([...map, "--retry"], user)).done, 4);
+  assert.deepEqual(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).only, [1]);
+  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n4,16\r\n5,25\r\n");
+  const again = await fails([...map, "--retry", "--per-job", "1"], { code: "USAGE_TASKS", exit: 2 }, user);
+  assert.match(again.message, /nothing to retry/);
+  const checked = await ok(["check", jobs[0] as string, "--again"], stranger);
   assert.equal(checked.verdict, "accepted");
   await fails(["check", firstJob], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
 });

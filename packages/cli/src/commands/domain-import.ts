@@ -11,8 +11,8 @@ import { given } from "../given.ts";
 import { confirm } from "../job/panel.ts";
 import { readTextFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { shellWord } from "../shell-word.ts";
-import { parseDay, parseWhole } from "../units.ts";
+import { answersTo, readingOf, withTableOptions } from "../table-options.ts";
+import { parseDay } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 
 type ImportOptions = {
@@ -49,18 +49,16 @@ const PROGRESS_ROWS = 10_000;
 const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
 
 /** What a file leaves open. */
-function withTableOptions(command: Command): Command {
-  return command
-    .option("--encoding <name>", "text encoding, such as windows-1252, macintosh or cp850")
-    .option("--delimiter <character>", "character between the columns of a CSV file")
-    .option("--sheet <name>", "sheet to read from a workbook")
-    .option("--list <path>", "list to read from a JSON file that has several, such as data.employees")
-    .option("--header <line>", "line with the names of the columns; 0 if there are none: they're Column 1, Column 2 …");
+function withSourceOptions(command: Command): Command {
+  return withTableOptions(command).option(
+    "--list <path>",
+    "list to read from a JSON file that has several, such as data.employees",
+  );
 }
 
 /** `quorate domain import` */
 export function importCommand(command: Command): void {
-  withTableOptions(command.command("import <source>"))
+  withSourceOptions(command.command("import <source>"))
     .description("import records, all or nothing; on a terminal you see first what was understood")
     .requiredOption("--mapping <file>", "which columns become which records")
     .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
@@ -83,7 +81,7 @@ export function importCommand(command: Command): void {
 
 /** `quorate domain mapping` */
 export function mappingCommand(command: Command): void {
-  withTableOptions(command.command("mapping <source>"))
+  withSourceOptions(command.command("mapping <source>"))
     .description(
       "write a mapping for an export of DATEV, SAP, ADP, Workday or a spreadsheet; look it over before you import",
     )
@@ -257,14 +255,13 @@ function countsOf(report: {
   return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
 }
 
-function decidedOf({ encoding, delimiter, sheet, list, header, decimal, dates }: ImportOptions): Decided {
+function decidedOf({ list, decimal, dates, ...table }: ImportOptions): Decided {
   const refuse = (option: string, words: string): never => {
     throw new FatalError("USAGE_FORMAT", `${option} ${words}`);
   };
   if (decimal !== undefined && !/^[.,]$/.test(decimal)) refuse("--decimal", "is . or ,");
   if (dates !== undefined && !/^(dmy|mdy)$/.test(dates)) refuse("--dates", "is dmy if the day comes first, or mdy");
-  const said = { encoding, delimiter: delimiter === "\\t" ? "\t" : delimiter, sheet, list, decimal, dates };
-  return given({ ...said, header: header === undefined ? undefined : parseWhole(header, "--header", 0, 10_000) });
+  return { ...readingOf(table), ...given({ list, decimal, dates }) };
 }
 
 /** Where records come from, by its name and its first bytes unless it was said. */
@@ -341,11 +338,7 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
       );
     if (invalid > 0) lines.push(`${column}: ${invalid} cells are no number, or can mean two`);
   }
-  for (const { question, option, readings } of doubts) {
-    lines.push(
-      `${question} ${readings.map(({ value, meaning }) => `--${option} ${value === "\t" ? "'\\t'" : shellWord(String(value))}: ${meaning}`).join("; ")}`,
-    );
-  }
+  for (const doubt of doubts) lines.push(`${doubt.question} ${answersTo(doubt)}`);
   return lines;
 }
 

@@ -13,6 +13,7 @@ import {
 } from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
+import { given } from "../given.ts";
 import { parseFile } from "../json-file.ts";
 import { writeWhole } from "../write-whole.ts";
 
@@ -29,6 +30,10 @@ export type MapState = MarketDomain & {
   readonly only?: readonly number[] | undefined;
   /** Whether the results of every paid job are in the folder. */
   readonly isCollected?: boolean | undefined;
+  /** Tasks that would end their whole job, each with the reason; numbered as the jobs count them. */
+  readonly leftOut?: Readonly<Record<string, string>> | undefined;
+  /** What jobs took that ended without results, base units in digits. */
+  readonly lost?: string | undefined;
 };
 
 const stateSchema = z.strictObject({
@@ -42,6 +47,8 @@ const stateSchema = z.strictObject({
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
   only: z.array(z.int().min(0)).optional(),
   isCollected: z.boolean().optional(),
+  leftOut: z.record(z.string().regex(/^\d+$/), z.string()).optional(),
+  lost: z.string().regex(/^\d+$/).optional(),
 });
 
 const fileIn = (folder: string): string => join(folder, "map.json");
@@ -71,7 +78,7 @@ export function readMap(
     const message = `${file} can't be read, so nothing was paid. Restore it, or name another folder with --out.`;
     throw new FatalError("FILE_UNUSABLE", message, { cause });
   }
-  const { work, chainId, market, perJob, jobs, only, isCollected } = state;
+  const { work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
   if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
     if (isCollected !== true && Object.keys(jobs).length > 0)
       throw new FatalError(
@@ -94,6 +101,7 @@ export function readMap(
     ...own,
     perJob,
     only,
+    ...given({ leftOut, lost }),
     jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])),
   };
 }

@@ -2,11 +2,12 @@ import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { FatalError, type Hex, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
 import type { MapParameters, MapTask, Requester } from "@quorate/sdk";
-import { isOver, type Tasks, taskTable } from "@quorate/sdk/tasks";
+import { findStoppers, isOver, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
 import { Interrupted, withCode } from "../exit-codes.ts";
 import { warningsOf } from "../job-files.ts";
+import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
@@ -17,7 +18,7 @@ import { forecast } from "./forecast.ts";
 import { keepLatest, readLatest } from "./latest-map.ts";
 import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, writeMap } from "./map-folder.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
-import { MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
+import { boundOf, MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
@@ -45,7 +46,10 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const { output, home } = context;
   const options = findFiles(typed);
   const work = await readTasks(options, (text) => output.warn(text));
-  const { arg: _, ...others } = options;
+  const { arg: _, ...rest } = options;
+  // Where a table names the tasks, that's the one which these options are about.
+  const { encoding, delimiter, sheet, header, ...plain } = rest;
+  const others = options.each === undefined ? rest : plain;
   // The arguments that a folder names are those of one run; here each task has its own.
   const project = findProject(program);
   const longest = Math.min(LONGEST_S, Math.floor(parseDuration(options.commitWindow, "--commit-window") / 2));
@@ -93,11 +97,10 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       tasks: wanted.map((number) => work.tasks[number] as MapTask),
       perJob: state.perJob,
       wishes,
-      jobs: state.jobs,
       public: options.public === true,
       label: options.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
     };
-    const { problems, cost } = await runJobs(context, parameters, state, folder, {
+    const { problems, cost, leftOut } = await runJobs(context, parameters, state, folder, {
       token,
       wait: options.wait,
       onResult: (index, result) => {
@@ -107,7 +110,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       },
     });
     const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
-    const reasons = await reasonsOf(context, pkg, work, results);
+    const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
+    const reasons = await reasonsOf(context, pkg, work, results, new Map(known));
     const summary = writeResults(folder, work, results, reasons);
     if (problems.size > 0) {
       throw new RetryableError(
@@ -162,7 +166,10 @@ function requireFolder(folder: string): void {
   }
 }
 
-/** Runs the jobs that are left, and notes each in the folder before anything is paid for it. */
+/**
+ * Runs the jobs that are left, and notes each in the folder before anything is paid for it. A job that one task ended is asked for again
+ * without that task, if the most that was foretold still holds.
+ */
 async function runJobs(
   context: Context,
   parameters: MapParameters,
@@ -173,20 +180,29 @@ async function runJobs(
     wait,
     onResult,
   }: { readonly token: Token; readonly wait: string; readonly onResult: (index: number, result: TaskResult) => void },
-): Promise<{ problems: ReadonlySet<string>; cost: bigint }> {
+): Promise<{ problems: ReadonlySet<string>; cost: bigint; leftOut: Readonly<Record<string, string>> }> {
   const { output, signal } = context;
+  const { perJob, only } = state;
   const jobs = new Map(state.jobs);
-  const save = (): void => writeMap(folder, { ...state, jobs });
+  let { leftOut, lost } = state;
+  const save = (isCollected?: boolean): void => writeMap(folder, { ...state, jobs, leftOut, lost, isCollected });
   save();
   const requester = await requesterOf(context, { signs: true, judges: true });
-  const count = Math.ceil(parameters.tasks.length / state.perJob);
+  const count = Math.ceil(parameters.tasks.length / perJob);
   const problems = new Set<string>();
   let isCollected = true;
+  /** Jobs with results, and those that gave none for another reason than one task. */
+  const ended = new Set<number>();
   let done = 0;
   let cost = 0n;
-  output.progress(`0 of ${count} jobs done`);
-  try {
-    for await (const job of requester.map(parameters, {
+  /** Whether a job of the last round is to be paid for again. */
+  let isDear = false;
+  const paid = (): bigint => cost + BigInt(lost ?? 0);
+  const runOpen = async (): Promise<void> => {
+    isDear = false;
+    const leaveOut = new Set(Object.keys(leftOut ?? {}).map(Number));
+    const work = { ...parameters, perJob, leaveOut, jobs: new Map(jobs), done: new Set(ended) };
+    for await (const job of requester.map(work, {
       signal,
       offersMs: parseDuration(wait, "--wait") * 1_000,
       sending: (send) => context.sending(send),
@@ -197,28 +213,57 @@ async function runJobs(
       onOpened: (number, escrow) =>
         output.step(`job ${number + 1} started. The contract holds ${token.format(escrow)}`),
     })) {
-      if (job.results === undefined) {
-        const message = await explain(context, requester, job.error, jobs.get(job.number), token);
-        problems.add(message);
-        output.warn(`job ${job.number + 1}: ${message}`);
-        if (isOver(job.error)) jobs.delete(job.number);
-        else if (!isQuorateError(job.error, "SELECTION_INCOMPLETE")) isCollected = false;
-        save();
-      } else {
+      if (job.results !== undefined) {
         for (const [index, result] of job.results.entries()) onResult(job.first + index, result);
+        ended.add(job.number);
         cost += job.cost;
         done += 1;
         output.progress(`${done} of ${count} jobs done`);
+        continue;
       }
+      let stoppers: ReadonlyMap<number, string> = new Map();
+      if (isQuorateError(job.error, "JOB_REPORTED")) {
+        output.progress(`providers couldn't finish job ${job.number + 1}. Running it here to see why`);
+        stoppers = await findStoppers(work, job.first, (pkg) => preview(pkg, signal));
+      }
+      for (const [index, why] of stoppers) {
+        leftOut = { ...leftOut, [index]: why };
+        output.warn(`Task ${(only?.[index] ?? index) + 1} can't be finished, so it's left out. ${why}`);
+      }
+      if (stoppers.size > 0) {
+        const own = work.tasks.slice(job.first, job.first + perJob);
+        isDear ||= own.some((_, at) => leftOut?.[job.first + at] === undefined);
+      } else {
+        const message = await explain(context, requester, job.error, jobs.get(job.number), token);
+        ended.add(job.number);
+        problems.add(message);
+        output.warn(`job ${job.number + 1}: ${message}`);
+      }
+      if (isOver(job.error)) {
+        jobs.delete(job.number);
+        lost = String(BigInt(lost ?? 0) + (job.cost ?? 0n));
+      } else if (!isQuorateError(job.error, "SELECTION_INCOMPLETE")) isCollected = false;
+      save();
     }
+  };
+  const bound = boundOf(parameters.wishes);
+  output.progress(`0 of ${count} jobs done`);
+  try {
+    // Each job without results may still take its most.
+    do await runOpen();
+    while (ended.size < count && (!isDear || paid() <= bound * BigInt(done)));
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new Interrupted(
       `Stopped. Open jobs keep running without this command. To pick them up again: ${context.next("job map --resume")}`,
     );
   }
-  writeMap(folder, { ...state, jobs, isCollected });
-  return { problems, cost };
+  if (ended.size < count)
+    problems.add(
+      `A task that can't be finished ended its whole job. Going on without it costs up to ${token.format(bound * BigInt(count - ended.size))}, so the total could be more than you agreed to.`,
+    );
+  save(isCollected);
+  return { problems, cost: paid(), leftOut: leftOut ?? {} };
 }
 
 /** Why a job gave no results, and what to do. */

@@ -8,6 +8,7 @@ import { runtimeNames, warningsOf } from "../job-files.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
+import { withTableOptions } from "../table-options.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
 import { checkTypedNumber, laterNumber } from "./later-number.ts";
@@ -45,7 +46,7 @@ export const MAX_LABEL = 200;
 
 /** Adds the options that say what is run, and on what. */
 export function withPackageOptions(command: Command): Command {
-  return command
+  command
     .option("--runtime <name>", `${runtimeNames} (default: by the file's name)`)
     .option("--data <file...>", "files and folders the program can read, as path or name=path")
     .option("--stdin <file>", "file for its standard input, as path or name=path")
@@ -61,6 +62,7 @@ export function withPackageOptions(command: Command): Command {
       "after",
       "\nThe result is secret, but everybody can see whether the program failed. Write a yes or no as output, and end with 0 either way.",
     );
+  return withTableOptions(command);
 }
 
 /** Adds the options that say who may run it, for how much and until when. */

@@ -125,6 +125,7 @@ function glance(result: Uint8Array): string {
  * @param pkg - Program and data.
  * @param work - All tasks.
  * @param results - Of all tasks; the first failures are looked at.
+ * @param known - Reasons of tasks that can't be finished here either.
  * @returns A line for each, by its number.
  */
 export async function reasonsOf(
@@ -132,10 +133,12 @@ export async function reasonsOf(
   pkg: Package,
   work: Tasks,
   results: readonly (TaskResult | undefined)[],
+  known: ReadonlyMap<number, string>,
 ): Promise<ReadonlyMap<number, string>> {
-  const reasons = new Map<number, string>();
+  const reasons = new Map(known);
   const unknown: number[] = [];
   for (const [number, result] of results.entries()) {
+    if (known.has(number)) continue;
     const limit = limitOf(result);
     if (limit !== undefined) reasons.set(number, limit);
     else if (result?.kind === "failed" && unknown.length < MOST_REASONS) unknown.push(number);

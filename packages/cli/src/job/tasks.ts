@@ -3,8 +3,9 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import { rowsOfTable, type TaskRow, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
 import { readOfficeTable } from "@quorate/tables";
 import { filesIn, isFolder, isPattern, matching } from "../find-files.ts";
+import { answersTo, readingOf, type TableOptions } from "../table-options.ts";
 
-export type TaskOptions = {
+export type TaskOptions = TableOptions & {
   readonly each?: string;
   readonly eachFile?: readonly string[];
   readonly arg?: readonly string[];
@@ -40,10 +41,10 @@ export function findFiles<T extends TaskOptions>(options: T): T {
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(
-  { each, eachFile, arg = [] }: TaskOptions,
+  { each, eachFile, arg = [], ...table }: TaskOptions,
   warn: (text: string) => void = () => {},
 ): Promise<Tasks> {
-  if (each !== undefined && eachFile === undefined) return tasksOfRows(await readRows(each, warn), arg);
+  if (each !== undefined && eachFile === undefined) return tasksOfRows(await readRows(each, table, warn), arg);
   if (each === undefined && eachFile !== undefined)
     return tasksOfFiles(
       eachFile.map((name) => ({ name, bytes: readFile(name) })),
@@ -55,13 +56,17 @@ export async function readTasks(
   );
 }
 
-async function readRows(path: string, warn: (text: string) => void): Promise<readonly TaskRow[]> {
+async function readRows(
+  path: string,
+  options: TableOptions,
+  warn: (text: string) => void,
+): Promise<readonly TaskRow[]> {
   const refuse = (why: string, cause?: unknown): FatalError => new FatalError("USAGE_TASKS", why, { cause });
   // Standard input has no size before it's read.
   const bytes = sizeOf(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
   if (bytes === undefined || bytes.length > MAX_TABLE_BYTES)
     throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`);
-  const table = await readOfficeTable(path, bytes).catch((error: unknown) => {
+  const table = await readOfficeTable(path, bytes, readingOf(options), answersTo).catch((error: unknown) => {
     throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, error) : error;
   });
   for (const { line, why } of table.leftOut) warn(`Line ${line} of ${path} is left out: ${why}.`);
