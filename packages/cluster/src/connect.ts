@@ -1,7 +1,8 @@
 import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
 
 /**
- * Connects to PostgreSQL with the TLS modes of `psql`: `require` encrypts and believes any certificate, `verify-full` checks it.
+ * Connects to PostgreSQL with the TLS modes of `psql`, from the URL's `sslmode`. `prefer`, the default, encrypts if the server
+ * can. `require` encrypts and believes any certificate, `verify-full` checks it.
  *
  * A connection that breaks between two queries throws nothing: the next query tells.
  *
@@ -31,24 +32,54 @@ export async function openPool(url: string, options: PoolConfig = {}): Promise<P
   return await firstThatWorks(url, make, (pool) => pool.query("SELECT 1"));
 }
 
+/** What each mode of `psql` tries, in this order. `no-verify` is the client's own name for `require`. */
+const TRIES: ReadonlyMap<string, readonly string[]> = new Map([
+  ["disable", ["disable"]],
+  ["allow", ["disable", "require"]],
+  ["prefer", ["require", "disable"]],
+  ["require", ["require"]],
+  ["no-verify", ["prefer"]],
+  ["verify-ca", ["verify-ca"]],
+  ["verify-full", ["verify-full"]],
+]);
+
+/** The URL once for each way of connecting that its mode allows. */
+async function urlsOf(url: string): Promise<readonly string[]> {
+  const { Client } = await import("pg");
+  const { searchParams: given, hostname } = new URL(url);
+  // Whoever asks for TLS in another way, such as a certificate or PGSSLMODE, must not end up without it or its check.
+  if (!given.has("sslmode") && (given.has("ssl") || new Client({ connectionString: url }).ssl)) return [url];
+  const mode = given.getAll("sslmode").at(-1) || "prefer";
+  const tries = TRIES.get(mode);
+  if (tries === undefined)
+    throw new Error("sslmode isn't valid. Use disable, allow, prefer, require, verify-ca or verify-full");
+  const isSocket = /^(\/|%2f)/i.test(given.get("host") ?? hostname);
+  // Of two parameters with one name the client takes the last.
+  return (isSocket ? ["disable"] : tries).map(
+    (one) => `${url}${url.includes("?") ? "&" : "?"}sslmode=${one}&uselibpqcompat=true`,
+  );
+}
+
 async function firstThatWorks<T extends { on(event: "error", listener: () => void): unknown; end(): Promise<void> }>(
   url: string,
   make: (config: ClientConfig) => T,
   attempt: (made: T) => Promise<unknown>,
 ): Promise<T> {
-  const mode = new URL(url).searchParams.get("sslmode") ?? "";
-  const made = make({
-    connectionTimeoutMillis: 15_000,
-    keepAlive: true,
-    connectionString: /^(prefer|require|verify-ca)$/.test(mode) ? `${url}&uselibpqcompat=true` : url,
-  });
-  made.on("error", () => {});
-  try {
-    await attempt(made);
-    return made;
-  } catch (error) {
-    await made.end().catch(() => {});
-    if (mode !== "prefer" || !/not support SSL/.test((error as Error).message)) throw error;
-    return firstThatWorks(url.replace("sslmode=prefer", "sslmode=disable"), make, attempt);
+  let failure: unknown;
+  for (const connectionString of await urlsOf(url)) {
+    const made = make({ connectionTimeoutMillis: 15_000, keepAlive: true, connectionString });
+    made.on("error", () => {});
+    try {
+      await attempt(made);
+      return made;
+    } catch (error) {
+      await made.end().catch(() => {});
+      const { code = "", message } = error as NodeJS.ErrnoException;
+      const hasNoTls = /not support SSL/.test(message);
+      // The other way cures none but these: no TLS, a failed handshake, or a server that admits only the other way.
+      if (!hasNoTls && !/^(ERR_SSL_|EPROTO)/.test(code) && !message.includes("pg_hba.conf")) throw error;
+      if (!hasNoTls || failure === undefined) failure = error;
+    }
   }
+  throw failure;
 }

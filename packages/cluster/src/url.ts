@@ -26,7 +26,7 @@ const REFUSALS: readonly (readonly [RegExp, string])[] = [
   [/^28|SASL/, "Check the user and the password."],
   [/^3D/, "Check its name, or make it with createdb."],
   [/^42501/, "The user has to own the database."],
-  [/not support SSL|certificate/, "Check sslmode and sslrootcert in the URL, and the server's certificate."],
+  [/not support SSL|certificate|sslmode/, "Check sslmode and sslrootcert in the URL, and the server's certificate."],
 ];
 
 /**

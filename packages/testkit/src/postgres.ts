@@ -1,7 +1,7 @@
 /** A real Postgres server on loopback, from Debian's packages. Used by tests only. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, globSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, chmodSync, globSync, mkdtempSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { tmpdir, userInfo } from "node:os";
@@ -10,7 +10,11 @@ import { Client } from "pg";
 import { until } from "./deadline.ts";
 
 /** A running server. */
-export type Postgres = AsyncDisposable & { readonly url: string };
+export type Postgres = AsyncDisposable & {
+  readonly url: string;
+  /** File of its certificate, if it was started with TLS. */
+  readonly certificate: string;
+};
 
 function programs(): string {
   const found = globSync("/usr/lib/postgresql/*/bin/initdb").sort().at(-1);
@@ -28,8 +32,12 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Starts a server with an empty database. It refuses to run as root, so the packages' user runs it. */
-export async function startPostgres(): Promise<Postgres> {
+/**
+ * Starts a server with an empty database. It refuses to run as root, so the packages' user runs it.
+ *
+ * @param settings With `tls` it has a self-signed certificate for `localhost`.
+ */
+export async function startPostgres({ tls = false }: { readonly tls?: boolean } = {}): Promise<Postgres> {
   const bin = programs();
   const root = userInfo().uid === 0;
   const idOf = (option: string): number => Number(execFileSync("id", [option, "postgres"], { encoding: "utf8" }));
@@ -44,6 +52,13 @@ export async function startPostgres(): Promise<Postgres> {
     ["-D", data, "-U", "quorate", "--auth=trust", "--encoding=UTF8", "--no-sync", "--no-instructions"],
     { ...options, stdio: ["ignore", "ignore", "inherit"] },
   );
+  const certificate = join(data, "server.crt");
+  if (tls) {
+    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost".split(" ");
+    const files = ["-keyout", join(data, "server.key"), "-out", certificate];
+    execFileSync("openssl", [...request, ...files], { ...options, stdio: "ignore" });
+    appendFileSync(join(data, "postgresql.conf"), "ssl = on\n");
+  }
   const port = await freePort();
   const settings = ["fsync=off", "listen_addresses=127.0.0.1", `unix_socket_directories=${dir}`];
   const child = spawn(
@@ -74,5 +89,5 @@ export async function startPostgres(): Promise<Postgres> {
     await stop();
     throw error;
   }
-  return { url, [Symbol.asyncDispose]: stop };
+  return { url, certificate, [Symbol.asyncDispose]: stop };
 }
