@@ -14,7 +14,13 @@ export type { Domain, DomainStatus, DomainStep } from "./internal/domain.ts";
 export type { RowProblem } from "./internal/import/mapper.ts";
 export { type ImportMapping, importMappingSchema } from "./internal/import/mapping.ts";
 export { type Preset, presets, proposeMapping } from "./internal/import/presets.ts";
-export { type ColumnSummary, type ImportPreview, previewRecords, readColumns } from "./internal/import/preview.ts";
+export {
+  type ColumnSummary,
+  type ImportPreview,
+  previewRecords,
+  readColumns,
+  readDoubts,
+} from "./internal/import/preview.ts";
 export type { ImportSource } from "./internal/import/rows.ts";
 export { ImportError, type ImportMode, type ImportProgress, type ImportReport } from "./internal/import/run.ts";
 export {

@@ -39,7 +39,10 @@ export function normalPapers(papers: Papers): Papers {
   const names = ["name", "birthDate", "documentNumber"] as const;
   const parts = names.map((name) => papers?.[name]);
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
-  if (names.some((name) => papers[name].length > MOST_CHARACTERS[name])) refuse("have a part that is too long");
+  if (names.some((name) => papers[name].length > MOST_CHARACTERS[name]))
+    refuse(
+      `are too long. A name can have ${MOST_CHARACTERS.name} characters, and a document number ${MOST_CHARACTERS.documentNumber}`,
+    );
   if (parts.some((part) => GARBLED.test(part))) refuse("have letters that were garbled when a file was saved");
   // Persian keeps letters of one word apart by a sign without width.
   const name = papers.name

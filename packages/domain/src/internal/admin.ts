@@ -52,7 +52,7 @@ export async function serveAdmin(input: {
   const stop = new AbortController();
   const seen = new Map<string, number>();
 
-  const perform = async (body: Uint8Array, mark: string): Promise<Reply> => {
+  const perform = async (body: Uint8Array, mark: string, left: AbortSignal): Promise<Reply> => {
     const expected = markOf(account, body);
     const given = Buffer.from(mark, "hex");
     const refused: Reply = {
@@ -68,22 +68,25 @@ export async function serveAdmin(input: {
     for (const [earlier, time] of seen) if (time < now() - 2 * LIFE_MS) seen.delete(earlier);
     if (Math.abs(now() - at) > LIFE_MS || seen.has(mark)) return refused;
     seen.set(mark, now());
-    return { result: await handlers[order](parts, stop.signal) };
+    return { result: await handlers[order](parts, AbortSignal.any([stop.signal, left])) };
   };
 
   const server = createServer((incoming, response) => {
     const chunks: Buffer[] = [];
     let size = 0;
+    // Whoever stops waiting doesn't expect the order to be done later.
+    const left = new AbortController();
+    response.on("close", () => left.abort(new Error("the caller left")));
     incoming.on("data", (chunk: Buffer) => {
       size += chunk.length;
       if (size > MOST_BODY_BYTES) incoming.destroy();
       else chunks.push(chunk);
     });
     incoming.on("end", () => {
-      perform(Buffer.concat(chunks), String(incoming.headers["x-mark"] ?? ""))
+      perform(Buffer.concat(chunks), String(incoming.headers["x-mark"] ?? ""), left.signal)
         .catch((error: unknown): Reply => {
           const code = isQuorateError(error) ? error.code : "INTERNAL";
-          if (!isQuorateError(error)) logger.error("admin_failed", { error });
+          if (!isQuorateError(error) && !left.signal.aborted) logger.error("admin_failed", { error });
           const problems = error instanceof ImportError ? { problems: error.problems } : {};
           return { error: { code, message: error instanceof Error ? error.message : String(error), ...problems } };
         })

@@ -3,6 +3,7 @@ import type { Hex } from "@quorate/core";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core";
 import type { DatasetDefinition, Papers } from "@quorate/proofs";
 import { findDataset, readDatasets } from "./context.ts";
+import type { Lull } from "./import/lull.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
@@ -26,8 +27,9 @@ export type ImportOrder = ImportSettings & {
  * @param state State.
  * @param order What and how.
  * @param signal Ends it; nothing is imported then.
+ * @param lull Of the agent that holds the state: a large import waits for it.
  */
-export function importInto(state: State, order: ImportOrder, signal: AbortSignal): Promise<ImportReport> {
+export function importInto(state: State, order: ImportOrder, signal: AbortSignal, lull?: Lull): Promise<ImportReport> {
   const { dataset, ...rest } = order;
   return runImport(
     {
@@ -36,6 +38,7 @@ export function importInto(state: State, order: ImportOrder, signal: AbortSignal
       subjects: createSubjects(state),
       records: createRecords(state),
       ...rest,
+      lull,
     },
     signal,
   );

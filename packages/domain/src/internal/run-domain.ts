@@ -21,6 +21,7 @@ import { type DomainConfig, domainConfigError, parseDomainConfig } from "./confi
 import { stateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createDomainApp, listen } from "./http.ts";
+import { createLull } from "./import/lull.ts";
 import { registerDomainMetrics } from "./metrics.ts";
 import {
   type AuditOrder,
@@ -133,11 +134,12 @@ async function lead(
     });
     const meters = registerDomainMetrics(metrics, () => domain.status());
     const imports = new Mutex();
+    const lull = createLull(domain, state, logger);
     const admin = await serveAdmin({
       dataDir: config.dataDir,
       account,
       handlers: {
-        import: (order: ImportOrder, ended) => imports.run(() => importInto(state, order, ended)),
+        import: (order: ImportOrder, ended) => imports.run(() => importInto(state, order, ended, lull)),
         register: (order: RegisterOrder) => registerIn(state, order),
         rename: (order: RenameOrder) => renameIn(state, order),
         audit: (order: AuditOrder) => auditOf(state, order),
@@ -159,7 +161,7 @@ async function lead(
         config,
         info: () => domain.info(),
         key: (request, source) => domain.key(request, source),
-        question: (message) => domain.question(message),
+        question: lull.question,
         subject: (action, message) => domain.subject(action, message),
         logger,
         onRequest: (route, status, seconds) => meters.request(route, status, seconds),

@@ -170,6 +170,11 @@ export function birthDateIn(row: Row, column: string, said: DateOrder | undefine
   const text = textIn(row, column) ?? "";
   const [day, other] = datesIn(text, row.notation?.dates.get(column) ?? said).map((date) => date.replace(MIDNIGHT, ""));
   if (text === "" || (day !== undefined && other === undefined && !day.includes("T"))) return day ?? "";
+  if (day === undefined && /^\d{5}$/.test(text))
+    throw rowError(
+      "PAPERS_INVALID",
+      `The column "${column}" has a number instead of a date. Format it as a date in your spreadsheet, and save it again.`,
+    );
   const why =
     day?.includes("T") === true
       ? "has a time, so the day depends on the time zone"

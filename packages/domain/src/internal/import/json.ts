@@ -1,6 +1,14 @@
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
-import { isSameColumn, MAX_ROW_LENGTH, type OpenText, openText, type RawRow, TableProblem } from "@quorate/tables";
+import {
+  type DecimalMark,
+  isSameColumn,
+  MAX_ROW_LENGTH,
+  type OpenText,
+  openText,
+  type RawRow,
+  TableProblem,
+} from "@quorate/tables";
 import type { Token } from "stream-json/core/parser.js";
 import { parser } from "stream-json/parser.js";
 import { streamValues } from "stream-json/streamers/stream-values.js";
@@ -27,29 +35,54 @@ const NOTHING = Symbol.for("object-stream.none");
  * @throws TableProblem in words that hold nothing of a row.
  */
 export async function* readJson(source: JsonSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
+  const text = await openJson(source);
+  refuseDoubts(text.doubts);
+  const { notation } = await lookThroughJson(source, text);
+  const remarks: string[] = [];
+  for await (const row of readObjects(source, text, remarks)) yield { ...row, notation };
+  watcher.onAsides?.(remarks, []);
+}
+
+/**
+ * Finds the encoding of a file.
+ *
+ * @param source File, and what is known of it.
+ */
+export async function openJson({ path, encoding, habits }: JsonSource): Promise<OpenText> {
+  const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
+  const text = await openText(bytes, encoding);
+  return text.doubts.length > 0 && habits?.encoding !== undefined ? await openText(bytes, habits.encoding) : text;
+}
+
+/**
+ * Learns from the first objects how numbers and dates are written.
+ *
+ * @param source File, and what is known of it.
+ * @param text From {@link openJson}.
+ * @param decimal What marks decimals, if that was said.
+ */
+export async function lookThroughJson(
+  source: JsonSource,
+  text: OpenText,
+  decimal?: DecimalMark,
+): ReturnType<typeof lookThrough> {
   const { columns: names = [], dates } = source.habits ?? {};
   const first: RawRow[] = [];
-  for await (const { line, values, numbers } of readObjects(source)) {
+  for await (const { line, values, numbers } of readObjects(source, text)) {
     const typed = names.map((name) => numbers?.has(name) === true);
     if (
       first.push({ line, cells: names.map((name) => values.get(name)?.slice(0, 200) ?? ""), typed }) === FIRST_OBJECTS
     )
       break;
   }
-  const { notation } = await lookThrough({ names, rows: () => [first] }, { dates });
-  const remarks: string[] = [];
-  for await (const row of readObjects(source, remarks)) yield { ...row, notation };
-  watcher.onAsides?.(remarks, []);
+  return await lookThrough({ names, rows: () => [first] }, { decimal, dates });
 }
 
 async function* readObjects(
-  { path, encoding, list: said, habits = {} }: JsonSource,
+  { list: said, habits = {} }: JsonSource,
+  text: OpenText,
   remarks: string[] = [],
 ): AsyncGenerator<Row, void> {
-  const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
-  let text = await openText(bytes, encoding);
-  if (text.doubts.length > 0 && habits.encoding !== undefined) text = await openText(bytes, habits.encoding);
-  refuseDoubts(text.doubts);
   const spell = createSpelling(habits.columns);
   let line = 0;
   try {

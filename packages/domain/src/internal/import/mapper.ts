@@ -139,7 +139,7 @@ function referenceOf(row: Row, { column }: FromColumn): string {
   if (text !== undefined && text.length <= 200) return text;
   throw rowError(
     "SUBJECT_MISSING",
-    `The column "${column}" ${text === undefined ? "names no subject" : "has more than 200 characters"}.`,
+    `The column "${column}" ${text === undefined ? "is empty. Enter the person's reference, or delete this row if it isn't about a person" : "has more than 200 characters"}.`,
   );
 }
 

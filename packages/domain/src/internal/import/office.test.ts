@@ -342,6 +342,13 @@ describe("a file of an office", () => {
       { mapping: withPapers },
     ],
     [
+      "with a birth date that a spreadsheet counts in days",
+      `${people}\nE1,Ada,27428,X1,5\n`,
+      /a number instead of a date/,
+      { mapping: withPapers },
+    ],
+    ["with units below its names", "id,income\n,EUR\nE1,5\n", /line 2: SUBJECT_MISSING: .*delete this row/],
+    [
       "with a birth date of two digits a year",
       `${people}\nE1,Ada,17.5.90,X1,5\n`,
       /PAPERS_INVALID: .*two digits/,

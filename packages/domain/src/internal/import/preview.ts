@@ -2,6 +2,7 @@ import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from 
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
 import { datesIn, multiplied, numberIn } from "./cells.ts";
 import { columnsOf, createColumnCheck } from "./columns.ts";
+import { lookThroughJson, openJson } from "./json.ts";
 import type { FromValue, ImportMapping } from "./mapping.ts";
 import { refuseOtherMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
@@ -10,9 +11,11 @@ import { lookThrough, openFile, refuseDoubts, rowOfTable, withHabits } from "./t
 
 /** What an import would read. It holds values of people: for whoever may see the file, not for logs. */
 export type ImportPreview = {
-  /** Of a table in a file. */
+  /** Of a table or JSON in a file. */
   readonly table?: {
-    readonly known: OpenTable["known"];
+    readonly known: Partial<Omit<OpenTable["known"], "format">> & {
+      readonly format: OpenTable["known"]["format"] | "json";
+    };
     readonly decimal: readonly string[];
     readonly dates: readonly string[];
     /** Why, in words that hold no value. */
@@ -62,6 +65,17 @@ export async function readColumns(source: ImportSource): Promise<readonly string
   return [];
 }
 
+/**
+ * What a file leaves open before any mapping is held against it, such as its encoding or its sheet.
+ *
+ * @param source Source.
+ * @throws FatalError `SOURCE_UNREADABLE`
+ */
+export async function readDoubts(source: ImportSource): Promise<readonly Doubt[]> {
+  if (source.format === "csv") return (await readable(source, () => openFile(source))).doubts;
+  return source.format === "json" ? (await readable(source, () => openJson(source))).doubts : [];
+}
+
 const MOST_PEOPLE = 5;
 const DIGITS = 18;
 
@@ -104,38 +118,52 @@ export async function previewRecords(
     people,
     values: sums.map(({ sum, ...value }) => ({ ...value, ...sum.end() })),
   });
-  if (source.format !== "csv") {
-    refuseMeasures();
-    const columns = createColumnCheck(named, source.format);
-    for await (const row of readRows(source)) {
-      columns.see(row);
-      see(row);
-    }
-    columns.end();
-    return result({ doubts: [], leftOut: [] });
-  }
-  const table = await readable(source, () => openFile(source));
-  if (table.doubts.length > 0) return result({ doubts: table.doubts, leftOut: [] });
-  createColumnCheck(named, source.format).see({ columns: table.names.filter((name) => name !== "") });
-  refuseMeasures(table.titles);
-  const { found, notation } = await readable(source, async () => {
-    const seen = await lookThrough(table, { ...source, decimal: mapping.decimal ?? source.decimal });
-    for await (const page of table.rows()) for (const row of page) see(rowOfTable(row, table, seen.notation));
-    return seen;
-  });
-  const { decimal, dates } = notation;
-  return result({
+  const understood = (
+    known: NonNullable<ImportPreview["table"]>["known"],
+    evidence: OpenTable["evidence"],
+    { found, notation }: Awaited<ReturnType<typeof lookThrough>>,
+  ): Pick<ImportPreview, "table" | "doubts"> => ({
     table: {
-      known: table.known,
-      decimal: [...new Set([...named.values].flatMap((name) => decimal.get(name) ?? []))],
-      dates: [...new Set([...named.needed].flatMap((name) => dates.get(name) ?? []))],
-      evidence: { ...table.evidence, ...found.evidence },
+      known,
+      decimal: [...new Set([...named.values].flatMap((name) => notation.decimal.get(name) ?? []))],
+      dates: [...new Set([...named.needed].flatMap((name) => notation.dates.get(name) ?? []))],
+      evidence: { ...evidence, ...found.evidence },
     },
     doubts: found.doubts.filter(({ option, column = "" }) =>
       (option === "decimal" ? named.values : named.needed).has(column),
     ),
-    leftOut: table.leftOut,
   });
+  const columns = createColumnCheck(named, source.format);
+  const seeAll = async (): Promise<void> => {
+    refuseMeasures();
+    for await (const row of readRows(source, { onAsides: refuseMeasures })) {
+      columns.see(row);
+      see(row);
+    }
+    columns.end();
+  };
+  if (source.format === "json") {
+    const text = await readable(source, () => openJson(source));
+    if (text.doubts.length > 0) return result({ doubts: text.doubts, leftOut: [] });
+    const seen = await readable(source, () => lookThroughJson(source, text, mapping.decimal));
+    await seeAll();
+    const known = { format: "json", encoding: text.encoding } as const;
+    return result({ ...understood(known, { encoding: text.evidence }, seen), leftOut: [] });
+  }
+  if (source.format !== "csv") {
+    await seeAll();
+    return result({ doubts: [], leftOut: [] });
+  }
+  const table = await readable(source, () => openFile(source));
+  if (table.doubts.length > 0) return result({ doubts: table.doubts, leftOut: [] });
+  columns.see({ columns: table.names.filter((name) => name !== "") });
+  refuseMeasures(table.titles);
+  const seen = await readable(source, async () => {
+    const looked = await lookThrough(table, { ...source, decimal: mapping.decimal ?? source.decimal });
+    for await (const page of table.rows()) for (const row of page) see(rowOfTable(row, table, looked.notation));
+    return looked;
+  });
+  return result({ ...understood(table.known, table.evidence, seen), leftOut: table.leftOut });
 }
 
 /** Columns of values, each with what its numbers become. */

@@ -9,6 +9,7 @@ import type { State } from "../state.ts";
 import type { StoredSubject, Subjects } from "../subjects.ts";
 import { columnsOf, createColumnCheck } from "./columns.ts";
 import { alike, createKnownPeople } from "./known-people.ts";
+import type { Lull } from "./lull.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { refuseOtherMeasures } from "./measures.ts";
@@ -90,6 +91,8 @@ type Import = ImportSettings & {
   readonly records: Records;
   readonly source: ImportSource;
   readonly mapping: ImportMapping;
+  /** Of the agent that holds the state, if one does. */
+  readonly lull?: Lull | undefined;
 };
 
 /** References as they are stored. */
@@ -97,7 +100,7 @@ const referencesIn = (typed: readonly string[] = []): ReadonlySet<string> =>
   new Set(typed.map((reference) => reference.trim().normalize("NFC")));
 
 type Staged = MappedRow & {
-  /** Leaves of the records, where the subject had enrolled. */
+  /** Leaves of the records, where the subject had enrolled and the record is a new one. */
   readonly leaves: readonly (bigint | undefined)[];
   /** Key and papers for which they were computed. */
   readonly subjectId: bigint | undefined;
@@ -112,6 +115,12 @@ const STAGE_ROWS = 50;
 const STAGE_CHUNKS = 40;
 /** Memory for pages of the database, KiB: people are found by random marks, so each one lies elsewhere. */
 const CACHE_KIB = 24_576;
+/** Records that are stored and published in a few seconds: an open question can wait that long. */
+const FEW_RECORDS = 2_000;
+/** People who are looked through in such a time, as they are when somebody is new. */
+const FEW_PEOPLE = 100_000;
+/** Stands in for leaves in a trial, which is undone before anybody could read one. */
+const ANY_LEAF = 1n;
 
 /**
  * Imports records, all or nothing: rows are read and checked one after the other into a staging table, encrypted, and taken
@@ -122,7 +131,7 @@ const CACHE_KIB = 24_576;
  * @throws ImportError `IMPORT_REFUSED`; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`.
  */
 export async function runImport(input: Import, signal: AbortSignal): Promise<ImportReport> {
-  const { state, dataset, subjects, mapping } = input;
+  const { state, dataset, subjects, mapping, lull } = input;
   const source = withHabits(input.source, mapping);
   const { db, vault } = state;
   const insert = db.prepare("INSERT INTO staged (line, body) VALUES (?, ?)");
@@ -134,7 +143,9 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   let total = 0;
   let rows = 0;
   let chunks = 0;
-  const hasKeys = subjects.counts().enrolled > 0;
+  let size = 0;
+  let isAnybodyNew = false;
+  const people = subjects.counts();
   const { cache_size: cacheSize } = db.prepare("PRAGMA cache_size").get() as { cache_size: number };
   const unwanted = referencesIn(input.leaveOut);
   const leftOut: LeftOut[] = [];
@@ -185,13 +196,11 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
         continue;
       }
       noted.see(row, mapped);
-      const keys = hasKeys ? subjects.byReference(mapped.reference)?.keys : undefined;
-      chunk.push({
-        ...mapped,
-        leaves: mapped.records.map((body) => leafOfBody(dataset.definition, body, keys)),
-        subjectId: keys?.subjectId,
-        nk: keys?.nk,
-      });
+      const subject = people.enrolled > 0 ? subjects.byReference(mapped.reference) : undefined;
+      const { subjectId, nk } = subject?.keys ?? {};
+      chunk.push({ ...mapped, leaves: leavesOf(input, subject, mapped.records), subjectId, nk });
+      size += Math.max(1, mapped.records.length);
+      isAnybodyNew ||= subject === undefined;
       if (chunk.length >= STAGE_ROWS) await flush();
     }
     await flush();
@@ -203,12 +212,31 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       problems.unshift(otherUnit);
     }
     if (total > 0) throw new ImportError(problems, total);
-    const report = input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));
+    const finish = (): ImportReport =>
+      input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));
+    const isLong = size > FEW_RECORDS || (isAnybodyNew && people.subjects > FEW_PEOPLE);
+    const report = isLong && lull !== undefined ? await lull.during(finish, signal) : finish();
     const notes = [...noted.end(), ...(report.notes ?? [])];
     return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
     db.exec(`DELETE FROM staged; PRAGMA cache_size = ${cacheSize}`);
   }
+}
+
+/** A leaf costs several times as much as all else of a row, so there's none for a record that's stored already. */
+function leavesOf(
+  { dataset, records, isTrial }: Import,
+  subject: StoredSubject | undefined,
+  bodies: readonly RecordBody[],
+): Staged["leaves"] {
+  if (subject?.keys === undefined) return [];
+  if (isTrial === true) return bodies.map(() => ANY_LEAF);
+  const stored = records.of(subject.id, dataset.id);
+  return bodies.map((body) =>
+    stored.some((record) => overlaps(record, body) && isSame(record.body, body))
+      ? undefined
+      : leafOfBody(dataset.definition, body, subject.keys),
+  );
 }
 
 function onTrial(input: Import, rows: number): ImportReport {

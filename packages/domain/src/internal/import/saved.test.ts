@@ -1,15 +1,16 @@
 /** Clean files, written again as people, Windows and spreadsheets save them: the same people, or a message that names the cause. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { strToU8, zipSync } from "fflate";
 import { payroll } from "../../testing/world.ts";
-import { createRowMapper } from "./mapper.ts";
+import { createRowMapper, type MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { type ImportSource, readRows } from "./rows.ts";
+import { withHabits } from "./table.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-saved-"));
 after(() => rmSync(dir, { recursive: true, force: true }));
@@ -31,13 +32,13 @@ const people: readonly (readonly string[])[] = [
 ];
 
 /** What an import would store, or the message with which it's refused. */
-async function take(bytes: string | Uint8Array, format: "csv" | "json" = "csv"): Promise<unknown> {
+async function take(bytes: string | Uint8Array, format: "csv" | "json" = "csv", by = mapping): Promise<unknown> {
   const path = join(dir, "records");
   writeFileSync(path, bytes);
-  const map = createRowMapper(mapping, payroll);
+  const map = createRowMapper(by, payroll);
   const found: unknown[] = [];
   try {
-    for await (const row of readRows({ format, path } as ImportSource)) {
+    for await (const row of readRows(withHabits({ format, path } as ImportSource, by))) {
       const mapped = map(row);
       if ("problems" in mapped) return mapped.problems.map(({ message }) => message).join(" ");
       found.push({ ...mapped, line: 0 });
@@ -116,6 +117,7 @@ const spellings: Readonly<Record<string, string>> = {
   "with empty rows": csv({}, ["", ""], [",,,,,", ""]),
   "with empty columns": csv().replaceAll("\n", ",,\n"),
   "with what Excel says of its delimiter": csv(german, ["sep=;"]),
+  "with capitals in its names": csv().replace(header.join(), header.join().toUpperCase()),
   "with the names once more": csv({}, [], [header.join()]),
 };
 
@@ -166,6 +168,62 @@ describe("a file of records", async () => {
       assert.deepEqual(await take(encode(JSON.stringify(objects, null, 2)), "json"), clean);
       assert.deepEqual(await take(encode(lines.replaceAll("\n", "\r\n")), "json"), clean);
     }
+  });
+
+  it("is the same in JSON with other capitals, numbers and dates", async () => {
+    for (const spelling of [german, american]) {
+      const spelled = spell(spelling).map((cells) =>
+        Object.fromEntries(header.map((name, n) => [name.toUpperCase(), cells[n]])),
+      );
+      assert.deepEqual(await take(JSON.stringify({ data: spelled }), "json"), clean);
+      assert.deepEqual(await take(spelled.map((object) => JSON.stringify(object)).join("\n\n"), "json"), clean);
+    }
+  });
+
+  it("is the same in workbooks that other programs wrote: with formulas, a title, days counted from 1904", async () => {
+    const saved = (name: string): Uint8Array =>
+      readFileSync(new URL(`../../testing/workbooks/${name}`, import.meta.url));
+    assert.deepEqual(await take(saved("openpyxl.xlsx")), clean);
+    assert.deepEqual(await take(saved("xlsxwriter-1904.xlsx")), clean);
+    const found = (await take(saved("payroll.xlsx"), "csv", {
+      ...mapping,
+      subject: column("employee"),
+    })) as MappedRow[];
+    assert.deepEqual(
+      found.map(({ reference, papers, records }) => [
+        reference,
+        papers?.name,
+        papers?.birthDate,
+        records[0]?.values[0],
+      ]),
+      [
+        ["E-1", "Ada Sample", "1990-05-17", 104_500_50n],
+        ["E-2", "Jürgen Müller", "1975-02-03", 58_200_00n],
+        ["E-3", "Renée O'Hara", "1988-11-30", 73_500_25n],
+        ["E-4", "Weiß, Söhnke", "1969-07-09", 41_250_00n],
+        ["E-5", "Mehmet Yılmaz", "1992-12-01", 88_000_00n],
+      ],
+    );
+  });
+
+  it("is the same from a German and an American mainframe, with either line end", async () => {
+    const letters = ' ",-.0123456789BCEJLMPSTWXabcdefgiklmnoprstßäöü\n';
+    const common = "407f6b604bf0f1f2f3f4f5f6f7f8f9c2c3c5d1d3d4d7e2e3e6e7818283848586878992939495969799a2a3";
+    // Code pages 273 and 37 differ in the last four letters.
+    for (const rest of ["a1c06ad015", "a1c06ad025", "5943ccdc15", "5943ccdc25"]) {
+      const page = Buffer.from(common + rest, "hex");
+      assert.deepEqual(
+        await take(Uint8Array.from([...csv()], (letter) => page[letters.indexOf(letter)] ?? 0)),
+        clean,
+        rest,
+      );
+    }
+  });
+
+  it("has names of 256 characters at most", async () => {
+    const named = (length: number): Promise<unknown> => take(csv().replace("Jörg Bäcker", "Jörg ".padEnd(length, "b")));
+    assert.equal(((await named(256)) as MappedRow[])[0]?.papers?.name.length, 256);
+    assert.match(String(await named(257)), /256/);
   });
 
   it("that can mean two things is refused, and names the option", async () => {
