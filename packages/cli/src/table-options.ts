@@ -15,7 +15,7 @@ export function withTableOptions(command: Command): Command {
     .option("--encoding <name>", "text encoding, such as windows-1252, macintosh or cp850")
     .option("--delimiter <character>", "character between the columns of a CSV file")
     .option("--sheet <name>", "sheet to read from a workbook")
-    .option("--header <line>", "line with the names of the columns; 0 if there are none: they're Column 1, Column 2 …");
+    .option("--header <line>", "line with the column names, or 0 for none (they're then Column 1, Column 2 …)");
 }
 
 /** What was typed, as the reader of tables takes it. */

@@ -1,9 +1,10 @@
-// `quorate domain import` as a script calls it, in this process and without a chain.
+// `quorate domain import` and `mapping`, from a script and on a terminal, in this process and without a chain.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { PassThrough } from "node:stream";
+import { type TestContext, test } from "node:test";
 import { initDomain } from "@quorate/domain";
 import { keyAccountFrom } from "@quorate/service";
 import { testAddress, testHash } from "@quorate/testkit";
@@ -11,8 +12,10 @@ import type { Context } from "../context.ts";
 import { domainData, writeDomainSettings } from "../domain-files.ts";
 import { createOutput } from "../output.ts";
 import { importRecords } from "./domain-import.ts";
+import { writeMapping } from "./domain-mapping.ts";
 
-test("a dry run shows what was understood and stores nothing; what was said once is kept for next month", async (t) => {
+/** A data provider without records, and what its commands print. */
+async function office(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-import-"));
   t.after(() => rmSync(home, { recursive: true }));
   const account = keyAccountFrom(testHash(1));
@@ -21,31 +24,121 @@ test("a dry run shows what was understood and stores nothing; what was said once
   const definition = { version: 1, name: "payroll", history: false, attributes, scorecards: [] };
   writeDomainSettings(home, { version: 1, provider, agentKey: "agent", name: "Works", offers: [] });
   await initDomain({ dataDir: domainData(home), account, chainId: 1, market: testAddress(2), provider, definition });
-  const [file, mapping] = [join(home, "pay.csv"), join(home, "columns.jsonc")];
+  const printed = { shown: "", logged: "" };
+  const output = createOutput({
+    json: false,
+    stdout: { write: (text: unknown) => (printed.shown += text) },
+    stderr: { write: (text: unknown) => (printed.logged += text) },
+  });
+  const context = { home, output, signal: t.signal, account: async () => account } as unknown as Context;
+  const file = join(home, "export");
+  const take = async (options: object = {}): Promise<string> => {
+    printed.shown = "";
+    await importRecords(context, file, options);
+    return printed.shown;
+  };
+  return { home, file, context, printed, take };
+}
+
+/** Somebody at a terminal, who types the next of these lines at each prompt. */
+function typing(t: TestContext): string[] {
+  const lines: string[] = [];
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  t.mock.getter(process, "stdin", () => stdin);
+  t.mock.method(process.stderr, "write", (text: unknown) => {
+    if (/(Number:|\[y\/N\]) $/.test(String(text)))
+      setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
+    return true;
+  });
+  return lines;
+}
+
+test("a dry run shows what was understood and stores nothing; what was said once is kept for next month", async (t) => {
+  const { home, file, printed, take } = await office(t);
+  const mapping = join(home, "columns.jsonc");
   const record =
     '"attribute": "income", "value": { "column": "income" }, "validFrom": { "column": "from" }, "validUntil": "2099-12-31", "budget": 5';
   const written = `// {ours}\n{\n  "version": 1,\n  "subject": { "column": "id" },\n  "records": [{ ${record} }],\n}\n`;
   writeFileSync(mapping, written);
-  let [shown, logged] = ["", ""];
-  const stdout = { write: (text: unknown) => (shown += text) };
-  const output = createOutput({ json: false, stdout, stderr: { write: (text: unknown) => (logged += text) } });
-  const context = { home, output, signal: t.signal, account: async () => account } as unknown as Context;
-  const take = async (options: object): Promise<string> => {
-    shown = "";
-    await importRecords(context, file, { mapping, yes: true, ...options });
-    return shown;
-  };
 
   writeFileSync(file, "id;income;from\nE1;58.200;03/04/2026\nE2;41.250;03/04/2026\nSumme;99.450;\n");
-  await assert.rejects(take({ dryRun: true }), { code: "IMPORT_REFUSED" });
-  assert.match(shown, /--decimal \.: 58\.20*; --decimal '?,'?: 58200/);
-  const said = { decimal: ",", dates: "dmy" };
+  await assert.rejects(take({ mapping, dryRun: true }), { code: "IMPORT_REFUSED" });
+  assert.match(printed.shown, /--decimal \.: 58\.20*; --decimal '?,'?: 58200/);
+  const said = { mapping, yes: true, decimal: ",", dates: "dmy" };
   await take({ ...said, dryRun: true });
-  assert.match(shown, /Line 4 is left out: it's a total\nid: E1 · from: 2026-04-03 · income: 58200\n/);
-  assert.match(shown, /2 values from 41250 to 58200, 99450 in all/);
+  assert.match(printed.shown, /Line 4 is left out: it's a total\nid: E1 · from: 2026-04-03 · income: 58200\n/);
+  assert.match(printed.shown, /2 values from 41250 to 58200, 99450 in all/);
   assert.equal(readFileSync(mapping, "utf8"), written);
   assert.match(await take(said), /2 added/);
   assert.match(readFileSync(mapping, "utf8"), /^\/\/ \{ours\}\n/);
-  assert.match(await take({ correct: true }), /2 unchanged/);
-  assert.doesNotMatch(logged, /58.?200|41.?250/);
+  await assert.rejects(take({ mapping, yes: true }), /Repeat with --correct/);
+  assert.match(await take({ mapping, yes: true, correct: true }), /2 unchanged/);
+  assert.doesNotMatch(printed.logged, /58.?200|41.?250/);
 });
+
+test("without a mapping one is proposed and saved once it's confirmed; next month takes one step", async (t) => {
+  const { file, printed, take } = await office(t);
+  t.mock.getter(process, "stdin", () => new PassThrough());
+  const datev = (pay: string): Buffer =>
+    Buffer.from(
+      "Lohnjournal;;;;;;\nAbrechnungsmonat: März 2026;;;;;;\n;;;;;;\nPersonalnummer;Name;Geburtsdatum;Ausweisnummer;Gesamtbrutto;gültig ab;gültig bis\n" +
+        `00017;Müller, Jürgen;03.02.1975;L01X00T47;${pay};01.01.2026;31.12.2026\n00018;Weiß, Söhnke;09.07.1969;C01234567;41.250,75;01.01.2026;31.12.2026\nSumme;;;;99.450,75;;\n`,
+      "latin1",
+    );
+  writeFileSync(file, datev("58.200,00"));
+  await assert.rejects(take(), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
+  await assert.rejects(take({ times: "1" }), { code: "USAGE_CONFIRM" });
+  assert.match(
+    printed.logged,
+    /preset: datev.*Reference: "Personalnummer".*income: "Gesamtbrutto" times 1, valid from "gültig ab"/s,
+  );
+  assert.match(
+    await take({ times: "1", dryRun: true }),
+    /00017 · Name: Müller, Jürgen · Geburtsdatum: 1975-02-03 .*: 58200(\.00)?\n/,
+  );
+  await assert.rejects(take(), /--times 1 /);
+  assert.match(await take({ times: "1", yes: true }), /2 added/);
+  writeFileSync(file, datev("60.000,00"));
+  assert.match(await take(), /1 added, 1 unchanged\. Earlier records replaced: 1/);
+  writeFileSync(file, "id,income\n00017,5\n");
+  await assert.rejects(take(), /no column "Personalnummer"\. Did you mean "id"/);
+});
+
+test("domain mapping writes what domain import takes, for an American payroll too", async (t) => {
+  const { home, file, context, printed, take } = await office(t);
+  const rows = [
+    "Employee ID,Employee Name,DOB,Passport No.,Annual Gross,Effective From,Effective To",
+    '1001,"Sample, Ada",05/17/1990,X123456,"104,500.50",01/01/2026,12/31/2026',
+    '1002,"Ray, Lou",03/04/1985,X99,"1,234.56",01/01/2026,12/31/2026',
+  ].join("\n");
+  writeFileSync(file, rows);
+  await assert.rejects(writeMapping(context, file, { attribute: "income", preset: "sage" }), /sage isn't valid/);
+  await writeMapping(context, file, { attribute: "income" });
+  assert.match(printed.logged, /preset: adp/);
+  const options = { mapping: join(home, "columns.jsonc"), dryRun: true };
+  writeFileSync(options.mapping, printed.shown);
+  assert.match(await take(options), /Ray, Lou · DOB: 1985-03-04 .*from 1234\.56 to 104500\.5.*2 added/s);
+  await assert.rejects(take({ ...options, times: "12" }), /--times is for a new mapping/);
+  // Dollars aren't the dataset's euros, and brackets mean a debt.
+  writeFileSync(file, rows.replace("104,", "$104,").replace("1,234.56", "(1,234.56)"));
+  await assert.rejects(take(options), /line 2: VALUE_INVALID: .*\n.*line 3: VALUE_INVALID: .*negative/);
+});
+
+for (const [format, text] of Object.entries({
+  CSV: "id;name;born;passport;income\nE1;M\x9fller;03/04/1990;X1;58.200\n",
+  JSON: '[{"id":"E1","name":"M\x9fller","born":"03/04/1990","passport":"X1","income":"58.200"}]',
+}))
+  test(`a terminal is asked what a ${format} file leaves open, and only once`, async (t) => {
+    const { file, printed, take } = await office(t);
+    const lines = typing(t);
+    writeFileSync(file, Buffer.from(text, "latin1"));
+    lines.push("9", "2", "1", "2", "n");
+    await assert.rejects(take(), { code: "USAGE_CONFIRM" });
+    assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(macintosh\)/);
+    assert.match(printed.logged, /Encoding: macintosh .*name: Müller · born: 1990-04-03 .* income: 58200\n/s);
+    lines.push("2", "1", "2", "y");
+    assert.match(await take(), /1 added/);
+    lines.push("y");
+    assert.match(await take(), /1 unchanged/);
+    assert.deepEqual(lines, []);
+  });

@@ -1,77 +1,55 @@
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { FatalError, readNumber } from "@quorate/core";
-import type { ImportMapping, ImportPreview, ImportReport, ImportSource } from "@quorate/domain";
+import { FatalError } from "@quorate/core";
+import type { ImportMapping, ImportPreview, ImportReport, StateSummary } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { accessOf, loadDomain } from "../domain-access.ts";
-import { given } from "../given.ts";
+import { domainFolder } from "../domain-files.ts";
 import { confirm } from "../job/panel.ts";
 import { readTextFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { answersTo, readingOf, withTableOptions } from "../table-options.ts";
-import { parseDay } from "../units.ts";
+import { type Decided, decidedOf, type SourceOptions, sourceOf, withSourceOptions } from "../records-source.ts";
+import { answersTo } from "../table-options.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
+import { PROPOSAL_OPTIONS, type ProposalOptions, propose, SOON_MS, withProposalOptions } from "./domain-mapping.ts";
 
-type ImportOptions = {
-  readonly mapping: string;
-  readonly format?: string;
-  readonly query?: string;
-  readonly encoding?: string;
-  readonly delimiter?: string;
-  readonly sheet?: string;
-  readonly header?: string;
-  readonly list?: string;
-  readonly decimal?: string;
-  readonly dates?: string;
-  readonly dataset?: string;
-  readonly correct?: boolean;
-  readonly addUp?: boolean;
-  readonly newPapers?: readonly string[];
-  readonly new?: boolean | readonly string[];
-  readonly leaveOut?: readonly string[];
-  readonly dryRun?: boolean;
-  readonly yes?: boolean;
-};
+type ImportOptions = SourceOptions &
+  ProposalOptions & {
+    readonly mapping?: string;
+    readonly dataset?: string;
+    readonly correct?: boolean;
+    readonly addUp?: boolean;
+    readonly newPapers?: readonly string[];
+    readonly new?: boolean | readonly string[];
+    readonly leaveOut?: readonly string[];
+    readonly dryRun?: boolean;
+    readonly yes?: boolean;
+  };
 
-/** What a file may leave open, and a mapping keeps once it was said. */
-type Decided = { [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates"]?: string } & {
-  header?: number;
-};
-
-/** Records that end within this time are hardly meant to. */
-const SOON_MS = 60 * 86_400_000;
 /** Rows between two signs of progress. */
 const PROGRESS_ROWS = 10_000;
 
-const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
-
-/** What a file leaves open. */
-function withSourceOptions(command: Command): Command {
-  return withTableOptions(command).option(
-    "--list <path>",
-    "list to read from a JSON file that has several, such as data.employees",
-  );
-}
-
 /** `quorate domain import` */
 export function importCommand(command: Command): void {
-  withSourceOptions(command.command("import <source>"))
-    .description("import records, all or nothing; on a terminal you see first what was understood")
-    .requiredOption("--mapping <file>", "which columns become which records")
-    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
-    .option("--query <sql>", "SELECT of sqlite and postgres")
-    .option("--decimal <mark>", "what marks decimals: . or ,")
-    .option("--dates <order>", "what comes first in dates: dmy the day, mdy the month")
+  const take = command
+    .command("import <source>")
+    .description("import records, all or nothing, after showing how it read them")
+    .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
+    .option("--attribute <name>", "propose a new mapping for this attribute");
+  withSourceOptions(withProposalOptions(take))
+    .option("--decimal <mark>", "decimal mark: . or ,")
+    .option("--dates <order>", "date order: dmy for day first, mdy for month first")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
-    .option("--correct", "end earlier records where new ones overlap, and replace ID details that changed")
+    .option("--correct", "replace records and ID details that changed (always on without --mapping)")
     .option(
       "--new-papers <reference...>",
       "with --correct: they're the same people, though most of their ID details changed",
     )
-    .option("--new [reference...]", "they're new people, though they look like people you have; alone, it's for all")
+    .option("--new [reference...]", "they're new people, though they look like people you have (alone: all of them)")
     .option("--leave-out <reference...>", "store the others, and leave these people as they are")
     .option("--add-up", "add up rows of one person about the same time, as for two contracts")
     .option("--dry-run", "show what would be stored, and store nothing")
@@ -79,94 +57,61 @@ export function importCommand(command: Command): void {
     .action(action(importRecords));
 }
 
-/** `quorate domain mapping` */
-export function mappingCommand(command: Command): void {
-  withSourceOptions(command.command("mapping <source>"))
-    .description(
-      "write a mapping for an export of DATEV, SAP, ADP, Workday or a spreadsheet; look it over before you import",
-    )
-    .requiredOption("--attribute <name>", "attribute the records are about")
-    .option("--preset <name>", "datev, sap, adp, workday or spreadsheet (default: detected)")
-    .option("--from <date>", "first day of records if no column says it (default: 1 January)")
-    .option(
-      "--until <date>",
-      "last day of records if no column says it (default: the next 31 December at least 60 days away)",
-    )
-    .option(
-      "--times <number>",
-      "how often each number counts: 12 for a month's pay that becomes a year's, 1000 for thousands",
-    )
-    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
-    .option("--query <sql>", "SELECT of sqlite and postgres")
-    .addHelpText(
-      "after",
-      "\nReports of ADP and Workday have the columns that you chose. Take the person's number, legal name, birth date, passport number and annual pay. If it finds others than you mean, change their names in the mapping.",
-    )
-    .action(action(writeMapping));
-}
-
-async function writeMapping(
-  { output }: Context,
-  path: string,
-  options: ImportOptions & {
-    readonly attribute: string;
-    readonly preset?: string;
-    readonly from?: string;
-    readonly until?: string;
-    readonly times?: string;
-  },
-): Promise<void> {
-  const { presets, proposeMapping, readColumns } = await loadDomain();
-  if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
-    throw new FatalError("USAGE_FORMAT", `--preset ${options.preset} is none of ${Object.keys(presets).join(", ")}.`);
-  const year = new Date().getFullYear();
-  const lastYear = new Date(Date.now() + SOON_MS).getFullYear();
-  const { preset, mapping: proposed } = proposeMapping(await readColumns(sourceOf(path, options)), {
-    attribute: options.attribute,
-    preset: options.preset as keyof typeof presets | undefined,
-    times: options.times === undefined ? undefined : timesOf(options.times),
-    validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
-    validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
-  });
-  const mapping = { ...decidedOf(options), ...proposed };
-  output.step(`recognized the column names (preset: ${preset})`);
-  output.result(mapping, [JSON.stringify(mapping, null, 2)]);
-}
-
-function timesOf(typed: string): number {
-  const { value, problem } = readNumber(typed);
-  if (problem !== undefined || Number(value) <= 0)
-    throw new FatalError("USAGE_FORMAT", `--times ${typed} ${problem ?? "isn't above 0."}`);
-  return Number(value);
-}
-
 /** Shows what a source holds, and stores its records. */
 export async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
   const { output, signal } = context;
   // Text: a mapping may have comments.
-  const text = readTextFile(options.mapping, "mapping");
-  const source = sourceOf(path, options);
+  const own = options.mapping === undefined ? undefined : readTextFile(options.mapping, "mapping");
+  const proposal = PROPOSAL_OPTIONS.find((name) => options[name] !== undefined);
+  if (own !== undefined && proposal !== undefined)
+    throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
+  let source = sourceOf(path, options);
   const domain = await loadDomain();
   const access = await accessOf(context);
-  const written = domain.parseImportMapping(text);
+  const { datasets, questions } = await domain.domainStatus(access);
+  const dataset = datasetOf(datasets, options.dataset);
+  const { definition } = dataset;
   const answers = decidedOf(options);
-  let mapping = { ...written, ...answers } as ImportMapping;
-  for (const end of new Set(mapping.records.map(({ validUntil }) => validUntil)))
+  const isAsking = process.stdin.isTTY === true && !output.json && options.yes !== true && options.dryRun !== true;
+  /** Asks until the file leaves nothing open. */
+  const settle = async <T extends Pick<ImportPreview, "doubts">>(look: () => Promise<T>): Promise<T> => {
+    for (;;) {
+      const seen = await look();
+      if (!isAsking || seen.doubts.length === 0) return seen;
+      Object.assign(answers, await askAbout(context, seen));
+      source = { ...source, ...answers } as typeof source;
+    }
+  };
+
+  const file = options.mapping ?? join(domainFolder(context.home), `mapping-${dataset.dataset.slice(2, 10)}.jsonc`);
+  const isProposed = own === undefined && (proposal !== undefined || !existsSync(file));
+  let text: string;
+  if (isProposed) {
+    const attribute = options.attribute ?? onlyAttributeOf(definition);
+    if (isAsking) await settle(async () => ({ doubts: await domain.readDoubts(source) }));
+    const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
+    const proposed = await propose(context, path, { ...options, ...said, attribute });
+    for (const line of describeMapping(proposed)) output.step(line);
+    if (!isAsking && options.yes !== true && options.dryRun !== true)
+      throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
+    text = `${JSON.stringify(proposed, null, 2)}\n`;
+  } else {
+    if (own === undefined) output.step(`using your saved mapping, ${file}`);
+    text = own ?? readTextFile(file, "mapping");
+  }
+  const written = domain.parseImportMapping(text);
+  const mapping = (): ImportMapping => ({ ...written, ...answers }) as ImportMapping;
+  for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
     if (typeof end === "string" && Date.parse(end) < Date.now() + SOON_MS)
       output.warn(
-        `These records are valid until ${end}. For questions about later days, change "validUntil" in ${options.mapping}.`,
+        `These records are valid until ${end}. For questions about later days, change "validUntil" in ${file}.`,
       );
-  const isAsking = process.stdin.isTTY === true && !output.json && options.yes !== true && options.dryRun !== true;
+  if (questions.quoted + questions.asked + questions.proven > 0)
+    output.step("Questions are open. If your server is running, a large import waits until they're over.");
+
   if (isAsking || options.dryRun === true) {
     output.progress("looking through the records");
-    const definition = await definitionFor(domain, access, options.dataset);
-    let preview = await domain.previewRecords({ source, mapping, definition }, signal);
-    while (isAsking && preview.doubts.length > 0) {
-      Object.assign(answers, await askAbout(context, preview));
-      mapping = { ...mapping, ...answers } as ImportMapping;
-      const decided = { ...source, ...answers } as ImportSource;
-      preview = await domain.previewRecords({ source: decided, mapping, definition }, signal);
-    }
+    const preview = await settle(() => domain.previewRecords({ source, mapping: mapping(), definition }, signal));
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Standard error goes into logs, so what was understood goes where it would have gone.
@@ -200,35 +145,62 @@ export async function importRecords(context: Context, path: string, options: Imp
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
   const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof Decided] !== value);
-  if (learned.length > 0) keepAnswers(context, options.mapping, text, Object.fromEntries(learned));
+  if (isProposed || learned.length > 0) keep(context, file, text, Object.fromEntries(learned));
   output.result(report, [
     countsOf(report),
     ...peopleIn(report),
     ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
-    "Next: quorate domain register REFERENCE for subjects that may consent; quorate domain start publishes.",
+    "Next: give each person a code with quorate domain register REFERENCE. Then publish with quorate domain start.",
   ]);
 
   function order(): Parameters<typeof domain.importRecords>[0] {
-    const mode = options.correct === true ? "correct" : "add";
+    // A saved mapping is for the same export, month after month.
+    const mode = options.correct === true || own === undefined ? "correct" : "add";
     const { dataset, addUp, newPapers, new: isNew, leaveOut } = options;
-    return { ...access, dataset, source, mapping, mode, addUp, newPapers, isNew, leaveOut };
+    return { ...access, dataset, source, mapping: mapping(), mode, addUp, newPapers, isNew, leaveOut };
   }
 }
 
-/** What the numbers of a data set mean. Whoever has several and names none is told by the import. */
-async function definitionFor(
-  { domainStatus }: Awaited<ReturnType<typeof loadDomain>>,
-  access: Awaited<ReturnType<typeof accessOf>>,
-  named: string | undefined,
-): Promise<ImportPreviewInput["definition"]> {
-  const { datasets } = await domainStatus(access);
+type Dataset = StateSummary["datasets"][number];
+
+function datasetOf(datasets: readonly Dataset[], named: string | undefined): Dataset {
   const [found, ...others] = datasets.filter(
-    ({ dataset, name }) => named === undefined || [dataset, name].includes(named),
+    ({ dataset, name }) => named === undefined || named === name || named.toLowerCase() === dataset,
   );
-  return others.length === 0 ? found?.definition : undefined;
+  if (found !== undefined && others.length === 0) return found;
+  const known = datasets.map(({ dataset, name }) => `${name} (${dataset})`).join(", ");
+  throw new FatalError("DATASET_UNKNOWN", `Choose one of your datasets with --dataset: ${known}.`);
 }
 
-type ImportPreviewInput = Parameters<Awaited<ReturnType<typeof loadDomain>>["previewRecords"]>[0];
+function onlyAttributeOf({ attributes }: Dataset["definition"]): string {
+  const [name, ...others] = new Set(attributes.map((attribute) => attribute.name));
+  if (name !== undefined && others.length === 0) return name;
+  throw new FatalError(
+    "USAGE_FORMAT",
+    name === undefined
+      ? "Scorecards need a mapping you write yourself. Name it with --mapping."
+      : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. To import several at once, use --mapping.`,
+    { docsPath: "guides/domain.md#mappings" },
+  );
+}
+
+/** Which columns a proposal takes. */
+function describeMapping({ subject, papers, records }: ImportMapping): readonly string[] {
+  const from = (where: string | { column: string } | { columns: readonly string[] }): string =>
+    typeof where === "string" ? where : `"${"column" in where ? where.column : where.columns.join('" and "')}"`;
+  return [
+    `Reference: ${from(subject)}`,
+    papers === undefined
+      ? "ID details: none, because a name, birth date or document number is missing"
+      : `ID details: ${from(papers.name)}, ${from(papers.birthDate)}, ${from(papers.documentNumber)}`,
+    ...records.flatMap((record) => {
+      if (!("attribute" in record)) return [];
+      const { attribute, value, validFrom, validUntil, budget } = record;
+      const times = value.times === undefined ? "" : ` times ${value.times}`;
+      return `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, for up to ${budget} answers`;
+    }),
+  ];
+}
 
 /** What an import changes about people, and whom the office should look at. */
 function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: ImportReport): readonly string[] {
@@ -238,7 +210,7 @@ function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: Im
     ...(toEnrol.length === 0
       ? []
       : [
-          `Most of their ID details changed, so they enrol again, each with a code from quorate domain register: ${toEnrol.join(", ")}`,
+          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate domain register: ${toEnrol.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...notes,
@@ -255,48 +227,6 @@ function countsOf(report: {
   return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
 }
 
-function decidedOf({ list, decimal, dates, ...table }: ImportOptions): Decided {
-  const refuse = (option: string, words: string): never => {
-    throw new FatalError("USAGE_FORMAT", `${option} ${words}`);
-  };
-  if (decimal !== undefined && !/^[.,]$/.test(decimal)) refuse("--decimal", "is . or ,");
-  if (dates !== undefined && !/^(dmy|mdy)$/.test(dates)) refuse("--dates", "is dmy if the day comes first, or mdy");
-  return { ...readingOf(table), ...given({ list, decimal, dates }) };
-}
-
-/** Where records come from, by its name and its first bytes unless it was said. */
-function sourceOf(path: string, options: ImportOptions): ImportSource {
-  const format = options.format ?? formatOf(path);
-  const { encoding, delimiter, sheet, header, list } = decidedOf(options);
-  if (format === "csv") return { format, path, ...given({ encoding, delimiter, sheet, header }) };
-  if (format === "json") return { format, path, ...given({ encoding, list }) };
-  if (format !== "sqlite" && format !== "postgres") {
-    throw new FatalError("USAGE_FORMAT", `--format ${format} is none of ${FORMATS.join(", ")}. Choose one of these.`);
-  }
-  const { query } = options;
-  if (query === undefined) {
-    throw new FatalError("USAGE_FORMAT", `Records of ${format} are named by --query with a SELECT.`);
-  }
-  return format === "sqlite" ? { format, path, query } : { format, url: path, query };
-}
-
-function formatOf(path: string): (typeof FORMATS)[number] {
-  if (/^postgres(ql)?:\/\//.test(path)) return "postgres";
-  if (/\.(json[lc]?|ndjson)$/i.test(path)) return "json";
-  const start = Buffer.alloc(64);
-  try {
-    const file = openSync(path, "r");
-    readSync(file, start);
-    closeSync(file);
-  } catch {
-    // The reader says what is wrong with it.
-    return "csv";
-  }
-  const text = start.toString("latin1").replace(/\0/g, "");
-  if (text.startsWith("SQLite format 3")) return "sqlite";
-  return /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?\s*[[{]/.test(text) ? "json" : "csv";
-}
-
 /** What was understood, and the first people as they would be stored: for the terminal of whoever imports them. */
 function describe({ table, doubts, leftOut, rows, people, values }: ImportPreview): readonly string[] {
   const lines: string[] = [];
@@ -306,10 +236,10 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
       if (value !== undefined && value !== "") lines.push(`${what}: ${value}${why === undefined ? "" : ` (${why})`}`);
     };
     tell("Encoding", known.encoding, evidence.encoding);
-    tell("Columns are divided by", known.delimiter === "\t" ? "tabs" : known.delimiter, evidence.delimiter);
+    tell("Delimiter", known.delimiter === "\t" ? "tabs" : known.delimiter, evidence.delimiter);
     tell("Sheet", known.sheet, evidence.sheet);
-    tell("Names of the columns", `line ${known.headerLine}`, undefined);
-    tell("Decimals are marked by", decimal.join(" and "), evidence.decimal);
+    tell("Column names", known.headerLine ? `line ${known.headerLine}` : undefined, undefined);
+    tell("Decimal mark", decimal.join(" and "), evidence.decimal);
     tell(
       "Dates begin with",
       dates.map((order) => (order === "dmy" ? "the day" : "the month")).join(" and "),
@@ -330,31 +260,34 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
     const counted = times === undefined || times === 1 ? "" : `, ${times} times each,`;
     if (attribute !== undefined) {
       const { name, unit, description } = attribute;
-      lines.push(`Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}: ${description}`);
+      lines.push(
+        `Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}${description === "" ? "" : `: ${description}`}`,
+      );
     }
     if (count > 0)
       lines.push(
         `${column}: ${count} ${count === 1 ? "value" : "values"} from ${smallest} to ${largest}, ${total} in all`,
       );
-    if (invalid > 0) lines.push(`${column}: ${invalid} cells are no number, or can mean two`);
+    if (invalid > 0)
+      lines.push(`${column}: ${invalid} ${invalid === 1 ? "cell isn't" : "cells aren't"} clearly a number`);
   }
   for (const doubt of doubts) lines.push(`${doubt.question} ${answersTo(doubt)}`);
   return lines;
 }
 
 /** Asks what the file leaves open. */
-async function askAbout({ output, signal }: Context, { doubts }: ImportPreview): Promise<Decided> {
+async function askAbout({ output, signal }: Context, { doubts }: Pick<ImportPreview, "doubts">): Promise<Decided> {
   const answers: Record<string, string> = {};
   for (const { option, question, text, readings } of doubts) {
     if (answers[option] !== undefined) continue;
     if (option === "header")
       throw new FatalError(
         "USAGE_FORMAT",
-        "The first line looks like data. Put the names of the columns above it, or say with --header in which line they are.",
+        "The first line looks like data. Add a line of column names above it, or name that line with --header.",
       );
-    output.step(`${question}${text === undefined ? "" : ` It has ${text}.`}`);
+    output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
     readings.forEach(({ meaning, value }, n) => {
-      output.step(`  ${n + 1}: ${meaning} (${value})`);
+      output.step(`  ${n + 1}: ${meaning} (${value === "\t" ? "tab" : value})`);
     });
     while (answers[option] === undefined) {
       const typed = await askTerminal({ input: process.stdin, output: process.stderr }, "Number: ", signal);
@@ -365,14 +298,15 @@ async function askAbout({ output, signal }: Context, { doubts }: ImportPreview):
   return answers;
 }
 
-/** Writes what was said of a file into its mapping, for next month's. The records are stored, whether that works or not. */
-function keepAnswers({ output }: Context, file: string, text: string, answers: Decided): void {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
+/** Saves a mapping with what was said of its file, for next month's. The records are stored, whether that works or not. */
+function keep({ output }: Context, file: string, text: string, answers: Decided): void {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
   const names = Object.keys(answers).join(", ");
+  const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
   try {
-    writeWhole(file, withMembers(text, answers), SHARED);
-    output.step(`kept in ${file} for next time: ${names}`);
+    writeWhole(file, names === "" ? text : withMembers(text, answers), SHARED);
+    output.step(`saved ${what} for next time: ${file}`);
   } catch {
-    output.warn(`${file} can't be changed, so you'll have to say this again next time: ${names}.`);
+    output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);
   }
 }

@@ -182,7 +182,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
     `Its settings, which apply from its next start: ${files.settings}`,
-    `Next: ${typed.next("domain mapping FILE")} and ${typed.next("domain import FILE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
+    `Next: ${typed.next("domain import FILE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
   ]);
 }
 

@@ -9,7 +9,8 @@ import { type InstallOptions, install, installCommand } from "../install-service
 import { warnUnlessReady } from "../read-health.ts";
 import { type PapersOptions, papersOf, withPapersOptions } from "../statement-options.ts";
 import { parseDay, parseDuration } from "../units.ts";
-import { importCommand, mappingCommand } from "./domain-import.ts";
+import { importCommand } from "./domain-import.ts";
+import { mappingCommand } from "./domain-mapping.ts";
 import { setupCommands } from "./domain-setup.ts";
 
 type RegisterOptions = PapersOptions & {

@@ -1,0 +1,79 @@
+import { closeSync, openSync, readSync } from "node:fs";
+import { FatalError } from "@quorate/core";
+import type { ImportSource } from "@quorate/domain";
+import type { Command } from "commander";
+import { given } from "./given.ts";
+import { readingOf, withTableOptions } from "./table-options.ts";
+
+/** Options that say where records come from, and how they're written. */
+export type SourceOptions = { readonly [O in keyof Decided | "format" | "query"]?: string };
+
+/** What a file may leave open, and a mapping keeps once it was said. */
+export type Decided = { [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates"]?: string } & {
+  header?: number;
+};
+
+const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
+
+/**
+ * Adds the options that say how to read a source.
+ *
+ * @param command - That takes one.
+ */
+export function withSourceOptions(command: Command): Command {
+  return withTableOptions(command)
+    .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
+    .option("--query <sql>", "SELECT that reads the records from SQLite or Postgres")
+    .option("--list <path>", "list to read from a JSON file that has several, such as data.employees");
+}
+
+/**
+ * What options say of a file.
+ *
+ * @param options - Of the command.
+ */
+export function decidedOf({ list, decimal, dates, ...table }: SourceOptions): Decided {
+  if (decimal !== undefined && !/^[.,]$/.test(decimal))
+    throw new FatalError("USAGE_FORMAT", `--decimal ${decimal} isn't valid. Use a point or a comma.`);
+  if (dates !== undefined && !/^(dmy|mdy)$/.test(dates))
+    throw new FatalError("USAGE_FORMAT", `--dates ${dates} isn't valid. Use dmy if the day comes first, or mdy.`);
+  return { ...readingOf(table), ...given({ list, decimal, dates }) };
+}
+
+/**
+ * Where records come from, by its name and its first bytes unless it was said.
+ *
+ * @param path - File or URL.
+ * @param options - Of the command.
+ */
+export function sourceOf(path: string, options: SourceOptions): ImportSource {
+  const format = options.format ?? formatOf(path);
+  const { encoding, delimiter, sheet, header, list } = decidedOf(options);
+  if (format === "csv") return { format, path, ...given({ encoding, delimiter, sheet, header }) };
+  if (format === "json") return { format, path, ...given({ encoding, list }) };
+  if (format !== "sqlite" && format !== "postgres") {
+    throw new FatalError("USAGE_FORMAT", `--format ${format} isn't valid. Use one of ${FORMATS.join(", ")}.`);
+  }
+  const { query } = options;
+  if (query === undefined) {
+    throw new FatalError("USAGE_FORMAT", `Add --query with a SELECT that reads your records from ${format}.`);
+  }
+  return format === "sqlite" ? { format, path, query } : { format, url: path, query };
+}
+
+function formatOf(path: string): (typeof FORMATS)[number] {
+  if (/^postgres(ql)?:\/\//.test(path)) return "postgres";
+  if (/\.(json[lc]?|ndjson)$/i.test(path)) return "json";
+  const start = Buffer.alloc(64);
+  try {
+    const file = openSync(path, "r");
+    readSync(file, start);
+    closeSync(file);
+  } catch {
+    // The reader says what is wrong with it.
+    return "csv";
+  }
+  const text = start.toString("latin1").replace(/\0/g, "");
+  if (text.startsWith("SQLite format 3")) return "sqlite";
+  return /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)?\s*[[{]/.test(text) ? "json" : "csv";
+}
