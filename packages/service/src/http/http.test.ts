@@ -69,6 +69,11 @@ test("a body that is too large is refused when that shows, and not read on", asy
   }
 });
 
+test("an idle connection stays open for longer than the minute that load balancers reuse it", async () => {
+  const { headers } = await fetch(`http://127.0.0.1:${await serve()}/unread`);
+  assert.equal(headers.get("keep-alive"), "timeout=75, max=10000");
+});
+
 test("a body whose sender goes away is the sender's mistake", async () => {
   const socket = connect(await serve(), "127.0.0.1");
   refused.length = 0;

@@ -66,7 +66,8 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
   });
   server.headersTimeout = 10_000;
   server.requestTimeout = 30_000;
-  server.keepAliveTimeout = 20_000;
+  // Load balancers reuse a connection for 60 s. A server that closes it first turns the next request into a 502.
+  server.keepAliveTimeout = 75_000;
   server.maxHeadersCount = 64;
   server.maxRequestsPerSocket = 10_000;
   server.maxConnections = connections;
