@@ -15,7 +15,7 @@ import {
 } from "@quorate/chain";
 import { sqliteStore } from "@quorate/chain/sqlite";
 import { isQuorateError } from "@quorate/core";
-import { emptyLogs, type FaultProxy, startFaultProxy } from "@quorate/testkit";
+import { emptyLogs, type FaultProxy, seededRandom, startFaultProxy } from "@quorate/testkit";
 import { type Address, getAddress, type Hex } from "viem";
 import { type Anvil, deploy, emit, emitterDeployment, startAnvil } from "./anvil.ts";
 
@@ -32,8 +32,10 @@ after(async () => {
   await anvil.stop();
 });
 
+const SEED = 19;
+
 async function proxied(): Promise<FaultProxy> {
-  const proxy = await startFaultProxy({ target: anvil.url });
+  const proxy = await startFaultProxy({ target: anvil.url, random: seededRandom(SEED).next });
   proxies.push(proxy);
   return proxy;
 }
@@ -157,11 +159,14 @@ test("behind a node that omits logs, drops, delays and rate-limits, nothing is l
   const proxy = await proxied();
   const held = consumer();
   const follower = followerOf([proxy.url], held.onBatch);
+  // The order of calls varies, so chance alone may spare the follower a lie.
+  proxy.add({ ...emptyLogs, times: 1 });
   proxy.add({ ...emptyLogs, chance: 0.6 });
   proxy.add({ do: "drop", chance: 0.05 });
   proxy.add({ do: "delay", ms: 5, chance: 0.1 });
-  proxy.add({ do: "refuse", httpStatus: 429, chance: 0.05 });
   for (let round = 0; round < 6; round += 1) {
+    // Each refusal costs a second's rest, and lowers the rate.
+    if (round % 2 === 0) proxy.add({ do: "refuse", httpStatus: 429, times: 1 });
     await emitNow(2);
     await anvil.mine(2);
     if (round % 2 === 1) await anvil.rpc("anvil_reorg", 3, []);
@@ -172,6 +177,7 @@ test("behind a node that omits logs, drops, delays and rate-limits, nothing is l
   const status = await follower.sync(signal());
   assert.deepEqual(heldView(held.blocks), await truth());
   assert.ok((proxy.struck.get("rewrite") ?? 0) > 0);
+  assert.equal(proxy.struck.get("refuse"), 3);
   assert.ok(status.counters.omissions > 0);
 });
 
