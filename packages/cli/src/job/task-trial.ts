@@ -1,24 +1,16 @@
 import { isUtf8 } from "node:buffer";
-import {
-  FatalError,
-  isQuorateError,
-  MAX_OUTPUT_BYTES,
-  MAX_TASKS,
-  type Package,
-  readProgramResult,
-  type TaskResult,
-} from "@quorate/core";
+import { FatalError, isQuorateError, MAX_TASKS, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
   fitTasks,
   MOST_PER_JOB,
-  packageOfTasks,
   readTried,
   reasonIn,
   sampleOf,
   type Tasks,
   type TriedTask,
+  trialOf,
 } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { tryProgram, withAdvice } from "../preview.ts";
@@ -40,18 +32,6 @@ const LIMITS: Readonly<Record<string, string>> = {
 const limitOf = (result: TaskResult | undefined): string | undefined =>
   result?.kind === "failed" ? LIMITS[result.cause] : undefined;
 
-/** A package with the limits of several jobs: tasks that are tried together get no less than they will in theirs. */
-function withLimitsOf(jobs: number, { manifest, files }: Package): Package {
-  const { fuel, wallTimeMs, outputBytes } = manifest.limits;
-  const limits = {
-    ...manifest.limits,
-    fuel: Math.min(Number.MAX_SAFE_INTEGER, Math.floor(fuel * jobs)),
-    wallTimeMs: Math.floor(wallTimeMs * jobs),
-    outputBytes: Math.min(MAX_OUTPUT_BYTES, Math.floor(outputBytes * jobs)),
-  };
-  return { manifest: { ...manifest, limits }, files };
-}
-
 /** Runs some of the tasks here. */
 async function tryTasks(
   pkg: Package,
@@ -60,7 +40,7 @@ async function tryTasks(
   signal: AbortSignal,
 ): Promise<{ readonly tried: readonly TriedTask[]; readonly usage: Usage }> {
   const chosen = numbers.map((number) => tasks[number] as MapTask);
-  const result = await tryProgram(packageOfTasks(pkg, chosen), signal);
+  const result = await tryProgram(trialOf(pkg, chosen), signal);
   const elapsedMs = result.usage.elapsedMs - START_MS;
   return { tried: readTried(result, numbers), usage: { ...result.usage, elapsedMs } };
 }
@@ -88,8 +68,7 @@ export async function planJobs(
   if (options.preview === false) return { perJob: Math.min(tasks.length, most ?? MOST_PER_JOB) };
   const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${numberOf(numbers.length, "task")} here first`);
-  const jobs = Math.max(1, numbers.length / (most ?? MOST_PER_JOB));
-  const { tried, usage } = await tryTasks(withLimitsOf(jobs, pkg), work, numbers, signal);
+  const { tried, usage } = await tryTasks(pkg, work, numbers, signal);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.filter(({ result }) => result.kind === "failed");
   for (const { number, result, said } of failed) {

@@ -1,6 +1,8 @@
 import {
   isQuorateError,
+  MAX_OUTPUT_BYTES,
   MAX_PACKAGE_BYTES,
+  MAX_WALL_TIME_MS,
   ownFiles,
   type Package,
   readTaskResults,
@@ -8,7 +10,7 @@ import {
 } from "@quorate/core";
 import type { RunResult, Usage } from "@quorate/sandbox";
 import { filesOf } from "../internal/filesOf.ts";
-import type { MapTask } from "./packageOfTasks.ts";
+import { type MapTask, packageOfTasks } from "./packageOfTasks.ts";
 
 /** Most tasks of one job unless told: each further one saves less, and a job that fails takes more along. */
 export const MOST_PER_JOB = 100;
@@ -37,7 +39,24 @@ export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
 }
 
 /**
- * Reads what became of tasks that ran here together, as `packageOfTasks` puts them.
+ * A package to run some tasks here. Each gets the limits of a whole job, since one that needs them gets a job of its own.
+ *
+ * @param pkg Program and data.
+ * @param tasks Those to try.
+ */
+export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[]): Package {
+  const { fuel, wallTimeMs, outputBytes } = manifest.limits;
+  const limits = {
+    ...manifest.limits,
+    fuel: Math.min(Number.MAX_SAFE_INTEGER, fuel * tasks.length),
+    wallTimeMs: Math.min(MAX_WALL_TIME_MS, wallTimeMs * tasks.length),
+    outputBytes: Math.min(MAX_OUTPUT_BYTES, outputBytes * tasks.length),
+  };
+  return packageOfTasks({ manifest: { ...manifest, limits }, files }, tasks);
+}
+
+/**
+ * Reads what became of tasks that ran here together, as `trialOf` puts them.
  *
  * @param result Of the run.
  * @param numbers Of these tasks, among all.

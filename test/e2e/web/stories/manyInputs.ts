@@ -118,9 +118,9 @@ async function fillIn(page: Page): Promise<void> {
   await page.getByText("For each line of a table").click();
   await page.getByRole("button", { name: "params.csv", exact: true }).click();
   await page.getByText("analysis.py rate=0.5 name=half").waitFor();
-  // Two tasks use up what a job may.
+  // A task takes 6 million steps, and a job has room for four times that: two fit into one.
   await page.getByRole("button", { name: "Arguments, input and limits" }).click();
-  await page.getByLabel("Compute limit").fill("14");
+  await page.getByLabel("Compute limit").fill("58");
   await page.getByRole("button", { name: "Run it here" }).click();
   await page.getByText("It runs.").waitFor();
   await page.getByRole("button", { name: "Next: the price" }).click();

@@ -1,5 +1,5 @@
 import type { MapTask } from "@quorate/sdk";
-import { fitTasks, packageOfTasks, readTried, sampleOf, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
+import { fitTasks, readTried, sampleOf, type Tasks, type TriedTask, trialOf } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { run, type TriedRun } from "../../workers/run.ts";
 import type { Plan } from "./draft.ts";
@@ -58,7 +58,7 @@ export function useLiveRun(
     const numbers = tasks && sampleOf(tasks.tasks);
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
-      const ended = await run(some === undefined ? parts : packageOfTasks(parts, some), signal, () =>
+      const ended = await run(some === undefined ? parts : trialOf(parts, some), signal, () =>
         show({ kind: "running" }),
       );
       const tried = numbers !== undefined && ended.kind === "ok" ? readTried(ended, numbers) : undefined;

@@ -1,6 +1,6 @@
 import type { TaskResult } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
-import { packageOfTasks, readTried, reasonIn } from "@quorate/sdk/tasks";
+import { readTried, reasonIn, trialOf } from "@quorate/sdk/tasks";
 import { readResults, readRun, readWork, type TaskRun, type TaskWork } from "../../../data/taskRuns.ts";
 import { run as runHere } from "../../../workers/run.ts";
 
@@ -68,7 +68,7 @@ async function runAgain(
 ): Promise<ReadonlyMap<number, string>> {
   const numbers = failed.slice(0, MOST_REASONS);
   const tasks = numbers.map((number) => work.tasks[number] as MapTask);
-  const ended = await runHere(packageOfTasks(work, tasks), signal);
+  const ended = await runHere(trialOf(work, tasks), signal);
   if (ended.kind !== "ok") return new Map();
   return new Map(readTried(ended, numbers).map(({ number, said }) => [number, reasonIn(said)]));
 }

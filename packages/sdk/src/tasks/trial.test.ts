@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runPackage } from "@quorate/sandbox";
+import { quickjsPackage } from "../../../sandbox/src/testing/build.ts";
+import { fitTasks, readTried, trialOf } from "./trial.ts";
+
+test("tasks that each need most of a job pass their trial, and get a job each", async () => {
+  const { manifest, files } = quickjsPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
+  const alone = await runPackage({ manifest, files });
+  assert.ok(alone.kind === "ok");
+  const pkg = {
+    manifest: { ...manifest, limits: { ...manifest.limits, fuel: Math.ceil(1.2 * alone.usage.fuel) } },
+    files,
+  };
+  const tasks = ["a", "b", "c"].map((word) => ({ args: [word] }));
+  const trial = await runPackage(trialOf(pkg, tasks));
+  assert.ok(trial.kind === "ok");
+  assert.deepEqual(
+    readTried(trial, [0, 1, 2]).map(({ result }) => result.kind),
+    ["ok", "ok", "ok"],
+  );
+  assert.equal(fitTasks({ ...pkg, tasks }, { tried: 3, usage: trial.usage }).perJob, 1);
+});
