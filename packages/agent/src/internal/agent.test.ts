@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Hex, hashRequirements, jobIdOf, requirementsOf } from "@quorate/core";
+import { type ChainProfile, chainOf } from "@quorate/chain";
+import { type Hex, hashRequirements, jobIdOf, requirementsOf, untilAborted } from "@quorate/core";
 import {
   buildManifest,
   buildRequest,
+  fakeClock,
   recordingLogger,
   testAddress,
   testDomain,
@@ -12,8 +14,9 @@ import {
 } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { agentOf, settledJob, subscribing } from "../testing/agent.ts";
-import { buildPolicy, FakeRelays, fakeSource, memoryDb } from "../testing/ports.ts";
+import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
+import type { AgentOutbox } from "./perform-ports.ts";
 import { createAgentStore } from "./store.ts";
 
 const requirements = requirementsOf(buildManifest());
@@ -145,4 +148,47 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   const { openJobs, restingJobs } = store.counts();
   assert.deepEqual([openJobs, restingJobs, second.agent.status().jobs.settled], [0, 0, 0]);
   await second.end();
+});
+
+test("an agent that began with work leaves blocks out once it's over, but none while a bond is locked", async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort(new Error("the test is over")));
+  const clock = fakeClock();
+  const world = { height: 200, pending: [{}], locked: 1n, looks: 0, read: 0 };
+  const source = {
+    ...fakeSource(() => world.height),
+    logRange: () => 10,
+    logsRange: async (from: number, to: number) => {
+      world.read += to - from + 1;
+      return [];
+    },
+  };
+  const locked = async (): Promise<bigint> => {
+    world.looks += 1;
+    return world.locked;
+  };
+  const agent = agentOf({
+    ...{ clock, chain: chainOf("base") as ChainProfile, sources: [source], reader: fakeReader({ locked }) },
+    policy: buildPolicy({ finality: { endpoints: 1 } }),
+    outbox: { run: untilAborted, pending: () => world.pending } as unknown as AgentOutbox,
+    relays: { ...new FakeRelays().client(), subscribe: subscribing(stop.signal) },
+  });
+  const running = agent.run(stop.signal);
+  /** Blocks that are searched when 1,000 have come and a request wakes the agent. */
+  const searched = async (): Promise<number> => {
+    [world.read, world.height] = [0, world.height + 1_000];
+    await agent.wouldTake(requestOf(1n), requirements, stop.signal);
+    await until(() => agent.status().head?.number === world.height);
+    return world.read;
+  };
+  await until(() => agent.status().caughtUp);
+  world.pending = [];
+  await until(() => world.looks === 1);
+  assert.equal(await searched(), 985);
+  world.locked = 0n;
+  clock.advance(600_000);
+  await until(() => world.looks === 2);
+  assert.equal(await searched(), 66);
+  stop.abort(new Error("the test is over"));
+  await running;
 });

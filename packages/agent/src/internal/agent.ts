@@ -136,6 +136,8 @@ const CALM_QUESTIONS = 8;
 const LOOK_BACK_MS = 600_000;
 /** Time after which the agent is calm again when it has looked at a request, milliseconds. */
 const STIRRED_MS = 60_000;
+/** Time between looks at bonds that stay locked though this folder has no work, milliseconds. */
+const BONDS_LOOK_MS = 600_000;
 const FINALITY_POLL_MS = 1_000;
 /** The same without a job while all is well: nothing waits, but an endpoint that is away is better known before. */
 const IDLE_FINALITY_POLL_MS = 20_000;
@@ -179,7 +181,7 @@ class ProviderAgent implements Agent {
   readonly #seats = { taken: 0, declined: 0 };
   /** Local time at which a request was last worth a look, milliseconds since the epoch. */
   #stirredAt = 0;
-  /** Whether the market holds bonds of this provider: jobs are open then, also such that this folder doesn't know. */
+  /** Whether the market may hold bonds of this provider: jobs are open then, also such that this folder doesn't know. */
   #hasBondsLocked = true;
 
   constructor(ports: AgentPorts) {
@@ -303,6 +305,7 @@ class ProviderAgent implements Agent {
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
       this.#watchRedeliveries(relays, signal),
       this.#watchResting(relays, signal),
+      ...(this.#ports.chain === undefined ? [] : [this.#watchBonds(signal)]),
       treasury.run(signal),
     ];
     try {
@@ -317,11 +320,12 @@ class ProviderAgent implements Agent {
   }
 
   /** Few questions: an agent that joins begins near the head, and one without work asks rarely. */
-  #sparsely({ blockMs }: ChainProfile): Partial<Parameters<typeof createFollower>[0]> {
+  #sparsely({ blockMs, depth }: ChainProfile): Partial<Parameters<typeof createFollower>[0]> {
     const { sources, policy } = this.#ports;
     const range = (): number => Math.min(...sources.map((source) => source.logRange?.() ?? Number.POSITIVE_INFINITY));
     return {
       sparse: true,
+      tipBlocks: Math.max(policy.finality.depth, policy.confirmations, depth),
       isCalm: () => this.#isCalm(),
       // Some limits are known only once a question was refused.
       calmPollIntervalMs: () => (range() < DEAR_RANGE ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
@@ -362,6 +366,20 @@ class ProviderAgent implements Agent {
       return caughtUp === true && cursor?.number === head?.number;
     };
     for (const end = clock.now() + STIRRED_MS; !isFresh() && clock.now() < end; ) await pause(FRESH_LOOK_MS, signal);
+  }
+
+  /** Work may lock bonds. Once it's over, blocks are left out again when the market says that none is locked. */
+  async #watchBonds(signal: AbortSignal): Promise<void> {
+    const { clock, pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
+    let lookedAt = Number.NEGATIVE_INFINITY;
+    while (!signal.aborted) {
+      if (this.#hasWork()) [this.#hasBondsLocked, lookedAt] = [true, Number.NEGATIVE_INFINITY];
+      else if (this.#hasBondsLocked && this.#isCalm() && Math.abs(clock.now() - lookedAt) >= BONDS_LOOK_MS) {
+        await this.#lookForBonds(signal);
+        lookedAt = clock.now();
+      }
+      await pause(pollIntervalMs, signal).catch(() => {});
+    }
   }
 
   async #lookForBonds(signal: AbortSignal): Promise<void> {

@@ -54,6 +54,8 @@ export function createHorizonKeeper(input: {
   let arrivedAt: number | undefined;
   /** Newest block that each endpoint showed as final. */
   const shown = new Map<BlockSource, { readonly number: number; readonly hash: Hex }>();
+  /** Time of the block that each endpoint calls finalized. The follower may have left it out, or begun above it. */
+  const finalizedAt = new Map<BlockSource, number>();
   /** Questions in a row that ended with finality behind. */
   let overdue = 0;
 
@@ -80,7 +82,8 @@ export function createHorizonKeeper(input: {
 
   const isBehind = (): boolean => {
     const deep = deepest();
-    return deep !== undefined && deep.timestamp - (final?.timestamp ?? 0) > LAG_S[mode];
+    const told = [...finalizedAt.values()].sort((a, b) => b - a)[endpoints - 1] ?? 0;
+    return deep !== undefined && deep.timestamp - Math.max(final?.timestamp ?? 0, told) > LAG_S[mode];
   };
 
   /** Highest block that an endpoint shows as final, at most the newest that the follower has delivered by then. */
@@ -91,11 +94,14 @@ export function createHorizonKeeper(input: {
     const newest = mode === "finalized" ? await source.finalized?.(signal) : await source.latest(signal);
     if (newest === undefined) return undefined;
     const delivered = upTo(Math.min(newest.number, headNumber()) - (mode === "finalized" ? 0 : depth));
-    if (delivered === undefined) return undefined;
-    const found = await source.header(delivered.number, signal);
-    if (found !== undefined && found.hash !== delivered.hash && (await source.chainId(signal)) !== input.chainId)
+    // Where nothing is final yet, the oldest block shows whether the endpoint is on the follower's chain.
+    const compared = delivered ?? (mode === "finalized" ? ring[0] : undefined);
+    if (compared === undefined) return undefined;
+    const found = await source.header(compared.number, signal);
+    if (found !== undefined && found.hash !== compared.hash && (await source.chainId(signal)) !== input.chainId)
       throw new ChainMismatchError(input.chainId, await source.chainId(signal), source.name);
-    return found;
+    if (mode === "finalized" && found?.hash === compared.hash) finalizedAt.set(source, newest.timestamp);
+    return delivered === undefined ? undefined : found;
   };
 
   const take = (source: BlockSource, answer: { readonly number: number; readonly hash: Hex }): boolean => {

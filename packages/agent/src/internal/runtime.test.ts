@@ -211,6 +211,44 @@ describe("the horizons", () => {
     assert.equal(keeper.current()?.final?.number, 5);
   });
 
+  it("wait for a chain that finalizes after 3,600 blocks, also when they begin above its finalized block", async () => {
+    const { keeper } = make({ mode: "finalized" });
+    // Four blocks a second.
+    const timed = <T extends { number: number }>(block: T): T => ({ ...block, timestamp: 1e9 + (block.number >> 2) });
+    let [head, finalized] = [20_000, 16_400];
+    const nodes = [0, 1].map(() => {
+      const node = source(() => head);
+      return { ...node, finalized: async () => timed((await node.header(finalized)) as BlockHeader) };
+    });
+    const ask = async (): Promise<unknown> => {
+      for (let round = 0; round < 10; round += 1) for (const node of nodes) await keeper.ask(node, signal);
+      return [keeper.current()?.final?.number, keeper.standstill() !== undefined];
+    };
+    keeper.deliver(delivered(19_900, head).map(timed));
+    assert.deepEqual(await ask(), [undefined, false]);
+    [head, finalized] = [28_000, 24_400];
+    keeper.deliver(delivered(20_001, head).map(timed));
+    assert.deepEqual(await ask(), [24_400, false]);
+    // A day was left out.
+    [head, finalized] = [400_000, 396_400];
+    keeper.deliver(delivered(399_900, head).map(timed));
+    assert.deepEqual(await ask(), [28_000, false]);
+    head = 415_000;
+    keeper.deliver(delivered(414_900, head).map(timed));
+    assert.deepEqual(await ask(), [28_000, true]);
+  });
+
+  it("stand still at once where an endpoint knows no finalized block, or has another chain", async () => {
+    const other = source(() => 5_000, 1);
+    for (const odd of [other, { ...source(() => 5_000), finalized: async () => undefined }]) {
+      const { keeper } = make({ mode: "finalized" });
+      keeper.deliver(delivered(4_996, 5_000));
+      const nodes = [source(() => 5_000), odd];
+      for (let round = 0; round < 5; round += 1) for (const node of nodes) await keeper.ask(node, signal);
+      assert.match(keeper.standstill() ?? "", /fewer than 2 endpoints/);
+    }
+  });
+
   it("go back with a rollback, and cry out when final blocks go", async () => {
     const { keeper, logger } = make();
     keeper.deliver(delivered(1, 10));
