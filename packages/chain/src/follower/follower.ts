@@ -232,7 +232,7 @@ class ChainFollower<T> implements Follower {
       type: "head",
       head: agreed.head,
       ...(finalized === undefined ? {} : { finalized }),
-      ...(sparse ? { isCalm: isCalm(), readFrom: readFrom(agreed.head.number, logRange) } : {}),
+      ...(sparse ? { readFrom: await readFrom(agreed.head.number, logRange), isCalm: isCalm() } : {}),
     };
     for (;;) {
       const { state, output } = followStep(this.#state, input);

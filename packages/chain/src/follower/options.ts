@@ -50,9 +50,9 @@ export type FollowerOptions<T> = {
   readonly calmPollIntervalMs?: () => number;
   /**
    * Asked at each poll of a sparse follower: the first block whose logs are wanted, by the number of the newest block and the blocks that one
-   * question for logs covers. What lies below is left out if it wasn't read before.
+   * question for logs covers. What lies below is left out if it wasn't read before. The poll waits for the answer.
    */
-  readonly readFrom?: (head: number, logRange: number) => number;
+  readonly readFrom?: (head: number, logRange: number) => number | Promise<number>;
   /** Polls on which a lone source without receipts must repeat "no logs" against a bloom; 5 by default. */
   readonly patience?: number;
   readonly clock?: Clock;

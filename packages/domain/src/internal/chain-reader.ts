@@ -30,9 +30,22 @@ export type Authorization = {
  */
 export type NullifierState = "used" | "free" | "unsure";
 
+/** What an agent without open questions believes of the chain. */
+export type Belief = {
+  readonly provider: Address;
+  /** Tokens in which the provider has no bond locked. */
+  readonly tokens: readonly Address[];
+  /** Current root of each dataset; zero where it has none. */
+  readonly current: readonly { readonly dataset: Hex; readonly root: bigint }[];
+  /** Roots that aren't revoked, and when they were published last, unix s. */
+  readonly roots: readonly { readonly dataset: Hex; readonly root: bigint; readonly publishedAt: number }[];
+};
+
 /** What the agent reads from its nodes beside events. Every one is asked, so that one that lies is outvoted by two others. */
 export type ChainReader = {
   dataset(dataset: Hex): Promise<ChainDataset>;
+  /** Whether every node that answers shows all of this at the end of a block. */
+  confirms(belief: Belief, block: number): Promise<boolean>;
   /** `EXTCODEHASH` of a verifier; undefined when there is no code. */
   codeHash(verifier: Address): Promise<Hex | undefined>;
   /** Free balance of the provider in the market, base units. */
@@ -81,6 +94,31 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
         client.readContract({ ...market, functionName: "datasetOf", args: [dataset] }),
       );
       return { provider, graceS, publisher };
+    },
+    confirms: async ({ provider, tokens, current, roots }, block) => {
+      // By its number: a late node fails, where it would answer about its own newest block.
+      const at = { ...market, blockNumber: BigInt(block) };
+      const answers = await poll((client) =>
+        Promise.all([
+          ...tokens.map(async (token) => {
+            const [, locked] = await client.readContract({ ...at, functionName: "accountOf", args: [token, provider] });
+            return locked === 0n;
+          }),
+          ...current.map(async ({ dataset, root }) => {
+            const [, , , found] = await client.readContract({ ...at, functionName: "datasetOf", args: [dataset] });
+            return found === root;
+          }),
+          ...roots.map(async ({ dataset, root, publishedAt }) => {
+            const [since, , revoked] = await client.readContract({
+              ...at,
+              functionName: "rootOf",
+              args: [dataset, root],
+            });
+            return since === publishedAt && !revoked;
+          }),
+        ]),
+      );
+      return answers.flat().every((holds) => holds);
     },
     codeHash: async (verifier) => {
       const code = await ask((client) => client.getCode({ address: verifier }));

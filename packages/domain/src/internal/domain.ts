@@ -45,6 +45,10 @@ const VERSION = "0.1.0";
 const IDLE_MS = 500;
 /** Pause between looks at what the chain says about the datasets, milliseconds. */
 const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
+/** Time between polls while nothing is at stake, milliseconds; longer where one question covers few blocks. */
+const CALM_POLL_MS = { usual: 60_000, dear: 120_000 } as const;
+/** Blocks of one question for logs below which it is dear to follow every block. */
+const DEAR_RANGE = 100;
 /** Pause between collections of what has expired, milliseconds. */
 const COLLECT_MS = 60_000;
 /** Lines of one sort that askers and subjects bring into the log in a minute. */
@@ -417,18 +421,57 @@ class DomainAgent implements Domain {
     }
   }
 
-  #sparsely(isNew: boolean): Pick<FollowerOptions<unknown>, "sparse" | "isCalm" | "readFrom"> {
-    if (this.#attention === undefined) return {};
+  #sparsely(isNew: boolean): Partial<FollowerOptions<unknown>> {
+    const { config, sources, clock } = this.#ports;
+    if (this.#attention === undefined || config.chain === undefined) return {};
     const { isCalm, joining } = this.#attention;
     // Roots may have been published before the first start. Nobody can have asked anything.
     const made = this.datasets.flatMap(({ id }) => this.#publications.last(id)?.madeAt ?? []);
-    const sinceMs = 1_000 * Math.min(unixSeconds(this.#ports.clock), ...made);
-    return { sparse: true, isCalm, ...(isNew ? { readFrom: joining(sinceMs) } : {}) };
+    const first = isNew ? joining(1_000 * Math.min(unixSeconds(clock), ...made)) : () => 0;
+    const tipBlocks = Math.max(config.finality.confirmations, config.chain.depth);
+    const isDear = (): boolean => sources.some((source) => (source.logRange?.() ?? DEAR_RANGE) < DEAR_RANGE);
+    return {
+      ...{ sparse: true, tipBlocks, isCalm },
+      calmPollIntervalMs: () => (isDear() ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
+      readFrom: async (head, logRange) => {
+        const final = head - tipBlocks;
+        return Math.max(first(head), (await this.#mayLeaveOut(final, logRange)) ? final + 1 : 0);
+      },
+    };
+  }
+
+  /**
+   * Whether the market's views show that nothing up to a final block concerns this state, in fewer questions than its logs would take.
+   * Whatever is quoted or published while they are read can only come in a later block.
+   */
+  async #mayLeaveOut(block: number, logRange: number): Promise<boolean> {
+    const { config, identity, reader, logger } = this.#ports;
+    const cursor = this.#follower?.status().cursor?.number;
+    if (cursor === undefined || this.#awaitsEvents()) return false;
+    const tokens = [...new Set(config.offers.map(({ token }) => token))];
+    const current = this.datasets.map(({ id, dataset }) => ({
+      dataset,
+      root: this.#publications.current(id)?.root ?? 0n,
+    }));
+    const roots = this.datasets.flatMap(({ id, dataset }) =>
+      this.#publications.standing(id).map((root) => ({ dataset, ...root })),
+    );
+    if ((block - cursor) / logRange <= tokens.length + current.length + roots.length) return false;
+    try {
+      return await reader.confirms({ provider: identity.provider, tokens, current, roots }, block);
+    } catch (error) {
+      logger.debug("views_not_read", { error });
+      return false;
+    }
+  }
+
+  #hasWork(): boolean {
+    return !this.#isCaughtUp || this.#awaitsEvents();
   }
 
   /** A quote that stands, an open question, a transaction, or a root that the final chain doesn't have yet. */
-  #hasWork(): boolean {
-    if (!this.#isCaughtUp || this.#questions.openCount() > 0 || this.#ports.outbox.pending().length > 0) return true;
+  #awaitsEvents(): boolean {
+    if (this.#questions.openCount() > 0 || this.#ports.outbox.pending().length > 0) return true;
     return this.datasets.some(({ id }) => {
       const last = this.#publications.last(id);
       return last !== undefined && last.publishedAt === undefined;

@@ -46,6 +46,8 @@ export type Publications = {
   last(datasetId: number): Publication | undefined;
   /** The one that is current by the final chain. */
   current(datasetId: number): Publication | undefined;
+  /** Roots that the final chain has, that aren't revoked, and whose trees are kept. */
+  standing(datasetId: number): readonly { readonly root: bigint; readonly publishedAt: number }[];
   /** Tree of a root that can be asked about at a time: current or in its grace, and not revoked. */
   askable(datasetId: number, root: bigint, now: number, graceS: number): AskableTree | undefined;
   /**
@@ -157,6 +159,11 @@ export function createPublications(
   return {
     last,
     current: (datasetId) => read(selectCurrent.get(datasetId)),
+    standing: (datasetId) =>
+      [...treesOf(datasetId).byRoot.keys()].flatMap((root) => {
+        const { publishedAt, revoked } = read(selectByRoot.get(datasetId, root.toString())) ?? {};
+        return publishedAt === undefined || revoked === true ? [] : [{ root, publishedAt }];
+      }),
     askable(datasetId, root, now, graceS) {
       const publication = read(selectByRoot.get(datasetId, root.toString()));
       const tree = treesOf(datasetId).byRoot.get(root);

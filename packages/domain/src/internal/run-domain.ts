@@ -61,8 +61,8 @@ export function clientsOf({ rpcUrls, rpcLimits: limits }: DomainConfig): readonl
   return rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
 }
 
-/** Longest time without a successful look at the chain before the agent says that it is not ready, milliseconds. */
-const STALE_MS = 120_000;
+/** Longest time without a successful look at the chain before the agent says that it is not ready, milliseconds. Without work it may look every 2 minutes. */
+const STALE_MS = 300_000;
 
 /**
  * Runs a domain provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent leads.

@@ -214,6 +214,7 @@ export class FakeMarket {
   reader(signers: ReadonlyMap<Address, (digest: Hex, signature: Hex) => Promise<boolean>>): ChainReader {
     return {
       dataset: async () => ({ provider: this.provider, graceS: this.graceS, publisher: zeroAddress }),
+      confirms: async () => false,
       codeHash: async (verifier) => this.codeHash ?? keccak256(verifier),
       free: async () => this.free,
       reserve: async () => 0n,
