@@ -2,6 +2,7 @@ import { canonicalJson } from "@quorate/core";
 import { createTransport, type Hex, type Transport } from "viem";
 import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
 import { revertData } from "./node-errors.ts";
+import { logRangeOf } from "./sources/node-transport.ts";
 
 /** Settings of {@link agreeing}. */
 export type AgreeingOptions = {
@@ -57,13 +58,16 @@ export function agreeing(transports: readonly Transport[], { agreement = 2 }: Ag
       transport({ chain, retryCount: 1, ...(timeout === undefined ? {} : { timeout }) }),
     );
     const asks = nodes.map(({ request }) => request as unknown as Ask);
-    return createTransport({
-      key: "agreeing",
-      name: "nodes that agree",
-      type: "agreeing",
-      retryCount: 0,
-      request: ((question: Question) => believe(asks, question, agreement)) as never,
-    });
+    return createTransport(
+      {
+        key: "agreeing",
+        name: "nodes that agree",
+        type: "agreeing",
+        retryCount: 0,
+        request: ((question: Question) => believe(asks, question, agreement)) as never,
+      },
+      { logRange: logRangeOf(nodes[0]?.value) },
+    );
   };
 }
 

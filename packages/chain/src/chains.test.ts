@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CHAINS_PACE_MS, formatGasMoney, rhythmOf } from "./chains.ts";
+import { keepsUp } from "./sources/limits.ts";
 import type { BlockHeader, BlockSource } from "./types.ts";
 
 /** A node of a chain that has a block each 6 seconds. */
@@ -34,4 +35,10 @@ test("money for gas has the name of its chain's coin", () => {
   assert.equal(formatGasMoney(137, 250_000_000_000_000_000n), "0.25 POL");
   assert.equal(formatGasMoney(100, 10n ** 18n), "1 xDAI");
   assert.equal(formatGasMoney(987_654, 1n), "0.000000000000000001 ETH");
+});
+
+test("Infura's free plan keeps up with a block in two seconds, not with four in one", () => {
+  const infura = "https://arbitrum-mainnet.infura.io/v3/key";
+  assert.deepEqual([keepsUp(2_000, infura), keepsUp(250, infura)], [true, false]);
+  assert.deepEqual([keepsUp(250, infura, { perSecond: 50 }), keepsUp(250, "http://127.0.0.1:8545")], [true, true]);
 });

@@ -35,7 +35,8 @@ export {
 } from "./node-errors.ts";
 export { type Sleep, sleep, withTimeout } from "./sleep.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
-export { nodeTransport } from "./sources/node-transport.ts";
+export { keepsUp } from "./sources/limits.ts";
+export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
 export { type Refusal, refusalOf } from "./sources/refusal.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";

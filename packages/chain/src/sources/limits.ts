@@ -34,6 +34,23 @@ export function presetOf(url: string): Preset {
   return presets.find(([end]) => host === end || host.endsWith(`.${end}`))?.[1] ?? {};
 }
 
+/** Calls that following takes for each of the newest blocks: its header, and its share of polls and logs. */
+const CALLS_PER_BLOCK = 2;
+
+/**
+ * Whether a node's rate is enough for a chain's newest blocks. They're read one by one: asked for a range, a late node leaves out the
+ * blocks that it lacks and doesn't say so.
+ *
+ * @param blockMs Time between two blocks, milliseconds.
+ * @param url URL of the node; a known provider is taken to be on its free plan.
+ * @param limits What its owner says.
+ * @returns True also where nothing is known of its rate.
+ */
+export function keepsUp(blockMs: number, url: string, limits: NodeLimits = {}): boolean {
+  const rate = limits.perSecond ?? presetOf(url).perSecond ?? Number.POSITIVE_INFINITY;
+  return rate >= (CALLS_PER_BLOCK * 1_000) / blockMs;
+}
+
 /** What calls cost beside others, where a provider counts by cost. */
 const weights: Readonly<Record<string, number>> = { eth_getLogs: 3, eth_getBlockReceipts: 10, eth_chainId: 0.1 };
 

@@ -1,6 +1,6 @@
 import type { NodeLimits } from "@quorate/core";
 import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
-import { weightsOf } from "./limits.ts";
+import { presetOf, weightsOf } from "./limits.ts";
 import { paceOf } from "./pace.ts";
 
 /**
@@ -34,7 +34,27 @@ export function nodeTransport(
             isUrgent: !method.startsWith("eth_getBlock") && method !== "eth_getLogs",
           }) as never,
       },
-      inner.value,
+      { ...inner.value, logRange: { limit: limits?.logRange, usual: presetOf(url).logRange } },
     ) as ReturnType<HttpTransport>;
   };
+}
+
+/** Blocks that one question for logs may cover at a node. */
+export type KnownLogRange = {
+  /** What its owner says. */
+  readonly limit?: number | undefined;
+  /** What the free plan of its provider takes. */
+  readonly usual?: number | undefined;
+};
+
+/**
+ * What is known of the ranges that a client's first node takes.
+ *
+ * @param transport `transport` of a viem client.
+ * @returns Nothing unless it's a {@link nodeTransport}, or a `fallback` that begins with one.
+ */
+export function logRangeOf(transport: object | undefined): KnownLogRange {
+  type Told = { readonly logRange?: KnownLogRange; readonly transports?: readonly { readonly value?: object }[] };
+  const { logRange, transports } = (transport ?? {}) as Told;
+  return logRange ?? (transports === undefined ? {} : logRangeOf(transports[0]?.value));
 }

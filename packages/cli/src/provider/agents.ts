@@ -1,11 +1,18 @@
-import { type Address, FatalError } from "@quorate/core";
-import { authorizeAgent, getAccount, getAgentReserve, listAgents, revokeAgent } from "@quorate/sdk";
+import { type Address, FatalError, isQuorateError } from "@quorate/core";
+import {
+  authorizeAgent,
+  getAccount,
+  getAgentReserve,
+  type ListAgentsReturnType,
+  listAgents,
+  revokeAgent,
+} from "@quorate/sdk";
 import { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { keyAddress, keyFile, keyNames } from "../key-files.ts";
 import { readProvider } from "../provider-files.ts";
-import { chooseToken, readToken } from "../token.ts";
+import { chooseToken, readToken, tokensOfNetwork } from "../token.ts";
 import { parseAddress, parseDuration } from "../units.ts";
 
 /** `quorate provider agent`: who may sign for the provider. */
@@ -67,23 +74,7 @@ export function agentCommand(): Command {
         },
       ),
     );
-  command
-    .command("list")
-    .description("list the keys that can sign for you")
-    .action(
-      action(async (context) => {
-        const { provider } = readProvider(context.home);
-        const client = await context.reader();
-        const agents = await listAgents(client, { provider, fromBlock: context.network().network.fromBlock });
-        const lines: string[] = [];
-        for (const { agent, token: address, maxBondPerSeat, validUntil } of agents) {
-          const token = await readToken(context, address);
-          const until = new Date(validUntil * 1_000).toISOString();
-          lines.push(`${agent}  at most ${token.format(maxBondPerSeat)} per place until ${until}`);
-        }
-        context.output.result({ agents }, lines.length === 0 ? ["No agent may sign for you."] : lines);
-      }),
-    );
+  command.command("list").description("list the keys that can sign for you").action(action(list));
   command
     .command("revoke [agent]")
     .description("stop a key from signing for you. What it signed no longer counts")
@@ -104,6 +95,49 @@ export function agentCommand(): Command {
       }),
     );
   return command;
+}
+
+/** Whoever has lost a key is in a hurry: in a long search, what is found is told at once. */
+async function list(context: Context): Promise<void> {
+  const { home, output, signal } = context;
+  const { provider } = readProvider(home);
+  const { name, network } = context.network();
+  const own = keyNames(home).flatMap((key) => {
+    try {
+      return [keyAddress(home, key)];
+    } catch {
+      // The search doesn't need a key file that is damaged.
+      return [];
+    }
+  });
+  const known = own.flatMap((agent) => tokensOfNetwork(network).map((token) => ({ agent, token })));
+  const agents: ListAgentsReturnType[number][] = [];
+  const lines: string[] = [];
+  let told = 0;
+  try {
+    await listAgents(await context.reader(), {
+      ...{ provider, fromBlock: network.fromBlock, known, signal },
+      async onFound(found) {
+        const token = await readToken(context, found.token);
+        const until = new Date(found.validUntil * 1_000).toISOString();
+        agents.push(found);
+        lines.push(`${found.agent}  at most ${token.format(found.maxBondPerSeat)} per place until ${until}`);
+      },
+      onProgress(share) {
+        for (const line of lines.slice(told)) output.step(`found ${line}`);
+        told = lines.length;
+        output.progress(`looking for other agents: ${Math.floor(share * 100)} % of the blocks searched`);
+      },
+    });
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    output.warn(
+      `Other agents may be able to sign for you. ${error.message} Name it with quorate network add ${name} --rpc URL.`,
+    );
+    output.result({ agents, unsearched: error.details }, lines.length === 0 ? ["No agent was found so far."] : lines);
+    return;
+  }
+  output.result({ agents }, lines.length === 0 ? ["No agent may sign for you."] : lines);
 }
 
 function agentAddress({ home }: Context, agent: string | undefined): Address {

@@ -12,9 +12,17 @@ export type ListAgentsParameters = {
   readonly provider: Address;
   /** Block of the market's deployment, or a later one from which on agents were authorized. */
   readonly fromBlock: number;
+  /** Agents that you know of. The contract is asked about them first, however long ago they were authorized. */
+  readonly known?: readonly { readonly agent: Address; readonly token: Address }[];
+  /** Gets each agent as soon as it's found, also in a search that doesn't reach its end. */
+  readonly onFound?: (agent: ListAgentsReturnType[number]) => void | Promise<void>;
+  /** Gets the share of the blocks that was searched, 0 to 1, where that takes several requests. */
+  readonly onProgress?: (share: number) => void;
+  /** Ends the search. */
+  readonly signal?: AbortSignal;
 };
 
-/** What {@link listAgents} returns: agents that may sign now, the newest first. */
+/** What {@link listAgents} returns: agents that may sign now, the known ones first, then the newest. */
 export type ListAgentsReturnType = readonly (GetAuthorizationReturnType & {
   readonly agent: Address;
   readonly token: Address;
@@ -27,25 +35,31 @@ export type ListAgentsErrorType = ReadErrorType;
  * Finds the agents that may sign for a provider, also those whose keys are lost.
  *
  * @param client Market client.
- * @param parameters Provider, first block.
- * @throws A {@link ListAgentsErrorType}.
+ * @param parameters Provider, first block, agents that you know of.
+ * @throws A {@link ListAgentsErrorType}; FatalError `SEARCH_INCOMPLETE` when the node can't search all blocks in reasonable time.
  */
 export async function listAgents(
   client: MarketClient,
-  { provider, fromBlock }: ListAgentsParameters,
+  { provider, fromBlock, known = [], onFound, onProgress, signal }: ListAgentsParameters,
 ): Promise<ListAgentsReturnType> {
   const selector = toEventSelector(getAbiItem({ abi: jobMarketAbi, name: "AgentAuthorized" }));
   const { timestamp } = await read(client.public.getBlock());
   const seen = new Set<string>();
   const agents: ListAgentsReturnType[number][] = [];
-  for await (const log of findLogs(client, [selector, pad(provider, { size: 32 })], fromBlock)) {
+  const look = async ({ agent, token }: { readonly agent: Address; readonly token: Address }): Promise<void> => {
+    const key = (agent + token).toLowerCase();
+    if (seen.has(key)) return;
+    seen.add(key);
+    const found = { agent, token, ...(await getAuthorization(client, { provider, agent, token })) };
+    if (found.validUntil <= timestamp) return;
+    agents.push(found);
+    await onFound?.(found);
+  };
+  for (const each of known) await look(each);
+  const topics = [selector, pad(provider, { size: 32 })];
+  for await (const log of findLogs(client, topics, fromBlock, { onProgress, signal })) {
     const event = decodeMarketLog({ ...log, address: client.market, transactionIndex: 0, logIndex: 0 });
-    if (event?.name !== "AgentAuthorized") continue;
-    const { agent, token } = event.args;
-    if (seen.has(agent + token)) continue;
-    seen.add(agent + token);
-    const authorization = await getAuthorization(client, { provider, agent, token });
-    if (authorization.validUntil > timestamp) agents.push({ agent, token, ...authorization });
+    if (event?.name === "AgentAuthorized") await look(event.args);
   }
   return agents;
 }

@@ -173,7 +173,7 @@ async function authorizedUntil(
   for (const token of new Set(tokens)) {
     try {
       const topics = [selector, pad(provider), pad(agent), pad(token)];
-      const log = await findLog(client, topics, fromBlock, MOST_REQUESTS);
+      const log = await findLog(client, topics, fromBlock, { mostRequests: MOST_REQUESTS });
       if (log === undefined) continue;
       const calls = await callsOf(client, log.transactionHash, provider);
       const until = calls.flatMap((call) =>

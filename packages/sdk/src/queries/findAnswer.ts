@@ -61,7 +61,9 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   // The first release stored what it had not verified.
   if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));
-  const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock);
+  const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock, {
+    isOldestFirst: true,
+  });
   if (log === undefined) {
     throw notFound(record, "the node has no event of it since the query was prepared");
   }

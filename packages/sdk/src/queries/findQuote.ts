@@ -15,13 +15,13 @@ const USED: Hex = `0x${"00".repeat(65)}`;
  * @param context The asker's context.
  * @param record Record of a query without a quote.
  * @returns The record with its quote; undefined when nobody has asked it.
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findQuote(context: AskerContext, record: QueryRecord): Promise<QueryRecord | undefined> {
   const { queryId, provider, asker, offer, createdAtBlock } = record;
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAsked" }));
   const topics = [selector, null, pad(provider, { size: 32 }), pad(asker, { size: 32 })];
-  for await (const log of findLogs(context.client, topics, createdAtBlock)) {
+  for await (const log of findLogs(context.client, topics, createdAtBlock, { isOldestFirst: true })) {
     const event = decodeQueryMarketLog({ ...log, address: context.client.market, transactionIndex: 0, logIndex: 0 });
     if (event?.name !== "QuestionAsked") continue;
     const { quote } = event.args;

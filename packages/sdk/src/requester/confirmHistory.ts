@@ -1,10 +1,10 @@
-import { foldJobEvent, type JobFacts, type Request } from "@quorate/core";
+import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client.ts";
 import { readSurely } from "../internal/readSurely.ts";
 import { buildHistory, historyOf } from "../trust/history.ts";
 import type { RequesterContext } from "./context.ts";
-import { findJobLog } from "./jobLogs.ts";
+import { findJobLog, findOpening } from "./jobLogs.ts";
 
 /** Most jobs that are looked up for one stranger, the newest first. */
 const MOST_JOBS = 16;
@@ -28,7 +28,11 @@ export async function isHistorySure(context: RequesterContext, request: Request,
   const { value: jobs, sure } = await readSurely(client, async (reader) => {
     const found: JobFacts[] = [];
     for (const jobId of counted.slice(-MOST_JOBS).toReversed()) {
-      const job = await readSettled(context, reader, jobId);
+      const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
+        // A job that the nodes can't show doesn't count.
+        if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
+        throw error;
+      });
       if (job !== undefined) found.push(job);
       if (alignedIn(found) >= leastAligned) break;
     }
@@ -44,7 +48,7 @@ export async function isHistorySure(context: RequesterContext, request: Request,
 /** Panel and verdicts of a job; what lies between does not count here. */
 async function readSettled(context: RequesterContext, client: MarketClient, jobId: Hex): Promise<JobFacts | undefined> {
   const at = { ...context, client };
-  const opened = await findJobLog(at, jobId, "JobOpened", context.fromBlock);
+  const opened = await findOpening(at, jobId);
   if (opened === undefined) return undefined;
   const settled = await findJobLog(at, jobId, "JobSettled", opened.blockNumber);
   if (settled === undefined) return undefined;

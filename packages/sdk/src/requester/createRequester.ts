@@ -126,7 +126,7 @@ export type Requester = {
    * its secrets. A single one is found by its id too, by whatever needs its keys.
    *
    * @returns What was added, newest first.
-   * @throws FatalError `WALLET_MISSING`; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+   * @throws FatalError `WALLET_MISSING`, `SEARCH_INCOMPLETE` (what was found until then is stored); RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
    */
   findJobs(options?: CallOptions): Promise<readonly JobRecord[]>;
   /** How many places the trust policy asks for, given the known history. */

@@ -11,7 +11,7 @@ import { type Address, bytesToHex, type Hex } from "viem";
 import { read } from "../internal/read.ts";
 import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./deriveJobKeys.ts";
-import { findJobLog, findOpenings, type JobLog } from "./jobLogs.ts";
+import { findOpening, findOpenings, type JobLog } from "./jobLogs.ts";
 import type { JobRecord } from "./record.ts";
 
 /** The widest that a package can have: those of a job are a hash on chain, and whoever only looks for its result needs a limit. */
@@ -63,7 +63,7 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobRecord | undefined> {
-  const opening = await findJobLog(context, jobId, "JobOpened", context.fromBlock);
+  const opening = await findOpening(context, jobId);
   return opening === undefined ? undefined : recordOf(context, jobId, opening);
 }
 
@@ -72,7 +72,7 @@ async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobR
  *
  * @param context The requester's context.
  * @param requester Account of the wallet.
- * @param signal Stops between two jobs.
+ * @param signal Stops between two requests.
  * @returns What was added.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
@@ -82,7 +82,7 @@ export async function findJobsAgain(
   signal?: AbortSignal,
 ): Promise<readonly JobRecord[]> {
   const found: JobRecord[] = [];
-  for await (const opening of findOpenings(context, requester)) {
+  for await (const opening of findOpenings(context, requester, signal)) {
     signal?.throwIfAborted();
     const { jobId } = opening.args;
     if ((await context.keyStore.get(jobId)) !== undefined) continue;

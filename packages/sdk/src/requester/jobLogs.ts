@@ -1,6 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { decodeMarketLog, type MarketEvent } from "@quorate/chain";
+import { isQuorateError } from "@quorate/core";
 import { type Address, getAbiItem, type Hex, numberToHex, pad, toEventSelector } from "viem";
+import { getJob } from "../actions/getJob.ts";
 import type { MarketClient } from "../client.ts";
 import { type FoundLog, findLog, findLogs } from "../internal/findLog.ts";
 import { getBlockHead } from "../internal/head.ts";
@@ -12,16 +14,18 @@ export type JobLog<Name extends MarketEvent["name"]> = {
   readonly args: Extract<MarketEvent, { name: Name }>["args"];
 };
 
+/** Requests for logs that are worth a try before the block of an opening is looked for by halves. */
+const FEW_REQUESTS = 24;
+
 /**
- * The event of a name that a job has at most once, looked for from the newest block backwards: people mostly look for recent
- * jobs. For a single question; what is acted on over time is followed instead.
+ * The event of a name that a job has at most once. For a single question; what is acted on over time is followed instead.
  *
  * @param context The requester's context.
  * @param jobId Job.
  * @param name Name of the event.
- * @param fromBlock First block that can carry it.
+ * @param fromBlock A block at which the job was requested or opened: the search begins there.
  * @returns The event, or undefined.
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
   context: RequesterContext,
@@ -29,8 +33,51 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
   name: Name,
   fromBlock: number,
 ): Promise<JobLog<Name> | undefined> {
-  const log = await findLog(context.client, [selectorOf(name), jobId], fromBlock);
+  const log = await findLog(context.client, [selectorOf(name), jobId], fromBlock, { isOldestFirst: true });
   return log === undefined ? undefined : decode(context.client, log, name);
+}
+
+/**
+ * The opening of a job of which only the id is known.
+ *
+ * @param context Market client, and the block of the deployment.
+ * @param jobId Job.
+ * @returns Undefined for a job that nobody has opened.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
+ */
+export async function findOpening(
+  { client, fromBlock }: Pick<RequesterContext, "client" | "fromBlock">,
+  jobId: Hex,
+): Promise<JobLog<"JobOpened"> | undefined> {
+  if ((await getJob(client, { jobId })).phase === "none") return undefined;
+  const topics = [selectorOf("JobOpened"), jobId];
+  let log: FoundLog | undefined;
+  try {
+    log = await findLog(client, topics, fromBlock, { mostRequests: FEW_REQUESTS });
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    const opening = await findByHalves(client, jobId, fromBlock).catch(() => undefined);
+    if (opening !== undefined) return opening;
+    log = await findLog(client, topics, fromBlock);
+  }
+  return log === undefined ? undefined : decode(client, log, "JobOpened");
+}
+
+/** Asks the contract from which block on it knows a job. Fails at a node that keeps no old state. */
+async function findByHalves(
+  client: MarketClient,
+  jobId: Hex,
+  fromBlock: number,
+): Promise<JobLog<"JobOpened"> | undefined> {
+  const call = { address: client.market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
+  let [first, last] = [fromBlock, (await getBlockHead(client)).number];
+  while (first < last) {
+    const middle = Math.floor((first + last) / 2);
+    const { phase } = await client.public.readContract({ ...call, blockNumber: BigInt(middle) });
+    if (phase === 0) first = middle + 1;
+    else last = middle;
+  }
+  return await jobLogIn(client, jobId, "JobOpened", last);
 }
 
 /**
@@ -61,14 +108,16 @@ export async function jobLogIn<Name extends "JobOpened" | "JobSettled">(
  *
  * @param context The requester's context.
  * @param requester Account.
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ * @param signal Ends the search.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function* findOpenings(
   context: RequesterContext,
   requester: Address,
+  signal?: AbortSignal,
 ): AsyncGenerator<JobLog<"JobOpened">> {
   const topics = [selectorOf("JobOpened"), null, pad(requester, { size: 32 })];
-  for await (const log of findLogs(context.client, topics, context.fromBlock)) {
+  for await (const log of findLogs(context.client, topics, context.fromBlock, { signal })) {
     const opening = decode(context.client, log, "JobOpened");
     if (opening !== undefined) yield opening;
   }
@@ -100,6 +149,7 @@ function decode<Name extends "JobOpened" | "JobSettled">(
 export async function findJobBlock(context: RequesterContext, jobId: Hex): Promise<number> {
   const record = await context.keyStore.get(jobId);
   if (record !== undefined) return record.createdAtBlock;
-  const opened = await findJobLog(context, jobId, "JobOpened", context.fromBlock);
-  return opened?.blockNumber ?? (await getBlockHead(context.client)).number;
+  // The head first: a job that is opened between the two questions lies above it.
+  const head = await getBlockHead(context.client);
+  return (await findOpening(context, jobId))?.blockNumber ?? head.number;
 }
