@@ -1,5 +1,5 @@
 import { addresses } from "@quorate/abi";
-import { chainOf, isLocalChain, nodeTransport, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
+import { chainOf, isLocalChain, keepsUp, nodeTransport, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import { createPublicClient, isAddressEqual } from "viem";
@@ -58,8 +58,18 @@ export async function addNetwork(
     context.output.warn(
       "You rely on one node. Providers can lose bonds while it's down. Name two or three after --rpc, or add --agreement 1 if it's your own.",
     );
+  warnOfSlowNodes(context, checked);
   saveNetwork(context, name, checked);
   return checked;
+}
+
+function warnOfSlowNodes({ output }: Pick<Context, "output">, { chainId, rpc, rpcLimits }: Network): void {
+  const chain = chainOf(chainId);
+  if (chain === undefined) return;
+  for (const url of rpc.filter((each) => !keepsUp(chain.blockMs, each, rpcLimits)))
+    output.warn(
+      `${endpointName(url)} is too slow for ${chain.title}${rpcLimits?.perSecond === undefined ? " on its free plan" : " at this --rpc-rate"}. You'd see blocks late, and providers can lose bonds. Use a plan with 15 calls a second or more.`,
+    );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { chainOf } from "@quorate/chain";
+import { chainOf, isLocalChain, rhythmOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
@@ -65,7 +65,7 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   const token = await chooseToken(context, undefined);
   const provider = await context.account();
   const file = policyFile(home);
-  const first = existsSync(file) ? undefined : firstPolicy(token, options, network);
+  const first = existsSync(file) ? undefined : firstPolicy(token, options, network, await depthOf(context));
   const policy =
     first === undefined
       ? await loadPolicyFile(file, policySchema)
@@ -124,13 +124,45 @@ async function strongestIsolation(): Promise<Isolation> {
   );
 }
 
-/** A policy that takes whatever the price covers; the guide explains every section. */
-function firstPolicy(
+/** Depth of finality where the chain's own isn't known, blocks. */
+const USUAL_DEPTH = 12;
+
+/**
+ * Blocks after which a reorganization of the network's chain is as good as impossible. A chain that isn't known is measured.
+ *
+ * @param context - Of the command.
+ */
+export async function depthOf({
+  network,
+  output,
+  signal,
+}: Pick<Context, "network" | "output" | "signal">): Promise<number> {
+  const { chainId, rpc, rpcLimits: limits } = network().network;
+  const sources = rpc.map((url) => viemBlockSource(url, { limits }));
+  const chain = chainOf(chainId) ?? (await rhythmOf(chainId, sources, 0, signal)).chain;
+  signal.throwIfAborted();
+  if (chain === undefined && !isLocalChain(chainId))
+    output.warn(
+      `No node told how fast this chain is, so the policy takes ${USUAL_DEPTH} blocks as final. If they take less than 15 seconds, raise finality.depth there.`,
+    );
+  return chain?.depth ?? USUAL_DEPTH;
+}
+
+/**
+ * A policy that takes whatever the price covers; the guide explains every section.
+ *
+ * @param token - Of its prices.
+ * @param options - Of `provider init`.
+ * @param network - Its settings.
+ * @param depth - Of its chain's finality, blocks.
+ */
+export function firstPolicy(
   token: Token,
   options: Pick<InitOptions, "price" | "maxBond">,
-  network: Pick<Network, "chainId" | "rpc" | "confirmations">,
+  network: Pick<Network, "chainId" | "rpc" | "confirmations" | "maxFeeGwei">,
+  depth: number,
 ): string {
-  const { depth = 12, maxFeeGwei = 200 } = chainOf(network.chainId) ?? {};
+  const maxFeeGwei = network.maxFeeGwei ?? chainOf(network.chainId)?.maxFeeGwei ?? 200;
   const policy = {
     version: 1,
     tokens: { [token.address]: firstTerms(token, options) },
@@ -143,7 +175,7 @@ function firstPolicy(
       depth: Math.max(network.confirmations, depth),
       endpoints: Math.min(2, network.rpc.length),
     },
-    gas: { maxFeePerGasWei: (BigInt(maxFeeGwei) * 10n ** 9n).toString() },
+    gas: { maxFeePerGasWei: BigInt(Math.floor(maxFeeGwei * 1e9)).toString() },
   };
   return `${JSON.stringify(policy, null, 2)}\n`;
 }

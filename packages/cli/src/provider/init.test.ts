@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { startLimitedNode, testAddress, testHash } from "@quorate/testkit";
+import { numberToHex } from "viem";
+import { createContext } from "../context.ts";
+import { addNetwork, type NetworkOptions } from "../network/settings.ts";
+import { createOutput } from "../output.ts";
+import { chooseToken } from "../token.ts";
+import { depthOf, firstPolicy } from "./init.ts";
+
+const home = mkdtempSync(join(tmpdir(), "quorate-init-"));
+after(() => rmSync(home, { recursive: true, force: true }));
+let said = "";
+const stream = { write: (text: unknown) => (said += String(text)) };
+const output = createOutput({ json: false, stdout: stream, stderr: stream });
+const contextOf = (network: string) =>
+  createContext({ home, network, json: false }, output, new AbortController().signal);
+const add = (name: string, options: NetworkOptions) => {
+  said = "";
+  const usual = { rpc: ["http://127.0.0.1:9"], market: testAddress(1), fromBlock: "1", agreement: "1" };
+  return addNetwork(contextOf(name), name, { ...usual, ...options });
+};
+
+test("the first policy has the network's highest fee, else the chain's", async () => {
+  const capOf = async (options: NetworkOptions): Promise<string> => {
+    const network = await add("polygon", { chainId: "137", ...options });
+    const token = await chooseToken(contextOf("polygon"), undefined);
+    return JSON.parse(firstPolicy(token, {}, network, 64)).gas.maxFeePerGasWei;
+  };
+  assert.deepEqual([await capOf({}), await capOf({ maxFee: "80.5" })], ["5000000000000", "80500000000"]);
+  assert.equal(await depthOf(contextOf("polygon")), 64);
+});
+
+test("the depth of a chain that isn't known is measured, and you're told when it can't be", async (t) => {
+  const node = await startLimitedNode({}, async (method, [number]) => {
+    if (method === "eth_blockNumber") return "0x3e8";
+    const timestamp = numberToHex(Number(number) / 4);
+    return { number, timestamp, hash: testHash(1), parentHash: testHash(2), logsBloom: `0x${"00".repeat(256)}` };
+  });
+  t.after(() => node.close());
+  await add("fast", { chainId: "987654", rpc: [node.url] });
+  assert.deepEqual([await depthOf(contextOf("fast")), said], [60, ""]);
+  await node.close();
+  assert.equal(await depthOf(contextOf("fast")), 12);
+  assert.match(said, /raise finality.depth/);
+});
+
+test("a node that's too slow for the chain's blocks is named when the network is added", async () => {
+  await add("arbitrum", { chainId: "42161", rpcRate: "6" });
+  assert.match(said, /too slow for Arbitrum One at this --rpc-rate/);
+  await add("arbitrum", { rpcRate: "15" });
+  assert.equal(said, "");
+});
