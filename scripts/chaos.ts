@@ -4,14 +4,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ChainProfile, chainOf, chains } from "@quorate/chain";
 import { isQuorateError, QuorateError } from "@quorate/core";
 import { unaccountedMoney } from "@quorate/devnet";
 import { seededRandom } from "@quorate/testkit";
 import { type Fault, faults } from "../packages/devnet/src/testing/faults.ts";
 import { runJob, type Wishes } from "../packages/devnet/src/testing/job.ts";
 import { type Organization, type Site, startSite } from "../packages/devnet/src/testing/site.ts";
-import type { Trial } from "../test/chaos/nodes/trials.ts";
 import { readOptions } from "./lib/check.ts";
 
 const USAGE = `usage: npm run chaos [-- options]
@@ -37,12 +35,6 @@ const kinds: readonly Wishes[] = [false, true].map((setVotes) => ({
   ...{ commitWindow: 120, revealWindow: 120, offerWindow: 600 },
 }));
 
-/** Chains that are tried beside each other: most of the time is waiting. */
-const CHAINS_AT_ONCE = 5;
-
-/** So long agents without work are counted: some of what they ask comes every few minutes. */
-const IDLE_MINUTES = 8;
-
 const flag = { type: "boolean" } as const;
 const text = { type: "string" } as const;
 const options = readOptions(USAGE, {
@@ -55,9 +47,19 @@ const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
 const tally = { faults: new Set<string>(), jobs: 0, settled: 0, wrongAccepted: 0, honestBondsLost: 0, stuck: 0 };
 const harm = (): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
 
-if (options.positionals[0] === "nodes") await tryNodes();
-else if (options.positionals[0] === "idle") await tellIdle();
-else if (options.positionals[0] === "cluster") {
+if (options.positionals[0] === "nodes") {
+  const { tryNodes } = await import("../test/chaos/nodes/nodes.ts");
+  const nodes = await tryNodes(options.only?.split(","), options.full === true, Number(options.port), say);
+  console.log(
+    options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed, ${nodes.tooSlow} too slow`,
+  );
+  // Pages of the app keep the process.
+  process.exit(nodes.failed === 0 ? 0 : 1);
+} else if (options.positionals[0] === "idle") {
+  const idle = await (await import("../test/chaos/nodes/nodes.ts")).tellIdle(Number(options.port), say);
+  if (options.json) console.log(JSON.stringify({ idle }));
+  process.exit(Object.values(idle).every((share) => share > 0 && share < 0.5) ? 0 : 1);
+} else if (options.positionals[0] === "cluster") {
   const { tryCluster } = await import("../test/chaos/cluster/cluster.ts");
   const cluster = await tryCluster(Number(options.jobs ?? 200), first, say);
   console.log(JSON.stringify({ cluster }));
@@ -88,45 +90,6 @@ else {
   const words = Object.entries(chaos).map(([name, count]) => `${name} ${count}`);
   console.log(options.json ? JSON.stringify({ chaos }) : words.join(", "));
   process.exitCode = failed + harm() === 0 ? 0 : 1;
-}
-
-/** Lets followers and first visits of the web app read simulated chains through endpoints as people have them. */
-async function tryNodes(): Promise<void> {
-  const { endpoints } = await import("../test/chaos/nodes/endpoints.ts");
-  const { sampleOn, tryJobs } = await import("../test/chaos/nodes/jobs.ts");
-  const { tryEndpoints } = await import("../test/chaos/nodes/trials.ts");
-  const chosen = chains.filter(({ name }) => options.only?.split(",").includes(name) ?? true);
-  const nodes = { endpoints: endpoints.length, chains: chosen.length, held: 0, failed: 0, blocksBehindMax: 0 };
-  const count = (trials: readonly Trial[]): void => {
-    for (const { chain, endpoint, problem, behind, seconds } of trials) {
-      nodes[problem === undefined ? "held" : "failed"] += 1;
-      nodes.blocksBehindMax = Math.max(nodes.blocksBehindMax, behind);
-      say(`${chain}, ${endpoint}: ${problem ?? `held, ${behind} blocks behind at most`} (${seconds} s)`);
-    }
-  };
-  for (let from = 0; from < chosen.length; from += CHAINS_AT_ONCE) {
-    const some = chosen.slice(from, from + CHAINS_AT_ONCE);
-    const trials = await Promise.all(some.map((chain) => tryEndpoints(chain, endpoints)));
-    count(trials.flat());
-  }
-  for (const chain of chosen.filter((each) => options.full || sampleOn(each, endpoints).length > 0)) {
-    const folder = join(mkdtempSync(join(tmpdir(), "quorate-nodes-")), "market");
-    const where = { folder, port: Number(options.port), onStep: (step: string) => say(`  ${step}`) };
-    count(await tryJobs(chain, options.full ? endpoints : sampleOn(chain, endpoints), where));
-  }
-  console.log(options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed`);
-  // Pages of the app keep the process.
-  process.exit(nodes.failed === 0 ? 0 : 1);
-}
-
-/** Counts what agents without work ask of their endpoints. */
-async function tellIdle(): Promise<void> {
-  const { measureIdle } = await import("../test/chaos/nodes/jobs.ts");
-  const folder = join(mkdtempSync(join(tmpdir(), "quorate-idle-")), "market");
-  const where = { folder, port: Number(options.port), onStep: (step: string) => say(`  ${step}`) };
-  const idle = await measureIdle(chainOf("polygon") as ChainProfile, IDLE_MINUTES, where);
-  const words = Object.entries(idle).map(([plan, share]) => `${plan} ${Math.round(share * 100)} %`);
-  console.log(options.json ? JSON.stringify({ idle }) : words.join(", "));
 }
 
 async function runSeed(seed: number, chosen: readonly Fault[]): Promise<void> {

@@ -21,9 +21,8 @@ export type Trial = {
 
 /** Blocks that a follower begins below the head. */
 const CATCH_UP = 500;
-/** Time to catch up in, and to stay at the head. */
+/** Time to catch up in. */
 const PATIENCE_MS = 90_000;
-const STAY_MS = 5_000;
 /** Time for the refusals by which a follower learns a rate that nobody told it. */
 const FIND_RATE_MS = 5_000;
 /** So far a follower may be behind, or one block where they are rarer. */
@@ -117,11 +116,15 @@ async function follow(
         `the follower is at ${follower.status().cursor?.number} of ${chain.head()}: ${follower.status().lastError?.message}`,
     );
     onCaughtUp();
-    let behind = 0;
-    for (const until = performance.now() + STAY_MS; performance.now() < until; await wait(250))
-      behind = Math.max(behind, chain.head() - (follower.status().cursor?.number ?? 0));
     // What the endpoint itself is late is not the follower's doing.
     const most = late + Math.max(1, Math.ceil(BEHIND_MS / profile.blockMs));
+    // The chain makes more blocks meanwhile than are allowed: a follower that stops fails, and so does one at half the chain's speed.
+    const last = chain.head() + 2 * most + 1;
+    let behind = 0;
+    for (let head = 0; head < last && behind <= most; await wait(250)) {
+      head = chain.head();
+      behind = Math.max(behind, head - (follower.status().cursor?.number ?? 0));
+    }
     if (behind > most) throw failed(`the follower was ${behind} blocks behind, ${most} are allowed`);
     const expected = chain.deposits(fromBlock, follower.status().cursor?.number ?? 0);
     if (found.join() !== expected.join())

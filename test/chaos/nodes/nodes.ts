@@ -1,0 +1,111 @@
+// `npm run chaos -- nodes` and `npm run chaos -- idle`: which trials run, and which of them beside each other.
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain";
+import { QuorateError } from "@quorate/core";
+import { type Endpoint, endpoints } from "./endpoints.ts";
+import { measureIdle, sampleOn, tryJobs } from "./jobs.ts";
+import { type Trial, tryEndpoints } from "./trials.ts";
+
+/** Chains that are tried beside each other: most of the time is waiting. A market for jobs has many processes. */
+const AT_ONCE = { followers: 5, markets: 2 } as const;
+/** Ports that a market may take. */
+const PORTS = 10;
+/** So long agents without work are counted: some of what they ask comes every few minutes. */
+const IDLE_MINUTES = 8;
+
+type Say = (line: string) => void;
+
+/**
+ * Lets followers, first visits of the web app and agents read chains through endpoints as people have them.
+ *
+ * @param only - names of chains; all if absent
+ * @param isFull - jobs with every endpoint on every chain
+ * @param port - the first of those that markets take
+ * @param say - gets a line for each trial
+ */
+export async function tryNodes(
+  only: readonly string[] | undefined,
+  isFull: boolean,
+  port: number,
+  say: Say,
+): Promise<Readonly<Record<"endpoints" | "chains" | "held" | "failed" | "tooSlow" | "blocksBehindMax", number>>> {
+  const unknown = only?.find((name) => chainOf(name) === undefined);
+  if (unknown !== undefined) throw new QuorateError("CHAOS_NODE", `There is no chain "${unknown}".`);
+  const chosen = chains.filter(({ name }) => only?.includes(name) ?? true);
+  const nodes = {
+    endpoints: endpoints.length,
+    chains: chosen.length,
+    held: 0,
+    failed: 0,
+    tooSlow: 0,
+    blocksBehindMax: 0,
+  };
+  const count = (trials: readonly Trial[]): void => {
+    for (const { chain, endpoint, problem, behind, seconds } of trials) {
+      nodes[problem === undefined ? "held" : "failed"] += 1;
+      nodes.blocksBehindMax = Math.max(nodes.blocksBehindMax, behind);
+      say(`${chain}, ${endpoint}: ${problem ?? `held, ${behind} blocks behind at most`} (${seconds} s)`);
+    }
+  };
+  await inLanes(AT_ONCE.followers, chosen, async (chain) => {
+    const slow = endpoints.filter((endpoint) => isTooSlow(endpoint, chain));
+    nodes.tooSlow += slow.length;
+    for (const { name } of slow) say(`${chain.name}, ${name}: not tried, too slow for this chain as network add warns`);
+    count(
+      await tryEndpoints(
+        chain,
+        endpoints.filter((endpoint) => !slow.includes(endpoint)),
+      ),
+    );
+  });
+  const markets = chosen
+    .map((chain) => ({ chain, tried: isFull ? endpoints : sampleOn(chain, endpoints) }))
+    .filter(({ tried }) => tried.length > 0)
+    // The longest first, so that the lanes end together.
+    .sort((a, b) => b.tried.length - a.tried.length);
+  await inLanes(AT_ONCE.markets, markets, async ({ chain, tried }, lane) =>
+    count(await tryJobs(chain, tried, placeOf(chain, port + lane * PORTS, say))),
+  );
+  return nodes;
+}
+
+/**
+ * Counts what agents without work ask of their endpoints.
+ *
+ * @param port - of the market's chain
+ * @param say - gets the steps and the figures
+ * @returns by free plan, the share of it that a day takes
+ */
+export async function tellIdle(port: number, say: Say): Promise<Readonly<Record<string, number>>> {
+  const chain = chainOf("polygon") as ChainProfile;
+  const idle = await measureIdle(chain, IDLE_MINUTES, placeOf(chain, port, say));
+  const words = Object.entries(idle).map(([plan, share]) => `${plan} ${Math.round(share * 100)} %`);
+  say(words.join(", "));
+  return idle;
+}
+
+/** Whether the command line warns of a plan with this rate: nobody is promised to stay at the head with it. */
+function isTooSlow({ rules: { perSecond, creditsPerSecond, credits } }: Endpoint, { blockMs }: ChainProfile): boolean {
+  const rate = creditsPerSecond === undefined ? perSecond : creditsPerSecond / (credits?.other ?? 1);
+  return rate !== undefined && !keepsUp(blockMs, "", { perSecond: rate });
+}
+
+function placeOf({ name }: ChainProfile, port: number, say: Say): Parameters<typeof tryJobs>[2] {
+  const folder = join(mkdtempSync(join(tmpdir(), "quorate-nodes-")), "market");
+  return { folder, port, onStep: (step) => say(`  ${name}: ${step}`) };
+}
+
+/** Each lane takes the next item as soon as it's free. */
+async function inLanes<T>(
+  lanes: number,
+  items: readonly T[],
+  work: (item: T, lane: number) => Promise<void>,
+): Promise<void> {
+  const left = [...items];
+  const run = async (_: unknown, lane: number): Promise<void> => {
+    for (let item = left.shift(); item !== undefined; item = left.shift()) await work(item, lane);
+  };
+  await Promise.all(Array.from({ length: lanes }, run));
+}
