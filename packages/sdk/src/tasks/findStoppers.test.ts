@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
-import { quickjsPackage } from "../../../sandbox/src/testing/build.ts";
+import { scriptPackage } from "../testing/scriptPackage.ts";
 import { findStoppers } from "./findStoppers.ts";
 
 test("the tasks that end a whole job are found, and none that only fails or is another job's", async () => {
@@ -10,7 +10,7 @@ test("the tasks that end a whole job are found, and none that only fails or is a
     return args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : 1;
   }`;
   const tasks = ["deep", "ok", "ok", "ok", "ok", "fail", "deep", "deep", "deep"].map((word) => ({ args: [word] }));
-  const work = { ...quickjsPackage(source), tasks, perJob: 4 };
+  const work = { ...scriptPackage(source), tasks, perJob: 4 };
   const found = await findStoppers(work, 4, runPackage);
   assert.deepEqual([...found.keys()], [6, 7]);
   assert.match(found.get(6) ?? "", /call stack/);

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
-import { quickjsPackage } from "../../../sandbox/src/testing/build.ts";
+import { scriptPackage } from "../testing/scriptPackage.ts";
 import { fitTasks, readTried, trialOf } from "./trial.ts";
 
 test("tasks that each need most of a job pass their trial, and get a job each", async () => {
-  const { manifest, files } = quickjsPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
+  const { manifest, files } = scriptPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
   const alone = await runPackage({ manifest, files });
   assert.ok(alone.kind === "ok");
   const pkg = {
