@@ -144,6 +144,8 @@ async function runTests(step: Step, scratch: string, run: Run): Promise<Outcome>
       ? ["node", join(root, "scripts/test/run-hardhat.ts"), report, ...work.task]
       : [
           "node",
+          // Every core is busy, so collecting garbage on several threads only costs time.
+          "--single-threaded-gc",
           "--test",
           `--test-isolation=${work.isolation}`,
           // One process takes no number of processes.

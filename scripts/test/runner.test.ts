@@ -180,7 +180,7 @@ describe("scheduling", () => {
       running.delete(name);
       return passed(name);
     });
-    assert.deepEqual(together, ["abc", "bcd", "cd", "de", "e", "f"]);
+    assert.deepEqual(together, ["abc", "bcd", "cd", "de", "ef", "f"]);
     assert.deepEqual(
       results.map((result) => result.step),
       ["a", "b", "c", "d", "e", "f"],

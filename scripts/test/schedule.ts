@@ -21,7 +21,7 @@ export function selectSteps(
 
 /**
  * Runs steps side by side, in their order: those that wait while their loads fit the cores, and beside them those that compute on what is
- * left, one at least, since it gives way. One that throws, or whose predecessor failed, counts as one failed test.
+ * left, and one more, since they give way and wait at times too. One that throws, or whose predecessor failed, counts as one failed test.
  */
 export async function schedule(
   steps: readonly Step[],
@@ -51,7 +51,7 @@ export async function schedule(
       const loads = [...running.keys()].map(({ load }) => load);
       const busy = loads.filter((load) => load < 1).reduce((sum, load) => sum + load, 0);
       const computing = loads.filter((load) => load >= 1).length;
-      const fits = step.load < 1 ? busy + step.load <= cores : computing < Math.max(1, cores - busy);
+      const fits = step.load < 1 ? busy + step.load <= cores : computing <= Math.max(0, cores - busy);
       if (broken === undefined && (before.includes(undefined) || !fits)) continue;
       waiting.delete(step);
       running.set(
