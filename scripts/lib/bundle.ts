@@ -63,6 +63,7 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
     // What a program shares with an `import()` alone would else lie in the program's own file, and whoever needs it would start the program.
     codeSplitting: !whole && {
       groups: [{ name: "web-config", test: /packages[\\/]web[\\/]src[\\/]config\.ts$/ }],
+      includeDependenciesRecursively: false,
     },
   });
   await build.close();

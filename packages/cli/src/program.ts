@@ -4,7 +4,6 @@ import { FatalError } from "@quorate/core";
 import { Argument, Command, CommanderError } from "commander";
 import { writeTo } from "./action.ts";
 import { backupCommands } from "./commands/backup.ts";
-import { checkCommand } from "./commands/check.ts";
 import { completionScript, SHELLS, type Shell } from "./completion.ts";
 import { ExitCode, exitCodeOf, withCode } from "./exit-codes.ts";
 import type { Output } from "./output.ts";
@@ -71,6 +70,7 @@ const groups: Readonly<Record<string, Group>> = {
     async () => (await import("./commands/devnet.ts")).devnetCommand,
     "market",
   ],
+  check: ["check a result that someone shows you", async () => (await import("./commands/check.ts")).checkCommand],
 };
 
 /** What neither sends nor keeps a database, so that every Node runs it. */
@@ -127,7 +127,6 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     }
     if (argv === undefined || argv.includes(name)) (await load())(group);
   }
-  program.addCommand(checkCommand());
   for (const command of backupCommands()) program.addCommand(command);
   program
     .command("completion")

@@ -69,6 +69,18 @@ describe("the installed command line", () => {
     assert.match(quorate("job", "list").text, /^No job was requested/);
   });
 
+  it("loads no more than its help needs until a command is named", () => {
+    const dist = join(installed, "packages", "cli", "dist");
+    const files = new Set(["main.js"]);
+    let bytes = 0;
+    for (const file of files) {
+      const text = readFileSync(join(dist, file), "utf8");
+      bytes += text.length;
+      for (const [, name = ""] of text.matchAll(/^import .*"\.\/(.+)";$/gm)) files.add(name);
+    }
+    assert.ok(files.size > 1 && bytes < 150_000, `${bytes} bytes in ${[...files].join(", ")}`);
+  });
+
   it("is there under its name of the first release, too", () => {
     const project = join(folder, "former");
     mkdirSync(project);

@@ -15,7 +15,7 @@ import {
 } from "@quorate/core";
 import type { Certificate } from "@quorate/sdk";
 import { taskTable } from "@quorate/sdk/tasks";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { describeProgram } from "../describe-program.ts";
@@ -37,10 +37,9 @@ const MAX_CERTIFICATE_BYTES = 256 * 1_048_576;
 const MOST_SHOWN = 10_000;
 
 /** `quorate check`: for whoever was handed a certificate, without a key, an account or a job of their own. */
-export function checkCommand(): Command {
-  return withOut(new Command("check"))
+export function checkCommand(command: Command): void {
+  withOut(command)
     .argument("<file>", "certificate as a file or link, or the ID of a public job")
-    .description("check a result that someone shows you")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "nodes of its chain (default: your network's)")
     .option("--again", "also run the program again here, if program and data are shown")
