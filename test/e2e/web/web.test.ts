@@ -9,6 +9,7 @@ import { connect } from "./stories/connect.ts";
 import { consentRefused } from "./stories/consentRefused.ts";
 import { batchingWallet, contractAccount } from "./stories/contractAccount.ts";
 import { drawOnce } from "./stories/drawOnce.ts";
+import { failAndMend } from "./stories/failAndMend.ts";
 import { firstScreen } from "./stories/firstScreen.ts";
 import { bringAWorkbook, firstVisitInGerman, otherPrograms, seeTheExample } from "./stories/firstVisit.ts";
 import { manyInputs } from "./stories/manyInputs.ts";
@@ -68,6 +69,8 @@ test("a stranger opens a link, sees what three providers agreed on, and gets the
 asNewcomer("sees a result at once", { size: "phone", colorScheme: "light" }, seeTheExample);
 asNewcomer("has three companies check a workbook", { size: "phone", colorScheme: "dark" }, bringAWorkbook);
 test("a program says what's wrong with a table, and a stranger's program runs too", () => otherPrograms(stage));
+test("a program from a link fails at three companies, says why, and is mended in the editor", () =>
+  failAndMend(stage, folder));
 test("a list is drawn once, though its page was closed before any block had it", () => drawOnce(stage));
 test("a browser that asks for German gets it, and goes on in English when told", () => firstVisitInGerman(stage));
 test("a Python program runs for each line of a table, is paid for at once, and goes on after the page was closed", () =>

@@ -120,7 +120,7 @@ export function useNames(): Names {
 
 const proofWords = {
   signed: "The account signed a profile with this name.",
-  claimed: "The provider's server gives this name. Its account hasn't signed it.",
+  claimed: "Its server gives this name. Its account hasn't signed it.",
   own: "The connected account.",
   known: "From the configuration of this app.",
 } as const;

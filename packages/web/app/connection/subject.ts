@@ -66,7 +66,7 @@ export function useSubject(domain: SubjectDomain | undefined, dataset?: Hex): Su
     if (wallet?.account === undefined || provider === undefined) {
       throw new FatalError(
         "WALLET_MISSING",
-        "Your key for this provider comes from your wallet's signature. Connect it on this network first.",
+        "Your key for this data provider comes from your wallet's signature. Connect it on this network first.",
       );
     }
     secrets.set(key, await deriveSubjectSecret(wallet as unknown as TypedDataSigner, provider));

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { Verdict } from "@quorate/core";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { emptyRecord, incomeOf, lockedBonds, providersOf, seatEndOf } from "../parts/seats.ts";
+import { expensesOf } from "../parts/spending.ts";
 import { bucketFor, countBy, figuresOf, jobOutcomes, moneyOf, payments } from "./figures.ts";
 import { emptyModel, foldLogs } from "./model.ts";
 import { stageOf } from "./stage.ts";
@@ -144,4 +145,25 @@ test("buckets are the finest that leave few bars, and add up by series", () => {
     { at: 0, series: "b", value: 4 },
     { at: 60, series: "a", value: 3 },
   ]);
+});
+
+test("an account has spent what its finished jobs and answered questions cost, newest first", () => {
+  const { requester } = buildRequest();
+  const [stranger, answered] = [testAddress(0x77), { kind: "answered", at: BEGIN + 90 }];
+  const logs = [opened(job, 1), settled(job, 5, allAligned), opened(other, 6)];
+  const { jobs } = foldLogs(emptyModel, logs, markets);
+  const quote = { token, price: 25n, query: 0x42n };
+  const queryId = `0x${"42".padStart(64, "0")}`;
+  const questions = new Map([
+    [testHash(11), { asker: requester, quote, end: answered }],
+    [testHash(12), { asker: requester, quote, end: undefined }],
+    [testHash(13), { asker: stranger, quote, end: answered }],
+  ]) as unknown as typeof emptyModel.questions;
+  const spent = (account: typeof requester) =>
+    expensesOf({ jobs, questions }, account).map(({ kind, id, amount }) => [kind, id, amount]);
+  assert.deepEqual(spent(requester), [
+    ["question", queryId, 25n],
+    ["job", job, 2_713_000n],
+  ]);
+  assert.deepEqual(spent(stranger), [["question", queryId, 25n]]);
 });

@@ -105,7 +105,7 @@ function Checked({
       {isAccepted && settlement?.providers !== undefined ? (
         <Card title="Who computed it">
           <div className="stack">
-            <ul className="stack-tight" aria-label="Providers">
+            <ul className="stack-tight" aria-label="Companies">
               {settlement.providers.map(({ provider, verdict: own }) => (
                 <li key={provider}>
                   <AddressName address={provider} /> {verdictWord(own).note}

@@ -1,9 +1,11 @@
-import type { Address, Hex } from "viem";
-import { type MarketModel, paidIn } from "../market/index.ts";
+import { type Address, type Hex, toHex } from "viem";
+import { paidIn } from "../market/figures.ts";
+import type { MarketModel } from "../market/model.ts";
 
 /** What a job or a question cost. */
 export type Expense = {
   readonly kind: "job" | "question";
+  /** As its page knows it. For a question that isn't the id on chain, which is its quote's. */
   readonly id: Hex;
   /** Unix s. */
   readonly at: number;
@@ -36,10 +38,18 @@ export function expensesOf(
           },
         ],
   );
-  const forQuestions = [...questions].flatMap(([id, { asker, quote, end }]): Expense[] =>
+  const forQuestions = [...questions.values()].flatMap(({ asker, quote, end }): Expense[] =>
     end?.kind !== "answered" || asker.toLowerCase() !== own
       ? []
-      : [{ kind: "question", id: id as Hex, at: end.at, token: quote.token, amount: quote.price }],
+      : [
+          {
+            kind: "question",
+            id: toHex(quote.query, { size: 32 }),
+            at: end.at,
+            token: quote.token,
+            amount: quote.price,
+          },
+        ],
   );
   return [...forJobs, ...forQuestions].sort((a, b) => b.at - a.at);
 }

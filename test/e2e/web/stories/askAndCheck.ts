@@ -44,6 +44,15 @@ export async function askAndCheck(stage: Stage): Promise<void> {
     .first()
     .waitFor();
   await value.fill("104250");
+  // Another tab has a question of its own, and leaves this one alone.
+  const other = await asker.tab("#/ask");
+  assert.equal(await other.getByRole("textbox", { name: "Value" }).inputValue(), "");
+  await other.getByRole("textbox", { name: "Value" }).fill("7");
+  await other
+    .getByText(/is at least 7 USD/)
+    .first()
+    .waitFor();
+  await other.close();
   await page.getByText(WORDS).first().waitFor();
   await fillPapers(page, papers);
   await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor Mortgage");

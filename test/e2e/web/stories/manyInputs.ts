@@ -72,6 +72,13 @@ export async function manyInputs(stage: Stage): Promise<void> {
   stage.kept.taskRun = new URL(page.url()).hash;
   stage.kept.requester = { ...requester, storage: await visitor.storage() };
 
+  // The program waits for other inputs, with the data that all of them share.
+  await page.getByRole("button", { name: "Run it again with other data" }).click();
+  await page.getByRole("list", { name: "Data files" }).getByText("readings.csv").waitFor();
+  await page.locator("input[type=file]").last().setInputFiles(file("june.csv", "rate,name\n3,triple\n"));
+  await page.getByText("analysis.py rate=3 name=triple").waitFor();
+  await visitor.open(stage.kept.taskRun);
+
   // What failed is in the form again, to be mended.
   await page.getByRole("button", { name: "Run these again" }).click();
   await page.getByText("failed.csv").waitFor();

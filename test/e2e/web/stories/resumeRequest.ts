@@ -35,7 +35,7 @@ export async function resumeRequest(stage: Stage): Promise<void> {
   await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Ask for offers" }).click());
   await reload();
   await page.getByText("Your last job didn't reach anybody").waitFor();
-  await page.getByRole("link", { name: "Go on with it" }).click();
+  await page.getByRole("link", { name: "Continue with it" }).click();
   await page.getByText("This job didn't reach anybody").waitFor();
   await page.getByRole("button", { name: "Send it again" }).click();
 
@@ -63,7 +63,7 @@ export async function resumeRequest(stage: Stage): Promise<void> {
   );
   await reload();
   await page.getByText("Your wallet was asked to pay, and its answer was lost.").waitFor();
-  await page.getByRole("button", { name: "Look again and go on" }).click();
+  await page.getByRole("button", { name: "Check again and continue" }).click();
   await page.getByRole("button", { name: "My wallet shows nothing pending: send again" }).click();
   await page.getByText("They're working on it").waitFor();
   await reload();

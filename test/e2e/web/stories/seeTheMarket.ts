@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { createRelayClient, signProfile } from "@quorate/wire";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import type { Stage } from "../support/stage.ts";
+import { SITE } from "./proveToASite.ts";
 import { fillInRequest } from "./requestAndWatch.ts";
 
 /**
@@ -15,6 +18,7 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await context.route("**/config.json", (route) =>
     route.fulfill({ json: { version: 1, networks: [{ ...network, tokens }] } }),
   );
+  const harbor = await publishProfile(stage);
   await open("#/");
   await page.getByRole("img", { name: /^Jobs opened by / }).waitFor();
   await page.getByRole("img", { name: /^Paid by .* for jobs/ }).waitFor();
@@ -61,11 +65,23 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await page.evaluate(() => {
     location.hash = "#/trust";
   });
-  await page.getByText("Only the 1 provider on your list may run your jobs.").waitFor();
-  await page.getByRole("button", { name: "Add a provider" }).click();
+  await page.getByText("Only the 1 company on your list may run your jobs.").waitFor();
+  await page.getByRole("button", { name: "Add a company" }).click();
   await page.getByText(/The trust policy cannot be used/).waitFor();
   assert.equal(await page.getByRole("button", { name: "Save" }).isDisabled(), true);
   await page.getByRole("button", { name: "Undo changes" }).click();
+
+  // The contact is the word of a company's own website.
+  await context.route(`${SITE}.well-known/quorate.json`, (route) =>
+    route.fulfill({
+      headers: { "access-control-allow-origin": "*" },
+      json: { version: 1, providers: [{ address: harbor }], contact: "ops@harbor.example" },
+    }),
+  );
+  await open(`#/providers/${harbor}`);
+  await page.getByRole("link", { name: SITE }).waitFor();
+  await page.getByRole("button", { name: "Ask the site" }).click();
+  await page.getByText("Contact: ops@harbor.example").waitFor();
 
   // Money in and out; the other tab hears of it.
   await open("#/account");
@@ -88,4 +104,15 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
   await page.getByText("120.5 tUSD are in your wallet now.").waitFor();
   await page.getByText("300 tUSD", { exact: true }).first().waitFor();
+}
+
+/** A company that names a website, and never works. Returns its account. */
+async function publishProfile({ market: { network } }: Stage): Promise<string> {
+  const company = privateKeyToAccount(generatePrivateKey());
+  const domain = { chainId: network.chainId, market: network.market };
+  const createdAt = Math.floor(Date.now() / 1_000);
+  const body = { name: "Harbor Compute", url: SITE, agents: [], engines: [], endpoints: [] };
+  const profile = await signProfile({ body, createdAt, expiry: createdAt + 3_600 }, company, domain);
+  await createRelayClient({ urls: network.relays, domain }).putProfile(profile);
+  return company.address;
 }

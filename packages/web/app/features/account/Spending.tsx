@@ -1,7 +1,8 @@
+import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo } from "react";
-import type { Address } from "viem";
+import type { Address, Hex } from "viem";
 import { Amount } from "../../connection/index.ts";
-import { count } from "../../lib/format.ts";
+import { count, shortHex } from "../../lib/format.ts";
 import { useMarket } from "../../market/index.ts";
 import { Age, JobLink } from "../../parts/JobTable.tsx";
 import { type Expense, expensesOf } from "../../parts/spending.ts";
@@ -11,11 +12,22 @@ import { Card, type Column, Empty, LongTable } from "../../ui/index.ts";
 const columns: readonly Column<Expense>[] = [
   {
     title: "For",
-    cell: ({ kind, id }) => (kind === "job" ? <JobLink jobId={id} /> : <a href={routes.question(id)}>A question</a>),
+    cell: ({ kind, id }) => (kind === "job" ? <JobLink jobId={id} /> : <QuestionLink id={id} />),
   },
   { title: "When", cell: ({ at }) => <Age at={at} /> },
   { title: "Paid", isNumber: true, cell: ({ amount, token }) => <Amount value={amount} token={token} /> },
 ];
+
+/** Only the browser that asked knows what was asked. */
+function QuestionLink({ id }: { readonly id: Hex }): ReactNode {
+  const { data } = useQuery({
+    queryKey: ["asked words"],
+    gcTime: 0,
+    // The code that reads questions comes with the first one.
+    queryFn: async () => (await import("../../parts/askedWords.ts")).askedWords(),
+  });
+  return <a href={routes.question(id)}>{data?.get(id.toLowerCase()) ?? `Question ${shortHex(id)}`}</a>;
+}
 
 /** What each job and question cost somebody. */
 export function Spending({ account }: { readonly account: Address }): ReactNode {
@@ -44,7 +56,7 @@ export function Spending({ account }: { readonly account: Address }): ReactNode 
           label="What you spent"
           columns={columns}
           rows={expenses}
-          keyOf={({ id }) => id}
+          keyOf={({ id, at }) => `${id}/${at}`}
           moreLabel={(_, all) => `Show more of ${count(all, "payment")}`}
         />
       )}

@@ -53,7 +53,7 @@ export function Trust({
         isSelected={others.length < trusted.length}
         onChange={(isOn) => onChange(isOn ? [...others, provider] : others)}
       >
-        I trust <strong>{nameOf(provider).name ?? "this provider"}</strong>{" "}
+        I trust <strong>{nameOf(provider).name ?? "this data provider"}</strong>{" "}
         <code className="soft small">{provider}</code>
       </Checkbox>
     </div>

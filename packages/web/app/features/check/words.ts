@@ -50,7 +50,8 @@ export function headlineOf({ verdict, answer, steps }: CheckedReceipt, whose: Wh
       return {
         tone: "warn",
         title: "The proof is good. Do you trust the data provider?",
-        words: "This browser and the chain both confirm it. But a proof only shows what the provider has on record.",
+        words:
+          "This browser and the chain both confirm it. But a proof only shows what the data provider has on record.",
       };
     case "unspecified":
       return {

@@ -78,7 +78,7 @@ function Provider({ provider }: { readonly provider: Address }): ReactNode {
           ) : isLoaded ? (
             <Empty>
               {isOwn
-                ? "You have no profile yet. Your provider's server publishes one."
+                ? "You have no profile yet. Your company's server publishes one."
                 : "They haven't published anything about themselves."}
             </Empty>
           ) : (

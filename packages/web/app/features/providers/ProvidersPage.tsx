@@ -48,7 +48,7 @@ export default function ProvidersPage(): ReactNode {
   return (
     <Page
       title="Companies"
-      lead="Who computes jobs and who answers questions here, what they charge, and how they've done so far."
+      lead="Companies compute jobs, and data providers answer questions. See what they charge, and how they've done so far."
       actions={<ButtonLink href={routes.trust}>Who you trust</ButtonLink>}
     >
       {error ? <ErrorNote error={error} /> : undefined}

@@ -140,7 +140,7 @@ function Request({
           <p>
             <strong>You haven't used this data provider here before.</strong> The request gives its address as{" "}
             <code>{request.providerUrl}</code>, but anyone can write a request, so the app doesn't follow it. Add the
-            provider under My records with details you trust, then open this link again.
+            data provider under My records with details you trust, then open this link again.
           </p>
           <ButtonLink isSmall href={routes.records}>
             My records

@@ -1,27 +1,28 @@
 import { useCallback, useEffect, useRef, useState } from "react";
-import { onChange, openDatabase, putDurably } from "../../data/db.ts";
+import { openDatabase, putDurably } from "../../data/db.ts";
+import { ownForm } from "../../data/tabForms.ts";
 import { type AskDraft, emptyDraft } from "./askDraft.ts";
 
-const KEY = "ask";
 const WRITE_AFTER_MS = 200;
 
 /**
- * Reads the draft of a question.
+ * Reads this tab's draft of a question.
  *
  * @returns An empty one when there is none, or none that this version reads.
  */
 export async function readAskDraft(): Promise<AskDraft> {
-  const stored = (await (await openDatabase()).get("drafts", KEY)) as Partial<AskDraft> | undefined;
+  const form = await ownForm("ask");
+  const stored = (await (await openDatabase()).get("drafts", form)) as Partial<AskDraft> | undefined;
   return { ...emptyDraft, ...stored };
 }
 
 /**
- * Stores the draft of a question.
+ * Stores this tab's draft of a question.
  *
  * @param draft - Undefined forgets it.
  */
 export async function writeAskDraft(draft: AskDraft | undefined): Promise<void> {
-  await putDurably("drafts", KEY, draft);
+  await putDurably("drafts", await ownForm("ask"), draft);
 }
 
 /** The draft of a question as a form uses it; it survives a reload. */
@@ -56,20 +57,9 @@ export function useAskDraft(): AskDraftState {
         latest.current = stored;
         setDraft(stored);
       });
-    // Another tab writes the same question: what it has shows here too, unless something is being typed.
-    const isIdle = (): boolean => isHere && timer.current === undefined;
-    const stopListening = onChange(({ store, key }) => {
-      if (store !== "drafts" || key !== KEY || !isIdle()) return;
-      void readAskDraft().then((stored) => {
-        if (!isIdle()) return;
-        latest.current = stored;
-        setDraft(stored);
-      });
-    });
     addEventListener("pagehide", write);
     return () => {
       isHere = false;
-      stopListening();
       removeEventListener("pagehide", write);
       write();
     };

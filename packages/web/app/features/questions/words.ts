@@ -48,7 +48,7 @@ const stages: Readonly<Record<QueryStage, StageWords>> = {
   overdue: {
     title: "Late",
     tone: "warn",
-    next: "The data provider didn't answer in time. Take your payment back. The provider loses its bond.",
+    next: "The data provider didn't answer in time and loses its bond. Take your payment back.",
   },
   answered: { title: "Answered", tone: "good", next: "Here's your answer, with a proof you can show others." },
   expired: {
@@ -160,7 +160,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   CONSENT_REFUSED_NULLIFIER_KEY: {
     title: "The data provider has a wrong key for you",
-    advice: "Don't agree. Ask the provider to correct it.",
+    advice: "Don't agree. Ask the data provider to correct it.",
   },
   CONSENT_REFUSED_PATH: {
     title: "Your record isn't in the published data",
@@ -168,7 +168,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   RECORD_NOT_FOUND: {
     title: "The data provider hasn't published a record that answers this",
-    advice: "If you enrolled just now, wait a moment and look again. Otherwise ask the provider.",
+    advice: "If you enrolled just now, wait a moment and look again. Otherwise ask the data provider.",
   },
   SUBJECT_NOT_ENROLLED: {
     title: "You haven't enrolled with this data provider here",

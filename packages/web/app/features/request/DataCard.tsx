@@ -1,17 +1,13 @@
 import { FileText } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { count } from "../../lib/format.ts";
-import { Button, Card, Disclosure, ErrorNote, FileDrop, Note, Select, Table } from "../../ui/index.ts";
+import { Card, ErrorNote, FileDrop, Note } from "../../ui/index.ts";
 import { addFiles, engineNameOf, limitsFor, once } from "./draft.ts";
 import { FileRow, readFile } from "./FileRow.tsx";
-import styles from "./request.module.css";
-import { doubtWords } from "./table/doubtWords.ts";
-import { howRead } from "./table/howRead.ts";
+import { OwnTables } from "./table/OwnTables.tsx";
 import { filesForOwn, type Prepared } from "./table/prepare.ts";
-import type { Sheet } from "./table/sheet.ts";
+import { SheetView } from "./table/SheetView.tsx";
 import type { StoredDraft } from "./useDraft.ts";
-
-const SHOWN_ROWS = 5;
 
 /** Takes whatever somebody brings, and shows how it was understood. */
 export function DataCard({
@@ -57,11 +53,12 @@ export function DataCard({
       return;
     }
     const isNew = program !== undefined && (isReady || draft.source === "example" || files.program === undefined);
-    const { readableFiles } = await import("./table/readable.ts");
-    const readable = await readableFiles(given);
-    const before = isNew ? { ...(await filesForOwn(latest())), program: undefined } : latest().files;
-    const added = addFiles(before, readable.files);
-    setSaid([...readable.said, ...added.said]);
+    const { readableFile } = await import("./table/readable.ts");
+    const isWritten = !isNew && draft.source === "editor";
+    const readable = await Promise.all(given.map((file) => readableFile(file, { isWritten })));
+    const before = isNew ? { ...(await filesForOwn(latest(), isWritten)), program: undefined } : latest().files;
+    const added = addFiles(before, readable);
+    setSaid(added.said);
     changeFiles(added.files);
     const name = added.files.program?.name;
     if (isNew && name !== undefined) {
@@ -118,6 +115,7 @@ export function DataCard({
         )}
         {prepared.sheet === undefined ? undefined : (
           <SheetView
+            label="Your table"
             sheet={prepared.sheet}
             onRead={(option, value) =>
               change({
@@ -128,88 +126,9 @@ export function DataCard({
             }
           />
         )}
+        {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
         {children}
       </div>
     </Card>
-  );
-}
-
-type SheetRow = { readonly cells: readonly string[]; readonly key: string };
-
-/** The first lines of a table, how it was read, and what only a person knows. */
-function SheetView({
-  sheet,
-  onRead,
-}: {
-  readonly sheet: Sheet;
-  readonly onRead: (option: string, value: string | number) => void;
-}): ReactNode {
-  const { columns, rows, understood, doubts, leftOut } = sheet;
-  const { kinds, sheets = [] } = understood;
-  const read = howRead(sheet);
-  const skipped = leftOut.filter(({ line }) => line > understood.headerLine).map(({ line }) => line);
-  return (
-    <>
-      {sheets.length < 2 ? undefined : (
-        <Select
-          label="Sheet"
-          value={understood.sheet ?? ""}
-          onChange={(name) => onRead("sheet", name)}
-          options={sheets.map((name) => ({ id: name, label: name }))}
-        />
-      )}
-      {doubts.map(doubtWords).map(({ option, question, text, readings }) => (
-        <Note key={`${option}${question}`} tone="warn">
-          <p>
-            {question} {text === undefined ? undefined : <code>{text}</code>}
-          </p>
-          <div className="row">
-            {readings.map(({ value, meaning }) => (
-              <Button key={value} isSmall onPress={() => onRead(option, value)}>
-                {meaning}
-              </Button>
-            ))}
-          </div>
-        </Note>
-      ))}
-      <div className={styles.sheet}>
-        <Table
-          isWide
-          label="Your table"
-          rows={rows.slice(0, SHOWN_ROWS).map((cells, index) => ({ cells, key: String(index) }))}
-          keyOf={({ key }) => key}
-          columns={columns.map((title, place) => ({
-            title,
-            isNumber: kinds[place]?.kind === "number",
-            cell: ({ cells }: SheetRow) => cells[place],
-          }))}
-        />
-      </div>
-      {rows.length <= SHOWN_ROWS ? undefined : (
-        <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
-      )}
-      {skipped.length === 0 ? undefined : (
-        <Note>
-          <p>
-            Left out as totals or remarks: {skipped.length === 1 ? "line" : "lines"} {skipped.join(", ")}. If one is
-            real data, rename its first cell.
-          </p>
-        </Note>
-      )}
-      {read.length + leftOut.length === 0 ? undefined : (
-        <Disclosure title="How it was read">
-          <ul className="stack-tight">
-            {read.map((words) => (
-              <li key={words}>{words}</li>
-            ))}
-            {leftOut.map(({ line, why }) => (
-              <li key={line}>
-                Line {line} was left out: {why}
-              </li>
-            ))}
-          </ul>
-        </Disclosure>
-      )}
-    </>
   );
 }

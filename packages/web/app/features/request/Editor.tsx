@@ -1,4 +1,4 @@
-import { completeFromList } from "@codemirror/autocomplete";
+import { autocompletion, completeFromList } from "@codemirror/autocomplete";
 import { javascript, javascriptLanguage } from "@codemirror/lang-javascript";
 import { python, pythonLanguage } from "@codemirror/lang-python";
 import { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
@@ -50,7 +50,7 @@ const colours = syntaxHighlighting(
   ]),
 );
 
-/** How the editor writes a language, with what a program has beside it. Others are plain text. */
+/** How the editor writes a language, with what a program has beside it. Others are plain text, with the same completion. */
 const modes: Readonly<Record<string, () => typeof basicSetup>> = {
   python: () => [python(), indentUnit.of("    "), pythonLanguage.data.of({ autocomplete: completions("python") })],
   javascript: () => [javascript(), javascriptLanguage.data.of({ autocomplete: completions("javascript") })],
@@ -87,7 +87,7 @@ export default function Editor({
       doc: first.current,
       extensions: [
         basicSetup,
-        modes[language]?.() ?? [],
+        modes[language]?.() ?? autocompletion({ override: [completions(language)] }),
         look,
         colours,
         EditorView.lineWrapping,

@@ -37,7 +37,7 @@ export function Leftover({
         </p>
         <div className="row">
           <ButtonLink kind="primary" isSmall href={routes.job(record.jobId)}>
-            {isPublished ? "Go to the job" : "Go on with it"}
+            {isPublished ? "Go to the job" : "Continue with it"}
           </ButtonLink>
           <Button isSmall onPress={() => void begin()}>
             {isPublished ? "Start a new one" : "Change it first"}

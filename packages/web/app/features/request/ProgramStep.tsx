@@ -60,7 +60,7 @@ export function ProgramStep({
     });
   };
   const write = async (): Promise<void> => {
-    const own = await filesForOwn(stored.latest());
+    const own = await filesForOwn(stored.latest(), true);
     changeFiles({ ...own, program: written(BLANK_PROGRAMS["program.js"], "program.js") });
     change({
       ...{ source: "editor", example: undefined, args: "", stdin: "", reading: undefined },
@@ -88,8 +88,10 @@ export function ProgramStep({
               isSmall
               kind="quiet"
               onPress={() => {
-                changeFiles({ ...files, program: undefined });
+                // The next program begins with the table as it was brought.
+                changeFiles({ ...files, program: undefined, data: files.data.map((file) => file.from?.file ?? file) });
                 change({
+                  ...(draft.source !== "ready" && { reading: files.data[0]?.from?.reading }),
                   ...{ source: "example", example: undefined, published: undefined, columns: undefined },
                   ...once,
                   args: "",

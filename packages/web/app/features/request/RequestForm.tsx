@@ -63,7 +63,8 @@ export function RequestForm({
   const { sheet } = prepared;
   const sent = sheet && ready && draft.columns && sentColumns(sheet, draft.columns, draft.args).map(([, own]) => own);
   const isInDoubt =
-    sent !== undefined && sheet?.doubts.some(({ column }) => column === undefined || sent.includes(column));
+    (sent !== undefined && sheet?.doubts.some(({ column }) => column === undefined || sent.includes(column))) ||
+    [...stored.files.data, ...(stored.files.each ?? [])].some(({ from }) => from?.isInDoubt);
 
   // What is missing before it can run, and before it can be sent.
   const waitsFor =

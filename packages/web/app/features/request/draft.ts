@@ -11,7 +11,17 @@ import { story, storyTable } from "../../parts/story.ts";
 import { type LaterSettings, settingsForList } from "./fixedList.ts";
 
 /** A file that goes into the package. */
-export type DraftFile = { readonly name: string; readonly bytes: Uint8Array };
+export type DraftFile = {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+  /** The table that it was converted from, which never leaves the browser. */
+  readonly from?: {
+    readonly file: DraftFile;
+    readonly reading: NonNullable<RequestDraft["reading"]>;
+    /** Somebody has yet to say how it's read. */
+    readonly isInDoubt: boolean;
+  };
+};
 
 /** Tells by its name whether a file holds a table. */
 export function isTable({ name }: DraftFile): boolean {
@@ -283,7 +293,7 @@ export function addFiles(
   given: readonly DraftFile[],
 ): { readonly files: DraftFiles; readonly said: readonly string[] } {
   const names = safeFileNames(given.map(({ name }) => name));
-  const named = given.map(({ bytes }, index) => ({ name: names[index] as string, bytes }));
+  const named = given.map((file, index) => ({ ...file, name: names[index] as string }));
   const found = files.program ?? named.find((file) => programProblem(file) === undefined);
   const data = named.filter(({ name }) => name !== found?.name);
   const taken = new Set([...named.map(({ name }) => name), found?.name]);
@@ -300,7 +310,13 @@ export function addFiles(
   };
 }
 
-function isText(bytes: Uint8Array): boolean {
+/** The text of a file, whatever ends its lines. */
+export function plainText(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes).replaceAll("\r\n", "\n").trimEnd();
+}
+
+/** Tells whether bytes are text in UTF-8. */
+export function isText(bytes: Uint8Array): boolean {
   try {
     new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     return true;

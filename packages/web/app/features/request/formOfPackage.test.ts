@@ -4,6 +4,7 @@ import { decodePackage, encodePackage, type Package, utf8 } from "@quorate/core"
 import { findProgram } from "@quorate/programs";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
 import { engines } from "@quorate/sandbox";
+import { packageOfTasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
 import { buildParts, type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
 import { formOfPackage } from "./formOfPackage.ts";
 
@@ -38,4 +39,17 @@ it("somebody's own script comes back without the interpreter that ran it, and gi
   assert.ok(form !== undefined);
   assert.equal(form.draft.source, "editor");
   assert.deepEqual(partsOf(form.draft, form.files), before);
+});
+
+it("a job of many inputs comes back with its program and shared data, and waits for new inputs", () => {
+  const program = { name: "main.js", bytes: utf8("export default () => 1") };
+  const parts = partsOf({}, { program, data });
+  const inputs = ["a.txt", "b.txt"].map((name) => ({ name, bytes: utf8(name) }));
+  for (const [each, { tasks }] of [
+    ["files", tasksOfFiles(inputs)],
+    ["lines", tasksOfRows([{ rate: "1" }, { rate: "2" }], ["sales.csv", "{rate}"])],
+  ] as const) {
+    const form = formOfPackage(sent(packageOfTasks(parts, tasks)));
+    assert.deepEqual([form?.draft.each, form?.files], [each, { program, data }]);
+  }
 });

@@ -10,11 +10,10 @@ const MIB = 1024 * 1024;
  *
  * @param pkg - Program and data of a job.
  * @param label - Of the job.
- * @returns Undefined where it holds many inputs, which no form has.
+ * @returns Undefined where its program is missing. Of many inputs, none is in the form: it waits for new ones.
  */
 export function formOfPackage(pkg: Package, label: string = ""): Draft | undefined {
   const { manifest, files } = pkg;
-  if (manifest.tasks !== undefined) return undefined;
   const name = programFileOf(pkg);
   const bytes = files.get(name);
   if (bytes === undefined) return undefined;
@@ -24,15 +23,22 @@ export function formOfPackage(pkg: Package, label: string = ""): Draft | undefin
   const later = ready?.options.filter(({ comesLater }) => comesLater !== undefined) ?? [];
   const isLater = (arg: string): boolean => later.some((option) => option.name in settingsOf([arg]));
   const { fuel, memoryBytes, outputBytes, wallTimeMs } = manifest.limits;
+  const { tasks } = manifest;
+  // Each task of a run for files names one that no other task names.
+  const inputs = new Set(tasks?.map((task) => [task.stdin, ...task.args].find((arg) => files.has(arg ?? ""))));
+  const each = tasks && (inputs.size === tasks.length && !inputs.has(undefined) ? "files" : "lines");
+  const isLeftOut = (file: string): boolean =>
+    file === name || Object.hasOwn(manifest.shared ?? {}, file) || (each === "files" && inputs.has(file));
   return {
     draft: {
       ...emptyDraft,
-      ...(ready === undefined
+      ...(ready === undefined || each !== undefined
         ? { source: isSource(name) ? "editor" : "file" }
         : { source: "ready", example: `${ready.name}@${ready.version}`, columns: {} }),
       args: args.filter((arg) => !isLater(arg)).join("\n"),
       stdin: manifest.stdin ?? "",
       label,
+      each,
       limits: {
         fuelMillions: String(Math.ceil(fuel / 1_000_000)),
         memoryMiB: String(Math.ceil(memoryBytes / MIB)),
@@ -42,9 +48,7 @@ export function formOfPackage(pkg: Package, label: string = ""): Draft | undefin
     },
     files: {
       program: { name, bytes },
-      data: [...files].flatMap(([file, content]) =>
-        file === name || Object.hasOwn(manifest.shared ?? {}, file) ? [] : [{ name: file, bytes: content }],
-      ),
+      data: [...files].flatMap(([file, content]) => (isLeftOut(file) ? [] : [{ name: file, bytes: content }])),
     },
   };
 }

@@ -18,6 +18,28 @@ const all: Readonly<Record<string, readonly Offer[]>> = {
     { code: "print(value)", about: "writes the result" },
     { code: "print(value, file=sys.stderr)", about: "for you alone, not in the result" },
   ],
+  ruby: [
+    { code: 'File.read("table.csv")', about: "a file as text" },
+    { code: 'CSV.read("table.csv", headers: true)', about: 'a table, after require "csv"' },
+    { code: "ARGV", about: "your arguments" },
+    { code: "STDIN.read", about: "the standard input" },
+    { code: "puts value", about: "writes the result" },
+    { code: "warn value", about: "for you alone, not in the result" },
+  ],
+  lua: [
+    { code: 'io.open("table.csv"):read("a")', about: "a file as text" },
+    { code: 'io.lines("table.csv")', about: "a file, line by line" },
+    { code: "arg", about: "your arguments" },
+    { code: 'io.read("a")', about: "the standard input" },
+    { code: "print(value)", about: "writes the result" },
+    { code: "io.stderr:write(text)", about: "for you alone, not in the result" },
+  ],
+  sqlite: [
+    { code: "SELECT * FROM sales;", about: "writes the rows of sales.csv to the result" },
+    { code: ":level", about: "the value of your argument named level" },
+    { code: "ATTACH 'shop.db' AS shop;", about: "a database of yours" },
+    { code: ".mode json", about: "writes the result as JSON" },
+  ],
 };
 
 /**

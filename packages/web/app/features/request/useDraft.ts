@@ -1,8 +1,8 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { openDatabase, putDurably } from "../../data/db.ts";
+import { ownForm, storedForms } from "../../data/tabForms.ts";
 import { type DraftFiles, emptyDraft, isDisposable, noFiles, type RequestDraft, readDraft } from "./draft.ts";
 
-const FIRST = "request";
 const filesOf = (form: string): string => `${form}/files`;
 /** What a link, or another job, has put aside. */
 const asideOf = (form: string): string => `aside/${form}`;
@@ -27,52 +27,6 @@ export type StoredDraft = Draft & {
   /** Why the form could not be kept. */
   readonly error: unknown;
 };
-
-/** Long enough for the page before this one to go, milliseconds. */
-const LEAVING_MS = 2_000;
-const REMEMBERED = "quorate/form";
-
-let own: Promise<string> | undefined;
-
-/** The form of this tab. Each tab has one of its own, so that two never overwrite each other. */
-function ownForm(): Promise<string> {
-  own ??= takeForm();
-  return own;
-}
-
-async function takeForm(): Promise<string> {
-  const before = sessionStorage.getItem(REMEMBERED);
-  // A page that is loaded again waits for itself to be gone.
-  if (before !== null && (await lock(before, { signal: AbortSignal.timeout(LEAVING_MS) }))) return before;
-  const kept = await storedForms();
-  const further = Array.from({ length: kept.length + 32 }, (_, index) =>
-    index === 0 ? FIRST : `${FIRST}/${index + 1}`,
-  );
-  for (const form of new Set([...kept, ...further])) {
-    if (!(await lock(form, { ifAvailable: true }))) continue;
-    sessionStorage.setItem(REMEMBERED, form);
-    return form;
-  }
-  return FIRST;
-}
-
-/** Holds a form until the page is gone. */
-function lock(form: string, options: LockOptions): Promise<boolean> {
-  return new Promise((settle) => {
-    navigator.locks
-      .request(`quorate/form/${form}`, options, (held) => {
-        settle(held !== null);
-        return held === null ? undefined : new Promise<void>(() => {});
-      })
-      .catch(() => settle(false));
-  });
-}
-
-/** Names of all forms that are kept. */
-async function storedForms(): Promise<readonly string[]> {
-  const keys = await (await openDatabase()).getAllKeys("drafts");
-  return keys.filter((key) => /^request(\/\d+)?$/.test(key));
-}
 
 async function load(form: string): Promise<Draft> {
   const database = await openDatabase();
@@ -99,7 +53,7 @@ export async function findDraft(
   nonce: string,
 ): Promise<(Draft & { readonly forget: () => Promise<void> }) | undefined> {
   const database = await openDatabase();
-  for (const form of await storedForms()) {
+  for (const form of await storedForms("request")) {
     // Files may be large: those of other forms stay where they are.
     if (readDraft(await database.get("drafts", form)).nonce !== nonce) continue;
     return { ...(await load(form)), forget: () => forget(form) };
@@ -109,7 +63,7 @@ export async function findDraft(
 
 /** Replaces the form of this tab, for the next page that opens it. One that has something in it is put aside. */
 export async function storeDraft(next: Draft): Promise<void> {
-  const form = await ownForm();
+  const form = await ownForm("request");
   const before = await load(form);
   if (!isDisposable(before)) await store(asideOf(form), before);
   await store(form, next);
@@ -117,7 +71,7 @@ export async function storeDraft(next: Draft): Promise<void> {
 
 /** Forgets the form of this tab. */
 export async function deleteDraft(): Promise<void> {
-  await forget(await ownForm());
+  await forget(await ownForm("request"));
 }
 
 const jobForm = (jobId: string): string => `job/${jobId.toLowerCase()}`;
@@ -150,7 +104,7 @@ function createWriter(key: (form: string) => string): { put(value: unknown): Pro
   let running: Promise<void> | undefined;
   const drain = async (): Promise<void> => {
     try {
-      const form = await ownForm();
+      const form = await ownForm("request");
       while (waiting !== undefined) {
         const { value } = waiting;
         waiting = undefined;
@@ -185,7 +139,7 @@ export function useDraft(): StoredDraft | undefined {
   useEffect(() => {
     let isHere = true;
     const read = async (): Promise<void> => {
-      const form = await ownForm();
+      const form = await ownForm("request");
       const [loaded, aside] = await Promise.all([load(form), load(asideOf(form))]);
       if (!isHere) return;
       setAside(!isDisposable(aside));
@@ -244,7 +198,7 @@ export function useDraft(): StoredDraft | undefined {
   );
   const takeBack = useCallback(async () => {
     await pending.current.catch(() => {});
-    const form = await ownForm();
+    const form = await ownForm("request");
     const aside = await load(asideOf(form));
     await store(form, aside);
     await forget(asideOf(form));
@@ -252,7 +206,7 @@ export function useDraft(): StoredDraft | undefined {
     show(aside);
   }, [show]);
   const forgetAside = useCallback(async () => {
-    await forget(asideOf(await ownForm()));
+    await forget(asideOf(await ownForm("request")));
     setAside(false);
   }, []);
   const aside = useMemo(

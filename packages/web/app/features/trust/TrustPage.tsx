@@ -143,13 +143,13 @@ function AllowList({ draft, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["allow"][number]>): void =>
     onChange({ allow: allow.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Trusted providers">
+    <Card title="Trusted companies">
       <div className="stack">
         {allow.length === 0 ? <Empty>Your list is empty.</Empty> : undefined}
         {allow.map(({ provider, organization, agents, note }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
           <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Trusted provider {index + 1}</legend>
+            <legend className="visually-hidden">Trusted company {index + 1}</legend>
             <TextField
               label="Account"
               value={provider}
@@ -157,7 +157,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
               placeholder="0x…"
             />
             <TextField
-              label="Organization"
+              label="Company name"
               value={organization}
               onChange={(value) => set(index, { organization: value })}
             />
@@ -170,7 +170,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
             <TextField label="Note" value={note} onChange={(value) => set(index, { note: value })} />
             <Button
               isSmall
-              aria-label={`Remove trusted provider ${index + 1}`}
+              aria-label={`Remove trusted company ${index + 1}`}
               onPress={() => onChange({ allow: allow.filter((_, at) => at !== index) })}
             >
               Remove
@@ -179,7 +179,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ allow: [...allow, emptyEntry] })}>
-            Add a provider
+            Add a company
           </Button>
         </div>
         {suggested.length === 0 ? undefined : (
@@ -220,13 +220,13 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["deny"][number]>): void =>
     onChange({ deny: deny.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Blocked providers">
+    <Card title="Blocked companies">
       <div className="stack">
         {deny.length === 0 ? <p className="soft">Nobody. This list beats every other rule.</p> : undefined}
         {deny.map(({ provider, reason }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
           <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Blocked provider {index + 1}</legend>
+            <legend className="visually-hidden">Blocked company {index + 1}</legend>
             <TextField
               label="Account"
               value={provider}
@@ -236,7 +236,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
             <TextField label="Reason" value={reason} onChange={(value) => set(index, { reason: value })} />
             <Button
               isSmall
-              aria-label={`Remove blocked provider ${index + 1}`}
+              aria-label={`Remove blocked company ${index + 1}`}
               onPress={() => onChange({ deny: deny.filter((_, at) => at !== index) })}
             >
               Remove
@@ -245,7 +245,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ deny: [...deny, { provider: "", reason: "" }] })}>
-            Block a provider
+            Block a company
           </Button>
         </div>
       </div>
@@ -297,7 +297,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
             isSelected={draft.onePlacePerOrganization}
             onChange={(onePlacePerOrganization) => onChange({ onePlacePerOrganization })}
           >
-            Use only one account per organization
+            Use only one account per company
           </Checkbox>
           <div className="grid-2">
             {draft.limits.flatMap((limits, n) =>

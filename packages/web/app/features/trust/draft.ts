@@ -166,11 +166,11 @@ function twiceNamed(addresses: readonly string[]): string | undefined {
  * @param policy - The policy.
  */
 export function policyWords({ accept, allow, deny }: TrustPolicy): string {
-  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "provider")} you blocked`;
+  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "company", "companies")} you blocked`;
   if (accept === "anyone") return `Everybody may run your jobs and read your data${never}.`;
   if (allow.length === 0 && accept === "allow-list")
     return "Nobody is on your list yet. You choose companies for each job.";
-  const named = `the ${count(allow.length, "provider")} on your list`;
+  const named = `the ${count(allow.length, "company", "companies")} on your list`;
   return accept === "history"
     ? `Your jobs can go to ${allow.length === 0 ? "" : `${named}, and `}any whose track record meets your rules${never}.`
     : `Only ${named} may run your jobs${never}.`;

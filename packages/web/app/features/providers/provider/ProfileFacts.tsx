@@ -105,7 +105,7 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
       </div>
       {verdict === undefined ? undefined : verdict.proved ? (
         <Note tone="good">
-          <p>{verdict.origin} names this provider as its own.</p>
+          <p>{verdict.origin} names this account as its own.</p>
           {verdict.contact === undefined ? undefined : <p>Contact: {verdict.contact}</p>}
         </Note>
       ) : (

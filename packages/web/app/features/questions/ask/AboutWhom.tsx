@@ -51,7 +51,7 @@ export function AboutWhom({
                 isSmall
                 onPress={() => update({ providerUrl: "", dataset: card.dataset, topic: "", clauses: [], cutoff: "" })}
               >
-                Ask that provider
+                Ask that data provider
               </Button>
             </Note>
           ) : undefined}
@@ -84,7 +84,7 @@ export function AboutWhom({
           {
             id: "nobody",
             title: "I haven't seen an ID",
-            note: "Works only for records the provider keeps without ID details.",
+            note: "Works only for records the data provider keeps without ID details.",
           },
         ]}
       />

@@ -119,7 +119,7 @@ export function Prepare({
             [
               "If no answer comes",
               <span key="b">
-                you get your money back, and the provider loses its <Term of="bond">bond</Term> of{" "}
+                you get your money back, and the data provider loses its <Term of="bond">bond</Term> of{" "}
                 <Amount value={offer.bond} token={offer.token as Address} />
               </span>,
             ],
@@ -127,7 +127,7 @@ export function Prepare({
           ]}
         />
       )}
-      <NeedsWallet>Connect a wallet to go on. You don't pay yet.</NeedsWallet>
+      <NeedsWallet>Connect a wallet to continue. You don't pay yet.</NeedsWallet>
       {account === undefined ? undefined : (
         <>
           <div className="row">

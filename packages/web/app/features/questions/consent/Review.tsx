@@ -81,7 +81,7 @@ export function Review({
               <Bullet>The value itself. They only get yes or no.</Bullet>
               <Bullet>Your other records, and what others have asked about you.</Bullet>
               <Bullet>
-                Question and answer, from everyone else. The chain only shows that this account asked this provider
+                Question and answer, from everyone else. The chain only shows that this account asked this data provider
                 something, and when.
               </Bullet>
             </ul>

@@ -40,7 +40,7 @@ export function AboutMyself({
       {domains.length < 2 ? undefined : (
         <Card title="Who has your records?">
           <Select
-            label="Provider"
+            label="Data provider"
             value={domain.provider}
             onChange={setChosen}
             options={domains.map(({ provider, url }) => ({

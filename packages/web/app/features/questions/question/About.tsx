@@ -29,7 +29,7 @@ export function About({ record, view }: OwnQuestion): ReactNode {
       ["Price", <Amount key="pr" value={record.quote.quote.price} token={record.offer.token} />],
       [
         <Term key="name" of="bond">
-          Provider bond
+          Data provider's bond
         </Term>,
         <Amount key="b" value={record.quote.quote.bond} token={record.offer.token} />,
       ],

@@ -40,14 +40,14 @@ export function Answered({ record, view }: OwnQuestion): ReactNode {
                 ? "The record belongs to the person with that card. You didn't compare ID details."
                 : "The record belongs to the person whose ID you saw."}
             </Point>
-            <Point>Everyone can see on the chain that you asked this provider, and when.</Point>
+            <Point>Everyone can see on the chain that you asked this data provider, and when.</Point>
           </ul>
           <ul className={styles.bullets}>
             <Point>You don't learn the value itself.</Point>
             <Point isKnown>
               Others can't see the question or the answer. The person and the data provider know both.
             </Point>
-            <Point>The proof can't tell if the record itself is true. For that you trust the provider.</Point>
+            <Point>The proof can't tell if the record itself is true. For that you trust the data provider.</Point>
           </ul>
         </div>
       </Card>

@@ -42,20 +42,21 @@ export function AddProvider({ onAdded }: { readonly onAdded: (provider: string) 
       {other === undefined ? undefined : (
         <Note tone="bad">
           <p>
-            {asked} belongs to <code>{other}</code>, not to the account you entered. Ask the provider which is right.
+            {asked} belongs to <code>{other}</code>, not to the account you entered. Ask the data provider which is
+            right.
           </p>
         </Note>
       )}
       {dataset.data === undefined || other !== undefined || !isAddress ? undefined : (
         <Note tone="good">
-          <p>That's the right provider. It has “{dataset.data.definition.name}”.</p>
+          <p>That's the right data provider. It has “{dataset.data.definition.name}”.</p>
           <Button
             isSmall
             onPress={() => {
               void remember({ provider: provider as Address, url: asked }).then(() => onAdded(provider.toLowerCase()));
             }}
           >
-            Use this provider
+            Use this data provider
           </Button>
         </Note>
       )}

@@ -27,7 +27,7 @@ export function Enrol({
     <div className="stack">
       <p>
         The data provider gave you a code when you showed your ID. It links your records to your wallet. Everything you
-        type goes to the provider, encrypted.
+        type goes to the data provider, encrypted.
       </p>
       <TextField
         label="Your code"

@@ -4,8 +4,8 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, numberToHex } from "viem";
 import { AddressName, useSession } from "../../../connection/index.ts";
+import { statementOf } from "../../../parts/statements.ts";
 import { Badge, Card, type Column, Empty, ErrorNote, Hash, Moment, Table, type Tone, Wait } from "../../../ui/index.ts";
-import { statementOf } from "../statements.ts";
 import { LOOK_AGAIN_MS, ReadAgain } from "./ReadAgain.tsx";
 
 /** A question about the subject: by its own consents, by the provider's log, or by both. */
@@ -25,7 +25,7 @@ const outcomes: Readonly<Record<SubjectAuditEntry["outcome"], readonly [string, 
   asked: ["Answer on its way", "info"],
   answered: ["Answered", "good"],
   expired: ["Not answered in time", "warn"],
-  refused: ["Provider refused", "warn"],
+  refused: ["Data provider refused", "warn"],
 };
 
 const logColumns: readonly Column<LogRow>[] = [

@@ -8,10 +8,10 @@ import { Badge, Button, Card, Empty, ErrorNote, Facts, type Tone, Wait } from ".
 import { LOOK_AGAIN_MS, ReadAgain } from "./ReadAgain.tsx";
 
 const states: Readonly<Record<OwnRecordView["state"], readonly [title: string, tone: Tone, words: string]>> = {
-  published: ["Published", "good", "It matches what the provider has published, so people can ask about it."],
+  published: ["Published", "good", "It matches what the data provider has published, so people can ask about it."],
   unpublished: ["Not published yet", "warn", "Nobody can ask about it yet. This page looks again by itself."],
-  foreign: ["Not yours", "bad", "It doesn't match your key. Don't agree to any question, and ask the provider."],
-  changed: ["Changed", "warn", "If that's right, accept it. If not, don't, and ask the provider."],
+  foreign: ["Not yours", "bad", "It doesn't match your key. Don't agree to any question, and ask the data provider."],
+  changed: ["Changed", "warn", "If that's right, accept it. If not, don't, and ask the data provider."],
 };
 
 /** What the provider has on record, checked with the subject's key. */
@@ -41,7 +41,7 @@ export function Records({
         {query.isPending ? <Wait>Loading your records</Wait> : undefined}
         {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
         {accepting.error === null ? undefined : <ErrorNote error={accepting.error} />}
-        {query.data?.length === 0 ? <Empty>This provider has no record of you.</Empty> : undefined}
+        {query.data?.length === 0 ? <Empty>This data provider has no record of you.</Empty> : undefined}
         {(query.data ?? []).map((view) => (
           <OneRecord key={`${view.name}/${view.leaf}`} view={view}>
             {view.state === "changed" ? (
@@ -81,7 +81,7 @@ function OneRecord({ view, children }: { readonly view: OwnRecordView; readonly 
           ["Answers left", `${Math.max(record.budget - used, 0)} of ${record.budget}`],
         ]}
       />
-      {changes === undefined ? undefined : <p>Your provider says: {changes.join(", ")}.</p>}
+      {changes === undefined ? undefined : <p>Your data provider says: {changes.join(", ")}.</p>}
       <p className="soft small">{words}</p>
       {children}
     </section>

@@ -20,7 +20,7 @@ export function FailedCard({ record: { jobId } }: { readonly record: JobRecord }
     retry: false,
     queryFn: async ({ signal }) => {
       const form = await findForm(jobId);
-      if (form === undefined) return null;
+      if (form === undefined || form.draft.each !== undefined) return null;
       const built = buildParts(form.draft, await prepareFiles(form), engines);
       const ended = built.problems === undefined ? await run(built, signal) : undefined;
       return ended?.kind === "failed" ? { said: ended.diagnostics.trim(), cause: causeWords(ended.cause) } : null;

@@ -95,7 +95,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
           <Note tone="warn">
             <p>
               <strong>Your wallet was asked to pay, and its answer was lost.</strong> Look at the wallet's own history.
-              If a transaction is pending there, wait for it and go on. You pay only once.
+              If a transaction is pending there, wait for it and continue. You pay only once.
             </p>
           </Note>
         ) : undefined}
@@ -108,7 +108,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
               isDisabled={!canSend}
               onPress={() => void opening.run(undefined, { onlyLook: isSent && isUnknown })}
             >
-              {isReplaced ? "Send it again" : "Look again and go on"}
+              {isReplaced ? "Send it again" : "Check again and continue"}
             </Button>
             {isUnanswered || isUnknown ? (
               <Button isDisabled={!canSend} onPress={() => void opening.run(undefined, { nothingIsPending: true })}>
@@ -118,7 +118,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
           </div>
         )}
         {account !== undefined && !isOwner ? (
-          <p className="soft small">Connect the account that requested the job to go on.</p>
+          <p className="soft small">Connect the account that requested the job to continue.</p>
         ) : undefined}
         <p className="soft small">You can close this page and come back later.</p>
       </div>

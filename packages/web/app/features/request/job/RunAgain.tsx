@@ -19,7 +19,7 @@ export function RunAgain({
   const again = useMutation({
     mutationFn: async () => {
       const form = await findForm(jobId);
-      if (form === undefined) throw new Error("This job had many inputs. Start a new one with your table or files.");
+      if (form === undefined) throw new Error("This job's program can't be opened here.");
       const { draft, files } = form;
       await storeDraft({ draft: { ...draft, step: 1, nonce: undefined }, files });
       location.hash = routes.request;

@@ -41,7 +41,7 @@ it("columns that a setting names, and numbered choices of a ballot, go along", (
 
 it("somebody's own program gets the whole table as CSV in UTF-8, under a name that a package can have", async () => {
   const files = { program: undefined, data: [{ name: "Zähler 1.xls.csv", bytes }] };
-  const [file] = (await filesForOwn({ draft: emptyDraft, files })).data;
+  const [file] = (await filesForOwn({ draft: emptyDraft, files }, false)).data;
   assert.equal(file?.name, "Zahler_1.xls.csv");
   const text = 'Straße,Zähler,Stand,Telefon\nAm Ufer 1,"A, links",10.5,0151 2\nAm Ufer 2,B,,0151 3\n';
   assert.equal(new TextDecoder().decode(file?.bytes), text);

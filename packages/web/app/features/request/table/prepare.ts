@@ -2,7 +2,7 @@ import { safeFileNames, utf8 } from "@quorate/core";
 import { sentColumns, tableFor, writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
-import { type DraftFile, type DraftFiles, isTable, type RequestDraft } from "../draft.ts";
+import { type DraftFile, type DraftFiles, isTable, plainText, type RequestDraft } from "../draft.ts";
 import type { Draft } from "../useDraft.ts";
 import type { Sheet } from "./sheet.ts";
 
@@ -31,17 +31,18 @@ export async function prepareFiles({ draft, files }: Draft): Promise<DraftFiles>
 }
 
 /**
- * Makes the table of a form into CSV, with all of its columns: own programs read text.
+ * The files of a form, as somebody's own program gets them.
  *
  * @param form - Before somebody brings a program.
+ * @param isWritten - They write it in the editor.
  */
-export async function filesForOwn({ draft, files }: Draft): Promise<DraftFiles> {
-  const [table, ...others] = files.data;
-  if (table === undefined || !isTable(table)) return files;
-  const { readSheet } = await import("./sheet.ts");
-  // Text that is no table goes as it is.
-  const sheet = await readSheet(table, draft.reading).catch(() => undefined);
-  return sheet === undefined ? files : { ...files, data: [csvFile(table, wholeText(sheet)), ...others] };
+export async function filesForOwn({ draft, files }: Draft, isWritten: boolean): Promise<DraftFiles> {
+  const [first, ...others] = files.data;
+  if (first === undefined) return files;
+  const { readableFile } = await import("./readable.ts");
+  const file = await readableFile(first, { isWritten, reading: draft.reading });
+  const [name = file.name] = safeFileNames([file.name]);
+  return { ...files, data: [{ ...file, name }, ...others] };
 }
 
 /**
@@ -51,14 +52,13 @@ export async function filesForOwn({ draft, files }: Draft): Promise<DraftFiles> 
  */
 export function usePrepared({ draft, files }: Draft): Prepared {
   const isReady = draft.source === "ready";
-  // Whatever will read it: people see how their table was understood.
+  // People see how their table was understood before they choose a program. `OwnTables` shows those of an own one.
   const [first] = files.data;
-  const table = isReady || (first !== undefined && isTable(first)) ? first : undefined;
+  const isWaiting = files.program === undefined && first !== undefined && isTable(first);
+  const table = isReady || isWaiting ? first : undefined;
   const read = useSheet(table, draft.reading);
   const { columns, args } = draft;
   const { sheet, problem } = read;
-  const hasOwn = !isReady && files.program !== undefined;
-  const shown = useMemo(() => (hasOwn && table !== undefined ? asItIs(table, sheet) : sheet), [hasOwn, table, sheet]);
   // The table is written again only when other columns are sent, not with each letter of a setting.
   const sent = isReady && sheet !== undefined && columns !== undefined ? sentColumns(sheet, columns, args) : undefined;
   const sentKey = JSON.stringify(sent);
@@ -69,16 +69,19 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   );
   return useMemo((): Prepared => {
     if (table === undefined) return { files, sheet: undefined, problem: undefined };
-    if (hasOwn) return { files, sheet: shown, problem: undefined };
     if (!isReady) return { files, sheet, problem };
     if (columns === undefined) return { files: problem === undefined ? files : undefined, sheet, problem };
     return { files: made && { ...files, data: [made] }, sheet, problem };
-  }, [table, hasOwn, shown, isReady, files, sheet, problem, columns, made]);
+  }, [table, isReady, files, sheet, problem, columns, made]);
 }
 
 const unread = { sheet: undefined, problem: undefined } as const;
 
-function useSheet(file: DraftFile | undefined, reading: RequestDraft["reading"]): Pick<Prepared, "sheet" | "problem"> {
+/** Reads a table, and again when it or an answer about it changes. */
+export function useSheet(
+  file: DraftFile | undefined,
+  reading: RequestDraft["reading"],
+): Pick<Prepared, "sheet" | "problem"> {
   const [state, setState] = useState<{
     readonly reading: RequestDraft["reading"];
     readonly file: DraftFile;
@@ -105,20 +108,12 @@ function useSheet(file: DraftFile | undefined, reading: RequestDraft["reading"])
 }
 
 function sentFile(table: DraftFile, sheet: Sheet, sent: ReturnType<typeof sentColumns>): DraftFile {
-  return csvFile(table, tableFor(sheet, sent));
-}
-
-function csvFile(table: DraftFile, text: string): DraftFile {
   const [name = "table.csv"] = safeFileNames([`${table.name.replace(/\.\w+$/, "")}.csv`]);
-  return { name, bytes: utf8(text) };
+  return { name, bytes: utf8(tableFor(sheet, sent)) };
 }
 
-function wholeText({ columns, rows }: Sheet): string {
-  return writeTable([columns, ...rows]);
-}
-
-/** A table is shown with an own program where that gets what is shown, letter by letter. */
-function asItIs({ bytes }: DraftFile, sheet: Sheet | undefined): Sheet | undefined {
-  const isSame = sheet !== undefined && wholeText(sheet) === new TextDecoder().decode(bytes);
+/** A file that goes as it is shows as a table where the program gets what is shown. No answer could change it, so nothing is asked. */
+export function asItIs({ bytes }: DraftFile, sheet: Sheet | undefined): Sheet | undefined {
+  const isSame = sheet !== undefined && writeTable([sheet.columns, ...sheet.rows]).trimEnd() === plainText(bytes);
   return isSame ? { ...sheet, doubts: [] } : undefined;
 }

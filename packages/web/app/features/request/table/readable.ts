@@ -1,37 +1,37 @@
-import { utf8 } from "@quorate/core";
+import { safeFileNames, utf8 } from "@quorate/core";
 import { writeTable } from "@quorate/tables";
-import type { DraftFile } from "../draft.ts";
-import { readSheet } from "./sheet.ts";
+import { type DraftFile, isTable, isText, plainText } from "../draft.ts";
+import { type Reading, readSheet } from "./sheet.ts";
 
-/** Workbooks are archives. */
-const ARCHIVE = [0x50, 0x4b, 0x03, 0x04];
-
-/** Tells whether a file is a workbook, of Excel or OpenDocument. */
-export function isWorkbook({ name, bytes }: DraftFile): boolean {
-  return /\.(xlsx|xlsm|ods)$/i.test(name) && ARCHIVE.every((byte, at) => bytes[at] === byte);
+/**
+ * Writes a table with all of its columns as CSV, in UTF-8 with commas.
+ *
+ * @param file - As it was brought. It stays with the result, to be read in another way.
+ * @param reading - Answers to its doubts.
+ * @throws FatalError `TABLE_UNREADABLE`.
+ */
+export async function converted(file: DraftFile, reading: Reading = {}): Promise<DraftFile> {
+  const { columns, rows, doubts } = await readSheet(file, reading);
+  const [name = "table.csv"] = safeFileNames([file.name.replace(/\.\w+$/, ".csv")]);
+  return { name, bytes: utf8(writeTable([columns, ...rows])), from: { file, reading, isInDoubt: doubts.length > 0 } };
 }
 
 /**
- * Makes workbooks into CSV: own programs read text. Other files stay as they are.
+ * What somebody's own program gets of a file, whichever of the two came first. Workbooks and tables in other encodings are converted.
+ * Text in UTF-8 is converted only for the editor: a program that was brought expects the file as it is.
  *
- * @param files - Dropped or chosen.
- * @returns The files, and what somebody has to know of them.
+ * @param file - Dropped or chosen.
+ * @param how - Whether the program is written in the editor, and what somebody has said about the table already.
  */
-export async function readableFiles(
-  files: readonly DraftFile[],
-): Promise<{ readonly files: readonly DraftFile[]; readonly said: readonly string[] }> {
-  const said: string[] = [];
-  const readable = await Promise.all(
-    files.map(async (file) => {
-      if (!isWorkbook(file)) return file;
-      const sheet = await readSheet(file);
-      const name = file.name.replace(/\.\w+$/, ".csv");
-      said.push(`Your program gets ${file.name} as ${name}, in UTF-8 with commas.`);
-      return {
-        name,
-        bytes: utf8(writeTable([sheet.columns, ...sheet.rows])),
-      };
-    }),
-  );
-  return { files: readable, said };
+export async function readableFile(
+  file: DraftFile,
+  { isWritten, reading }: { readonly isWritten: boolean; readonly reading?: Reading | undefined },
+): Promise<DraftFile> {
+  if (!isTable(file) || file.from !== undefined) return file;
+  const isAnswered = Object.keys(reading ?? {}).length > 0;
+  const isProse = /\.txt$/i.test(file.name);
+  if (!isAnswered && isText(file.bytes) && (!isWritten || isProse)) return file;
+  // What is no table goes as it is.
+  const csv = await converted(file, reading).catch(() => file);
+  return !isAnswered && plainText(csv.bytes) === plainText(file.bytes) ? file : csv;
 }

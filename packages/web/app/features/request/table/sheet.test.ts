@@ -4,6 +4,7 @@ import { utf8 } from "@quorate/core";
 import { sentColumns, tableFor } from "@quorate/tables";
 import { unzipSync, zipSync } from "fflate";
 import { workbookOf } from "../../../parts/workbook.ts";
+import { converted, readableFile } from "./readable.ts";
 import { readSheet, sideBySide } from "./sheet.ts";
 
 it("two files of different length are compared by the column they share", async () => {
@@ -52,4 +53,42 @@ it("a formula that was never calculated isn't read as an empty cell", async () =
     .replace("<c><v>3</v>", '<c t="str"><f>""</f><v></v>');
   const { rows } = await readSheet({ name: "a.xlsx", bytes: zipSync({ ...files, "xl/sheet.xml": utf8(xml) }) });
   assert.deepEqual(rows.map(String), ["A,1", "B,=B2*2", "C,"]);
+});
+
+it("an own program gets a table in another encoding as UTF-8, and text in UTF-8 as it is unless it's written here", async () => {
+  const text = "Straße;Stand\r\nMühlweg;10,5\r\n";
+  const gets = async (name: string, bytes: Uint8Array, isWritten: boolean): Promise<string> =>
+    new TextDecoder().decode((await readableFile({ name, bytes }, { isWritten })).bytes);
+  const csv = "Straße,Stand\nMühlweg,10.5\n";
+  assert.equal(await gets("a.csv", Buffer.from(text, "latin1"), false), csv);
+  assert.equal(await gets("a.csv", utf8(text), true), csv);
+  assert.equal(await gets("a.csv", utf8(text), false), text);
+  assert.equal(await gets("a.txt", utf8(text), true), text);
+  assert.equal(await gets("a.csv", utf8("Ada\r\nBen\r\n"), true), "Ada\r\nBen\r\n");
+});
+
+it("an own program waits until somebody has said which sheet of a workbook it gets", async () => {
+  const [may, june] = ["1", "2"].map((sold) =>
+    unzipSync(
+      workbookOf([
+        ["shop", "sold"],
+        ["A", sold],
+      ]),
+    ),
+  );
+  const changed = (name: string, change: (xml: string) => string) => ({
+    [name]: utf8(change(new TextDecoder().decode(may?.[name]))),
+  });
+  const twice = (tag: RegExp) => (xml: string) =>
+    xml.replace(tag, (one) => one + one.replace("Result", "June").replace("r1", "r2").replace("sheet.xml", "june.xml"));
+  const bytes = zipSync({
+    ...may,
+    ...changed("xl/workbook.xml", twice(/<sheet [^>]*>/)),
+    ...changed("xl/_rels/workbook.xml.rels", twice(/<Relationship [^>]*>/)),
+    "xl/june.xml": june?.["xl/sheet.xml"] as Uint8Array,
+  });
+  const { name, from } = await readableFile({ name: "sales.xlsx", bytes }, { isWritten: false });
+  assert.deepEqual([name, from?.isInDoubt], ["sales.csv", true]);
+  const answered = await converted(from?.file ?? assert.fail(), { sheet: "June" });
+  assert.deepEqual([new TextDecoder().decode(answered.bytes), answered.from?.isInDoubt], ["shop,sold\nA,2\n", false]);
 });

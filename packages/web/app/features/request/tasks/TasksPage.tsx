@@ -20,6 +20,7 @@ import {
   Progress,
   Wait,
 } from "../../../ui/index.ts";
+import { RunAgain } from "../job/RunAgain.tsx";
 import { ResultsCard } from "./ResultsCard.tsx";
 import type { RunStep } from "./runTasks.ts";
 import { useResults } from "./useResults.ts";
@@ -51,6 +52,7 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
   const { data, error } = useResults(networkKey, run);
   const isDone = Object.keys(run.costs).length === jobsOf(run).all;
   const news = useNews(run.label, isDone ? "done" : running.step && "running");
+  const [jobId] = Object.values(run.jobs);
   const progress = <ProgressCard run={run} running={running} />;
   return (
     <Page title={run.label} tab={news.tab} actions={news.button} lead={`One program, run ${count(run.count, "time")}.`}>
@@ -59,6 +61,7 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
         {error ? <ErrorNote error={error} /> : undefined}
         {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
         {isDone ? progress : undefined}
+        {isDone && jobId !== undefined ? <RunAgain jobId={jobId} /> : undefined}
       </div>
     </Page>
   );
@@ -108,7 +111,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           <div className="row">
             {isDone ? undefined : (
               <Button kind="primary" onPress={running.start}>
-                {problems.length > 0 || error !== undefined ? "Try again" : "Go on"}
+                {problems.length > 0 || error !== undefined ? "Try again" : "Continue"}
               </Button>
             )}
             {hasMoney ? <Button onPress={running.takeBack}>Send back what's left</Button> : undefined}
@@ -117,7 +120,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         ) : account === undefined ? (
           <Connect kind="primary" />
         ) : (
-          <p className="soft">Connect the account that started it to go on.</p>
+          <p className="soft">Connect the account that started it to continue.</p>
         )}
         {ended.length === 0 ? undefined : (
           <p>

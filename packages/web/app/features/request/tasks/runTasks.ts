@@ -121,5 +121,5 @@ async function reasonOf(
   const { message } = explain(error);
   if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
   const reasons = await requester.diagnoseOffers(jobId, [], { signal, format: formatAmount });
-  return ["Too few providers offered.", ...reasons.map((reason) => reason.message)].join(" ");
+  return ["Too few companies made an offer.", ...reasons.map((reason) => reason.message)].join(" ");
 }

@@ -1,9 +1,10 @@
 import type { MapTask } from "@quorate/sdk";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { TaskRun } from "../../../data/taskRuns.ts";
-import { type DraftFile, readDraft } from "../draft.ts";
+import type { DraftFile } from "../draft.ts";
 import { storeDraft } from "../useDraft.ts";
 import type { TaskResults } from "./allResults.ts";
+import { formOfRun } from "./formOfRun.ts";
 
 /**
  * Fills in the form with the program and the inputs that it failed for.
@@ -13,10 +14,7 @@ import type { TaskResults } from "./allResults.ts";
  * @param failed - Numbers of the tasks.
  */
 export async function tryAgain(run: TaskRun, { work, rows }: TaskResults, failed: readonly number[]): Promise<void> {
-  const draft = readDraft(work.form);
-  const bytesOf = (name: string): Uint8Array => work.files.get(name) as Uint8Array;
-  const { program } = work.manifest;
-  const data = [...work.files.keys()].filter((name) => name !== program);
+  const { draft, files } = formOfRun(work);
   // Where this run tried some of another one again, its own tasks are fewer than the lines of the table.
   const own = failed.map((number) => work.tasks[run.again?.numbers.indexOf(number) ?? number] as MapTask);
   const table =
@@ -28,12 +26,5 @@ export async function tryAgain(run: TaskRun, { work, rows }: TaskResults, failed
     draft.each === "files"
       ? own.flatMap(({ files = {} }) => Object.entries(files).map(([name, bytes]) => ({ name, bytes }) as DraftFile))
       : [{ name: "failed.csv", bytes: new TextEncoder().encode(table) }];
-  await storeDraft({
-    draft: { ...draft, step: 1, nonce: undefined, tried: undefined, again: { id: run.id, numbers: failed } },
-    files: {
-      program: { name: program, bytes: bytesOf(program) },
-      data: data.map((name) => ({ name, bytes: bytesOf(name) })),
-      each,
-    },
-  });
+  await storeDraft({ draft: { ...draft, again: { id: run.id, numbers: failed } }, files: { ...files, each } });
 }

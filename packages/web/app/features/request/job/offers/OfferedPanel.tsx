@@ -108,7 +108,7 @@ export function OfferedPanel({
             <p className="soft">
               {isWaiting
                 ? `Waiting for the ${trust.policy.allow.length} you chose.`
-                : `Choose ${request.seats} companies to go on.`}{" "}
+                : `Choose ${request.seats} companies to continue.`}{" "}
               You haven't paid.
             </p>
           ) : (
