@@ -42,7 +42,7 @@ function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored:
       {from !== undefined ? (
         <Note>
           <p>
-            Your program gets {original.name} as <code>{file.name}</code>, in UTF-8 with commas.
+            Your program gets <code>{file.name}</code>, converted to UTF-8 with commas.
           </p>
           <Button isSmall onPress={() => put(original)}>
             Use the original instead
