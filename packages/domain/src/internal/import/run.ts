@@ -8,6 +8,7 @@ import { leafOfBody, type RecordBody, type Records, type StoredRecord } from "..
 import type { State } from "../state.ts";
 import type { StoredSubject, Subjects } from "../subjects.ts";
 import { columnsOf, createColumnCheck } from "./columns.ts";
+import { collectGarbage } from "./garbage.ts";
 import { alike, createKnownPeople } from "./known-people.ts";
 import type { Lull } from "./lull.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
@@ -113,6 +114,8 @@ const MOST_PROBLEMS = 1_000;
 const STAGE_ROWS = 50;
 /** Such chunks that go to the disk together. */
 const STAGE_CHUNKS = 40;
+/** Chunks between two collections of garbage. */
+const TIDY_CHUNKS = 1_000;
 /** Memory for pages of the database, KiB: people are found by random marks, so each one lies elsewhere. */
 const CACHE_KIB = 24_576;
 /** Records that are stored and published in a few seconds: an open question can wait that long. */
@@ -176,6 +179,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       sealed.push([chunks, vault.seal(`staged/${chunks}`, chunk)]);
       if (sealed.length >= STAGE_CHUNKS) store();
       chunk = [];
+      if (chunks % TIDY_CHUNKS === 0) collectGarbage();
       input.onProgress?.("read", rows);
       // Lets a running agent breathe.
       await setImmediate();
@@ -295,6 +299,7 @@ function takeOver(
         problems.push({ line: staged.line, rule: error.code, message: error.message });
       }
     }
+    if (chunk % TIDY_CHUNKS === 0) collectGarbage();
     onProgress?.("taken", taken);
   }
   if (problems.length > 0) throw new ImportError(problems.slice(0, MOST_PROBLEMS), problems.length);
