@@ -101,7 +101,15 @@ test("without a mapping one is proposed and saved once it's confirmed; next mont
   writeFileSync(file, datev("60.000,00"));
   assert.match(await take(), /1 added, 1 unchanged\. Earlier records replaced: 1/);
   writeFileSync(file, "id,income\n00017,5\n");
-  await assert.rejects(take(), /no column "Personalnummer"\. Did you mean "id"/);
+  await assert.rejects(
+    take(),
+    /no column "Personalnummer"\. Did you mean "id"\? .*jsonc, or repeat with --attribute income/,
+  );
+  await assert.rejects(take({ dryRun: true }), /repeat with --attribute income/);
+  assert.match(await take({ attribute: "income", yes: true }), /1 added/);
+  writeFileSync(file, "id,income,Termination Date\n00018,6,\n00017,5,2026-06-30\n");
+  assert.match(await take(), /ignores the column "Termination Date", which has a last day in these lines: 3\./);
+  assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /ignores|Next:/);
 });
 
 test("domain mapping writes what domain import takes, for an American payroll too", async (t) => {

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { FatalError } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import type { ImportMapping, ImportPreview, ImportReport, StateSummary } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
 import type { Command } from "commander";
@@ -109,9 +109,23 @@ export async function importRecords(context: Context, path: string, options: Imp
   if (questions.quoted + questions.asked + questions.proven > 0)
     output.step("Questions are open. If your server is running, a large import waits until they're over.");
 
+  /** Says how to go on with a file whose columns aren't those of the mapping. */
+  const advise = (error: unknown): never => {
+    if (!isQuorateError(error, "MAPPING_INVALID") || error.details?.column === undefined) throw error;
+    const [attribute] = written.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
+    const anew =
+      own === undefined && attribute !== undefined ? `, or repeat with --attribute ${attribute} for a new mapping` : "";
+    throw new FatalError("MAPPING_INVALID", `${error.message} Change the column's name in ${file}${anew}.`, {
+      docsPath: "guides/domain.md#mappings",
+      details: error.details,
+    });
+  };
+
   if (isAsking || options.dryRun === true) {
     output.progress("looking through the records");
-    const preview = await settle(() => domain.previewRecords({ source, mapping: mapping(), definition }, signal));
+    const preview = await settle(() => domain.previewRecords({ source, mapping: mapping(), definition }, signal)).catch(
+      advise,
+    );
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Standard error goes into logs, so what was understood goes where it would have gone.
@@ -132,15 +146,17 @@ export async function importRecords(context: Context, path: string, options: Imp
     await confirm(context, "Store them?", "Nothing was stored.", options);
   }
   output.progress("importing records");
-  const report = await domain.importRecords(
-    {
-      ...order(),
-      onProgress: (step, rows) => {
-        if (rows % PROGRESS_ROWS === 0) output.progress(`${rows} rows ${step === "read" ? "read" : "checked"}`);
+  const report = await domain
+    .importRecords(
+      {
+        ...order(),
+        onProgress: (step, rows) => {
+          if (rows % PROGRESS_ROWS === 0) output.progress(`${rows} rows ${step === "read" ? "read" : "checked"}`);
+        },
       },
-    },
-    signal,
-  );
+      signal,
+    )
+    .catch(advise);
   // Signals are heard only between two turns.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
@@ -150,7 +166,8 @@ export async function importRecords(context: Context, path: string, options: Imp
     countsOf(report),
     ...peopleIn(report),
     ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
-    "Next: give each person a code with quorate domain register REFERENCE. Then publish with quorate domain start.",
+    ...(report.subjects === 0 ? [] : ["Next: give each new person a code with quorate domain register REFERENCE."]),
+    "Your server publishes changes by itself. If it isn't running, start it with quorate domain start.",
   ]);
 
   function order(): Parameters<typeof domain.importRecords>[0] {

@@ -1,3 +1,4 @@
+import { FatalError, isQuorateError } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
@@ -43,6 +44,9 @@ export function domainCommand(command: Command): void {
           isNew: options.new,
           codeLifeS,
         });
+        const { provider, listen } = readDomainSettings(context.home);
+        const { host = "127.0.0.1", port = 7_500 } = (listen ?? {}) as { host?: string; port?: number };
+        const local = host === "127.0.0.1" && port !== 0 ? ` On this computer, that's http://${host}:${port}.` : "";
         context.output.result({ reference, code, expiry, person, isNew, isEnrolled }, [
           ...(isEnrolled && options.correct === true
             ? [
@@ -51,8 +55,8 @@ export function domainCommand(command: Command): void {
             : []),
           ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
           `Code ${code}, good until ${new Date(expiry * 1_000).toISOString()}.`,
-          `Give it to this person only: quorate subject enrol ${code} --provider ${readDomainSettings(context.home).provider} --url URL`,
-          "URL is where they reach your server.",
+          `Give it to this person only: quorate subject enrol ${code} --provider ${provider} --url URL`,
+          `URL is where they reach your server.${local}`,
         ]);
       }),
     );
@@ -80,6 +84,12 @@ export function domainCommand(command: Command): void {
         const published = await publishOnce(domainConfigOf(context), context.signal, {
           account,
           logger: context.logger,
+        }).catch((error: unknown) => {
+          if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
+          throw new FatalError(
+            "ALREADY_RUNNING",
+            "Your server or another command is using your records. A running server publishes by itself, and quorate domain status shows what's left.",
+          );
         });
         context.output.result(
           { published },

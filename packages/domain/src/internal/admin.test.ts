@@ -78,6 +78,8 @@ describe("a running agent", () => {
           [3, "VALIDITY_OVERLAPS"],
         ],
       );
+      const renamed = { ...mapping, subject: { column: "staff" } };
+      await assert.rejects(importRecords({ ...access, source, mapping: renamed }), { details: { column: "staff" } });
       const status = await domainStatus(access);
       assert.deepEqual([status.subjects, status.enrolled, status.datasets[0]?.records], [3, 1, 3]);
       assert.deepEqual(status, summaryOf(state));

@@ -15,7 +15,14 @@ export type AdminHandlers = Readonly<Record<AdminOrder, (parts: never, signal: A
 
 type Reply =
   | { readonly result: unknown }
-  | { readonly error: { readonly code: string; readonly message: string; readonly problems?: readonly RowProblem[] } };
+  | {
+      readonly error: {
+        readonly code: string;
+        readonly message: string;
+        readonly problems?: readonly RowProblem[];
+        readonly details?: FatalError["details"];
+      };
+    };
 
 /** Sockets of Unix have short names; macOS takes 103 bytes. */
 const MOST_PATH_BYTES = 100;
@@ -88,7 +95,9 @@ export async function serveAdmin(input: {
           const code = isQuorateError(error) ? error.code : "INTERNAL";
           if (!isQuorateError(error) && !left.signal.aborted) logger.error("admin_failed", { error });
           const problems = error instanceof ImportError ? { problems: error.problems } : {};
-          return { error: { code, message: error instanceof Error ? error.message : String(error), ...problems } };
+          const details = isQuorateError(error) && error.details !== undefined ? { details: error.details } : {};
+          const message = error instanceof Error ? error.message : String(error);
+          return { error: { code, message, ...problems, ...details } };
         })
         .then((reply) => response.end(encodeState(reply)));
     });
@@ -152,7 +161,7 @@ export async function callAdmin(
   });
   const reply = decodeState(text) as Reply;
   if ("result" in reply) return reply.result;
-  const { code, message, problems } = reply.error;
+  const { code, message, problems, details } = reply.error;
   if (problems !== undefined) throw new ImportError(problems, problems.length);
-  throw new FatalError(code, message, { docsPath: "guides/domain.md" });
+  throw new FatalError(code, message, { docsPath: "guides/domain.md", ...(details === undefined ? {} : { details }) });
 }

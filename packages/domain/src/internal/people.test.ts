@@ -37,9 +37,31 @@ describe("what happens to people", () => {
     await take(world, rows, true);
     await take(world, rows, true);
     assert.deepEqual(await valuesOf(world), [4_200_050n]);
-    const apart = [rows[0] as string, `E1,12000,${from},${day(startS)},3`];
-    await assertCode(take(world, apart, true), "IMPORT_REFUSED");
-    assert.deepEqual(await valuesOf(world), [4_200_050n]);
+  });
+
+  it("contracts with different dates are added up where they overlap, in any order", async () => {
+    using world = await World.start();
+    const on = (days: number): string => day(startS + 86_400 * days);
+    const rows = [`E1,30000,${from},,3`, `E1,12000,${on(-5)},${on(9)},3`, `E1,500,${on(5)},,3`];
+    await take(world, rows.slice(0, 1));
+    const { added, corrected, unchanged } = await take(world, rows.slice(0, 2), true);
+    assert.deepEqual({ added, corrected, unchanged }, { added: 3, corrected: 1, unchanged: 0 });
+    for (const file of [rows, rows.toReversed(), rows]) {
+      assert.match(String((await take(world, file, true)).notes), /added up where they overlap: E1\./);
+      const records = (await world.records()).records.toSorted((a, b) => a.validFrom - b.validFrom);
+      assert.deepEqual(
+        records
+          .filter(({ validUntil }) => validUntil >= startS - 86_400 * 7)
+          .map(({ validFrom, values }) => [day(validFrom), values[0]]),
+        [
+          [from, 3_000_000n],
+          [on(-5), 4_200_000n],
+          [on(5), 4_250_000n],
+          [on(10), 3_050_000n],
+        ],
+      );
+      for (const [n, { validFrom }] of records.slice(1).entries()) assert.equal(records[n]?.validUntil, validFrom - 1);
+    }
   });
 
   it("a new passport or a new name leaves the key and its budget; both at once take a new code", async () => {

@@ -106,16 +106,17 @@ function absent(
   mapped: ReadonlySet<string>,
   format: ImportSource["format"],
 ): FatalError {
+  const lacking = (why: string): FatalError => misfit(why, { column: name });
   const other = alike(name, columns);
-  if (other !== undefined) return misfit(`there is no column "${name}", but "${other}"`);
+  if (other !== undefined) return lacking(`there is no column "${name}", but "${other}"`);
   const missing = `there is no column "${name}"`;
   const near = meantBy(name, columns, mapped);
-  if (near !== undefined) return misfit(`${missing}. Did you mean "${near}"?`);
+  if (near !== undefined) return lacking(`${missing}. Did you mean "${near}"?`);
   // A file without a header: its first row is somebody's.
   if (columns.some((column) => /^\P{L}*\d\P{L}*$/u.test(column)))
     return misfit(`${missing}, and the first line looks like data. Put the names of the columns above it`);
   const hint = columns.length === 1 ? ". Delete titles above the names of the columns, or name the delimiter" : "";
-  return misfit(`${missing}. ${listColumns(columns, format !== "csv")}${hint}`);
+  return lacking(`${missing}. ${listColumns(columns, format !== "csv")}${hint}`);
 }
 
 /** A column that differs in capitals, spaces or signs alone. */
@@ -148,8 +149,9 @@ function isLike(column: string, name: string): boolean {
   return short !== undefined && short.length > 3 && long?.includes(short) === true && /\p{L}/u.test(column);
 }
 
-function misfit(why: string): FatalError {
+function misfit(why: string, details?: { readonly column: string }): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
     docsPath: "guides/domain.md#import",
+    ...(details === undefined ? {} : { details }),
   });
 }

@@ -4,9 +4,12 @@ import { columnsOf } from "./columns.ts";
 import type { MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { periodIn, periodsOf } from "./measures.ts";
+import { isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
 const MOST_NAMED = 10;
+/** Objects of JSON may each bring new ones. */
+const MOST_COLUMNS = 1_000;
 
 /** The first of some lines or references, and how many more there are. */
 export function firstOf(items: readonly (number | string)[]): string {
@@ -34,6 +37,9 @@ export function createNotes(
   const notes: string[] = [];
   const [empty, swallowing]: [number[], number[]] = [[], []];
   const sums = new Map<string, number>();
+  const { needed } = columnsOf(mapping);
+  /** By column, the lines with a last day that the mapping doesn't read; undefined for columns about something else. */
+  const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
   const amountIn = (row: Row, column: string): number =>
     Number(numberIn(row, column, mapping.decimal)?.readings[0] ?? 0);
@@ -54,8 +60,12 @@ export function createNotes(
     see(row, mapped) {
       if (mapped?.records.length === 0) empty.push(row.line);
       for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
-      for (const text of row.values.values())
+      for (const [column, text] of row.values) {
         if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
+        if (!leavers.has(column) && leavers.size < MOST_COLUMNS)
+          leavers.set(column, !needed.has(column) && isLastDay(column) ? [] : undefined);
+        if (mapped !== undefined && text.trim() !== "") leavers.get(column)?.push(row.line);
+      }
     },
     end() {
       for (const [column, sum] of sums) {
@@ -67,6 +77,11 @@ export function createNotes(
             `The column "${column}" doesn't add up to the total in line ${totals.at(-1)?.line}. Rows may be missing.`,
           );
       }
+      for (const [column, lines = []] of leavers)
+        if (lines.length > 0)
+          notes.push(
+            `The mapping ignores the column "${column}", which has a last day in these lines: ${firstOf(lines)}. To end their records on that day, write "validUntil": { "column": "${column}" } in the mapping.`,
+          );
       if (empty.length > 0)
         notes.push(
           `These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}. In a workbook, look for merged cells and formulas that weren't calculated.`,

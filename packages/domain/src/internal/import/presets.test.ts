@@ -63,3 +63,42 @@ it("exports of known systems get their mapping from the names of their columns",
       /No column looks like the number of a person.*"salary" and 2 more/.test(message) && !/4711|Mü/.test(message),
   );
 });
+
+const recordOf = (columns: string): unknown[] => {
+  const days = { validFrom: "2026-01-01", validUntil: "2026-12-31" };
+  const { records, papers } = proposeMapping(columns.split(";"), { attribute: "income", ...days, times: 1 }).mapping;
+  const [record] = records;
+  const parts = [record !== undefined && "value" in record && record.value, record?.validFrom, record?.validUntil];
+  return [...parts, papers?.documentNumber].map((part) => (typeof part === "object" ? part.column : part));
+};
+
+it("a leaver's record ends, whichever system names the day", () => {
+  for (const id of ["File #", "Worker ID", "PERNR", "Personalnummer", "id"])
+    for (const [from, until] of [
+      ["Hire Date", "Termination Date"],
+      ["Eintritt", "Austritt"],
+      ["Start Date", "End Date"],
+    ])
+      assert.deepEqual(recordOf(`${id};income;${from};${until}`), ["income", from, until, undefined]);
+});
+
+it("columns are found inside objects and before a currency or a year, unless two fit", () => {
+  const person =
+    "id;person.firstName;person.lastName;person.dateOfBirth;person.passport.number;person.passport.validUntil";
+  assert.deepEqual(recordOf(`${person};pay.bonus.amount;pay.annualGross.amount;job.terminationDate`), [
+    "pay.annualGross.amount",
+    "2026-01-01",
+    "job.terminationDate",
+    "person.passport.number",
+  ]);
+  for (const value of [
+    "Jahresbrutto EUR",
+    "Jahresbrutto (€)",
+    "Jahresbrutto in EUR",
+    "Jahresbrutto 2026",
+    "Monatsbrutto",
+  ])
+    assert.equal(recordOf(`Personalnummer;${value}`)[0], value);
+  for (const values of ["Jahresbrutto 2025;Jahresbrutto 2026", "Annual Salary YTD", "bonus.amount"])
+    assert.throws(() => recordOf(`id;${values}`), /Rename the right one to "income"/);
+});

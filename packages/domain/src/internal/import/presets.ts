@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { isSameColumn } from "@quorate/tables";
+import { isCurrency, isSameColumn } from "@quorate/tables";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isYearly } from "./measures.ts";
 
@@ -28,7 +28,18 @@ export const presets: Readonly<Record<Preset, Names>> = {
     last: ["Nachname", "Familienname", "Name"],
     born: ["Geburtsdatum", "Geb.-Datum", "geboren"],
     document: ["Ausweisnummer", "Passnummer", "Ausweis-Nr."],
-    value: ["Gesamtbrutto", "Gesamt-Brutto", "Jahresbrutto", "Bruttolohn", "Brutto", "Steuerbrutto"],
+    value: [
+      "Gesamtbrutto",
+      "Gesamt-Brutto",
+      "Jahresbrutto",
+      "Bruttolohn",
+      "Brutto",
+      "Steuerbrutto",
+      "Jahresgehalt",
+      "Monatsbrutto",
+      "Monatsgehalt",
+      "Gehalt",
+    ],
     from: ["gültig ab", "von", "Eintrittsdatum", "Eintritt", "Arbeitsbeginn"],
     until: ["gültig bis", "bis", "Austrittsdatum", "Austritt", "Arbeitsende"],
   },
@@ -72,11 +83,43 @@ export const presets: Readonly<Record<Preset, Names>> = {
     last: ["last name", "surname", "family name"],
     born: ["born", "birth date", "date of birth", "birthday", "dob"],
     document: ["passport", "passport number", "passport no", "document", "document number", "id card"],
-    value: ["income", "salary", "annual gross", "gross", "amount", "value"],
+    value: ["income", "salary", "annual gross", "annual salary", "monthly salary", "gross", "amount", "value"],
     from: ["from", "valid from", "start", "effective from"],
     until: ["until", "to", "valid until", "end", "effective to"],
   },
 };
+
+/** What any system may call the first and the last day of somebody's employment. */
+const JOINED = ["Hire Date", "Date of Hire", "Date Hired", "Eintrittsdatum", "Eintritt"];
+const LEFT = [
+  "Termination Date",
+  "Term Date",
+  "Date of Termination",
+  "Separation Date",
+  "Leaving Date",
+  "Exit Date",
+  "Last Day Worked",
+  "Last Day of Work",
+  "Last Day",
+  "Austrittsdatum",
+  "Austritt",
+];
+
+/** A column's name without the objects of JSON around it, and without a currency or a year behind it. */
+function coreOf(column: string): string {
+  if (/^\w+(?:\.\w+)+$/.test(column)) return column.replace(/\.(?:amount|value|number)$/i, "").replace(/^.*\./, "");
+  const [, name = column, last = ""] = /^(.+?)(?: in)? \(?([A-Z]{3}|\p{Sc}|20\d\d)\)?$/u.exec(column) ?? [];
+  return /^[A-Z]/.test(last) && !isCurrency(last) ? column : name;
+}
+
+/**
+ * Tells whether a column says when people left.
+ *
+ * @param column Its name.
+ */
+export function isLastDay(column: string): boolean {
+  return LEFT.some((name) => isSameColumn(name, coreOf(column)));
+}
 
 /**
  * Tells whether known systems have two names for the same column, such as `born` and `Geburtsdatum`.
@@ -132,6 +175,12 @@ export function proposeMapping(
     const column = names.flatMap((name) => columns.find((one) => isSameColumn(one, name)) ?? [])[0];
     return column === undefined ? undefined : { column };
   };
+  /** By a name itself, or else the one column that has it as its core. */
+  const findLike = (names: readonly string[]): FromColumn | undefined => {
+    const like = names.map((name) => columns.filter((one) => isSameColumn(coreOf(one), name)));
+    const [column, ...others] = like.find(({ length }) => length > 0) ?? [];
+    return find(names) ?? (column === undefined || others.length > 0 ? undefined : { column });
+  };
   const known = input.preset === undefined ? (Object.keys(presets) as Preset[]) : [input.preset];
   const fits = known.map((preset) => ({
     preset,
@@ -139,14 +188,20 @@ export function proposeMapping(
   }));
   const preset = fits.reduce((best, other) => (other.count > best.count ? other : best)).preset;
   const names = presets[preset];
-  const [subject, value] = [find(names.subject), find([input.attribute, ...names.value])];
+  // Offices name their own columns, so one file mixes the words of several systems.
+  const anyOf = (part: keyof Names): readonly string[] =>
+    [names, ...Object.values(presets)].flatMap((one) => one[part]);
+  // In another system's export, these may only count the rows.
+  const references = anyOf("subject").filter((name) => !["number", "no", "nr"].includes(name));
+  const subject = find(names.subject) ?? find(references);
+  const value = findLike([input.attribute, ...anyOf("value")]);
   if (subject === undefined || value === undefined)
     throw new FatalError(
       "MAPPING_INVALID",
-      `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ${listColumns(columns, false)}. If it does, write the mapping by hand.`,
-      { docsPath: "guides/domain.md#import" },
+      `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ${listColumns(columns, false)}. Rename the right one to "${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with --mapping.`,
+      { docsPath: "guides/domain.md#mappings" },
     );
-  const [first, last, born, document] = [names.first, names.last, names.born, names.document].map(find);
+  const [first, last, born, document] = [names.first, names.last, anyOf("born"), anyOf("document")].map(findLike);
   const name: FromColumn | FromColumns | undefined =
     first !== undefined && last !== undefined ? { columns: [first.column, last.column] } : (find(names.name) ?? last);
   const papers =
@@ -163,8 +218,8 @@ export function proposeMapping(
   const record = {
     attribute,
     value: { ...value, times },
-    validFrom: find(names.from) ?? input.validFrom,
-    validUntil: find(names.until) ?? input.validUntil,
+    validFrom: find(anyOf("from")) ?? findLike(JOINED) ?? input.validFrom,
+    validUntil: find(anyOf("until")) ?? findLike(LEFT) ?? input.validUntil,
     budget: 20,
   };
   return { preset, mapping: { version: 1, subject, ...papers, records: [record] } };

@@ -73,7 +73,7 @@ export type ImportSettings = {
   readonly mode?: ImportMode | undefined;
   /** Tells what the import would do, and changes nothing. */
   readonly isTrial?: boolean | undefined;
-  /** Adds up the rows of one person about the same attribute and time, as for two contracts. They are refused by default. */
+  /** Adds up the rows of one person about the same attribute where their times overlap, as for two contracts. They are refused by default. */
   readonly addUp?: boolean | undefined;
   /** References of people who are the same ones, though most of their papers are others now. */
   readonly newPapers?: readonly string[] | undefined;
@@ -220,6 +220,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));
     const isLong = size > FEW_RECORDS || (isAnybodyNew && people.subjects > FEW_PEOPLE);
     const report = isLong && lull !== undefined ? await lull.during(finish, signal) : finish();
+    leftOut.sort((a, b) => a.line - b.line);
     const notes = [...noted.end(), ...(report.notes ?? [])];
     return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
@@ -286,6 +287,8 @@ function takeOver(
   const known = createKnownPeople(subjects, named.lastPerson);
   /** By the number of a person who was known before. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
+  /** People whose rows were added up, though their dates differ. */
+  const staggered = new Set<string>();
   let lastEnd = 0;
   let taken = 0;
   for (let chunk = 1; taken < rows; chunk += 1) {
@@ -305,9 +308,11 @@ function takeOver(
   if (problems.length > 0) throw new ImportError(problems.slice(0, MOST_PROBLEMS), problems.length);
   const absent = findAbsent();
   const note = `These people aren't in this file, and their records stay valid: ${firstOf(absent)}. If somebody has left, import their row with its last day and --correct.`;
+  const added = `These people have rows with different dates, which are added up where they overlap: ${firstOf([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
+  const notes = [...(absent.length === 0 ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
   return {
     ...report,
-    ...(absent.length === 0 ? {} : { notes: [note] }),
+    ...(notes.length === 0 ? {} : { notes }),
     ...(changed.length === 0 ? {} : { newPapers: changed }),
     ...(toEnrol.length === 0 ? {} : { toEnrol }),
     ...(similar.length === 0 ? {} : { similar }),
@@ -349,44 +354,56 @@ function takeOver(
 
   function takeRecord(subject: StoredSubject, body: RecordBody, leaf: bigint | undefined): void {
     const overlapping = records.of(subject.id, dataset.id).filter((record) => overlaps(record, body));
-    const earlier = overlapping.find(({ id }) => id > named.lastRecord || named.records.has(id));
-    if (earlier !== undefined) {
-      const sum = addUp === true ? sumOf(dataset.definition, earlier.body, body) : undefined;
-      if (sum === undefined && isSame(earlier.body, body))
-        throw new FatalError(
-          "VALIDITY_OVERLAPS",
-          "An earlier row says the same about the same person. Leave one out.",
-          { docsPath: "guides/domain.md#import" },
-        );
-      if (sum === undefined)
-        throw new FatalError(
-          "VALIDITY_OVERLAPS",
-          "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if both count, as for two contracts (in code: `addUp`). Only values of one attribute with the same dates are added.",
-          { docsPath: "guides/domain.md#import" },
-        );
-      records.end(dataset, subject, earlier, body.validFrom - 1);
-      records.add(dataset, subject, sum);
-      return;
-    }
-    const same = mode === "correct" ? overlapping.find((record) => isSame(record.body, body)) : undefined;
+    const earlier = overlapping.filter(({ id }) => id > named.lastRecord || named.records.has(id));
+    const stored = overlapping.filter((record) => !earlier.includes(record));
+    const sums = earlier.length === 0 ? undefined : addedUp(earlier, body);
+    const same =
+      mode === "correct" && sums === undefined ? stored.find((record) => isSame(record.body, body)) : undefined;
     if (same !== undefined) {
       named.records.add(same.id);
       report.unchanged += 1;
       return;
     }
-    if (mode === "add" && overlapping.length > 0)
+    if (mode === "add" && stored.length > 0)
       throw new FatalError(
         "VALIDITY_OVERLAPS",
         "This person has a record for the same time already. Repeat with --correct to replace it (in code: the mode `correct`), or change the dates.",
         { docsPath: "guides/domain.md#import" },
       );
     // The old ones end in the tree in which the new one begins: no root holds both, none holds neither.
-    for (const record of overlapping) {
+    for (const record of stored) {
       records.end(dataset, subject, record, Math.min(record.body.validUntil, body.validFrom - 1));
       report.corrected += 1;
     }
-    records.add(dataset, subject, body, leaf);
-    report.added += 1;
+    if (sums === undefined) {
+      records.add(dataset, subject, body, leaf);
+      report.added += 1;
+      return;
+    }
+    for (const record of earlier) records.end(dataset, subject, record, record.body.validFrom - 1);
+    for (const sum of sums) records.add(dataset, subject, sum);
+    // An earlier row may have counted as unchanged, or as added.
+    const replaced = earlier.filter(({ id }) => id <= named.lastRecord).length;
+    report.unchanged -= replaced;
+    report.corrected += replaced;
+    report.added += sums.length - (earlier.length - replaced);
+    if (sums.length > 1) staggered.add(subject.reference);
+  }
+
+  /** What takes the place of a row and of the earlier ones that it overlaps. */
+  function addedUp(earlier: readonly StoredRecord[], body: RecordBody): readonly RecordBody[] {
+    const bodies = earlier.map((record) => record.body);
+    const sums = addUp === true ? sumsOf(dataset.definition, [...bodies, body]) : undefined;
+    if (sums !== undefined) return sums;
+    if (bodies.some((one) => isSame(one, body)))
+      throw new FatalError("VALIDITY_OVERLAPS", "An earlier row says the same about the same person. Leave one out.", {
+        docsPath: "guides/domain.md#import",
+      });
+    throw new FatalError(
+      "VALIDITY_OVERLAPS",
+      "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if both count, as for two contracts (in code: `addUp`). Scorecards can't be added, and a sum has to be in range.",
+      { docsPath: "guides/domain.md#import" },
+    );
   }
 }
 
@@ -396,14 +413,23 @@ function lastOf(db: State["db"]): { readonly lastPerson: number; readonly lastRe
   return { lastPerson: last("subject"), lastRecord: last("record") };
 }
 
-/** Two values of an attribute as one; undefined where they can't be added. */
-function sumOf({ attributes }: DatasetDefinition, one: RecordBody, other: RecordBody): RecordBody | undefined {
-  const attribute = attributes.find((candidate) => attributeOf(candidate) === one.topic);
-  const isSameTime = one.validFrom === other.validFrom && one.validUntil === other.validUntil;
-  const [a, b] = [one.values[0], other.values[0]];
-  if (attribute === undefined || a === undefined || b === undefined || !isSameTime) return undefined;
-  const value = a + b - (attribute.signed ? SIGN_SHIFT : 0n);
-  return value < 0n || value >= VALUE_LIMIT ? undefined : { ...one, values: [value] };
+/** Values of an attribute as one for each stretch of time in which the same ones count; undefined where they can't be added. */
+function sumsOf({ attributes }: DatasetDefinition, bodies: readonly RecordBody[]): readonly RecordBody[] | undefined {
+  const attribute = attributes.find((candidate) => attributeOf(candidate) === bodies[0]?.topic);
+  if (attribute === undefined) return undefined;
+  const zero = attribute.signed ? SIGN_SHIFT : 0n;
+  const cuts = [...new Set(bodies.flatMap(({ validFrom, validUntil }) => [validFrom, validUntil + 1]))].sort(
+    (a, b) => a - b,
+  );
+  const sums: RecordBody[] = [];
+  for (const [n, next] of cuts.slice(1).entries()) {
+    const validFrom = cuts[n] as number;
+    const counting = bodies.filter((body) => body.validFrom <= validFrom && validFrom <= body.validUntil);
+    const value = counting.reduce((sum, { values }) => sum + (values[0] as bigint) - zero, zero);
+    if (value < 0n || value >= VALUE_LIMIT) return undefined;
+    sums.push({ ...(counting[0] as RecordBody), validFrom, validUntil: next - 1, values: [value] });
+  }
+  return sums;
 }
 
 function overlaps({ body, leaf }: StoredRecord, other: RecordBody): boolean {
