@@ -53,3 +53,9 @@ test("a folder is refused, and stays", () => {
 test("a folder that can't be made is an error at once", () => {
   assert.throws(() => writeWhole("/proc/nowhere/file", ""), { code: "ENOENT" });
 });
+
+test("a name may be as long as the file system allows", () => {
+  const file = join(folder, "n".repeat(255));
+  writeWhole(file, "1");
+  assert.equal(readFileSync(file, "utf8"), "1");
+});

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 
 /** Only its owner reads it. */
 const PRIVATE = 0o600;
@@ -21,7 +21,8 @@ export function writeWhole(file: string, content: string | Uint8Array, mode: num
     return;
   }
   const target = there === undefined ? file : realpathSync(file);
-  const temporary = `${target}.${process.pid}.tmp`;
+  // Not named after the file, whose name may be as long as a name can be.
+  const temporary = join(dirname(target), `.quorate.${process.pid}.tmp`);
   try {
     writeFileSync(temporary, content, { mode });
     renameSync(temporary, target);

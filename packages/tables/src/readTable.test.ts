@@ -60,6 +60,28 @@ describe("a table", () => {
     assert.deepEqual(await datesOf("01.02.2026", "05.17.2026"), ["2026-01-02", "2026-05-17"]);
   });
 
+  it("with one column of decimal commas asks what divides it", async () => {
+    const text = "rate\n0,05\n1\n0,10\n";
+    assert.deepEqual(
+      (await read(text)).doubts.map(({ readings }) => readings.map(({ meaning }) => meaning)),
+      [["0,05", "0 | 05"]],
+    );
+    assert.deepEqual((await read(text, { delimiter: ";" })).rows, [["0.05"], ["1"], ["0.10"]]);
+  });
+
+  it("of two columns loses its subtotals, and keeps a company called Total", async () => {
+    const { rows } = await read("id;pay\nA;1\nSubtotal Sales;1\nTotal Energies;2\nSumme Einkauf;2\nB;3\n");
+    assert.deepEqual(
+      rows.map(([id]) => id),
+      ["A", "Total Energies", "B"],
+    );
+  });
+
+  it("with semicolons and an open quote says so", async () => {
+    const { message } = await assertCode(read('id;note\n1;"left\n'), "TABLE_UNREADABLE");
+    assert.match(message, /opens in line 2 is not closed/);
+  });
+
   it("that can't be read names line and cause, and no value", async () => {
     const error = await assertCode(read('id,name\n1,Ada "Addie" Low\n'), "TABLE_UNREADABLE");
     assert.match(error.message, /line 2 has a quote within a cell/);

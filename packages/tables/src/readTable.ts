@@ -23,6 +23,8 @@ export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): P
   }
 }
 
+const MAYBE_TEXT = /%$|^\d{1,3}([., ])\d{2,3}(\1\d{2,3})+$/;
+
 async function read(bytes: Uint8Array, options: ReadOptions): Promise<Table> {
   const source = await openTable(() => [bytes], options);
   const columns = uniqueNames(source.names);
@@ -37,9 +39,17 @@ async function read(bytes: Uint8Array, options: ReadOptions): Promise<Table> {
   const notation = evidence.end(options);
   const decimal = notation.decimal.find((mark) => mark !== undefined);
   const dates = notation.dates.find((order) => order !== undefined);
+  const rows = raw.map((row) => columns.map((_, n) => cellOf(row, n, notation)));
+  const rewritten = columns.flatMap((column, n) => {
+    if (notation.kinds[n]?.kind !== "number") return [];
+    const at = raw.findIndex(({ cells }) => MAYBE_TEXT.test(cells[n]?.trim() ?? ""));
+    const [from, to] = [raw[at]?.cells[n]?.trim(), rows[at]?.[n]];
+    return from === undefined || to === undefined || from === to ? [] : [{ column, from, to }];
+  });
   return {
     columns,
-    rows: raw.map((row) => columns.map((_, n) => cellOf(row, n, notation))),
+    rows,
+    ...(rewritten.length === 0 ? {} : { rewritten }),
     understood: {
       ...source.known,
       ...(decimal === undefined ? {} : { decimal }),

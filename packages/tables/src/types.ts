@@ -78,6 +78,8 @@ export type Table = {
   readonly understood: Understood;
   readonly leftOut: readonly LeftOut[];
   readonly doubts: readonly Doubt[];
+  /** The first cell of each column whose number may have been meant as text: it lost a `%`, or may be a list like `64,128,256`. */
+  readonly rewritten?: readonly { readonly column: string; readonly from: string; readonly to: string }[];
 };
 
 /** A total or a remark among the rows, or below them. */

@@ -2,20 +2,24 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { strToU8, zipSync } from "fflate";
+import { openTable } from "./openTable.ts";
 import { readTable } from "./readTable.ts";
 
 const zip = (parts: Record<string, string>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
 
 /** A workbook of Excel whose only sheet has these rows. The styles show a number plainly, as a day, with zeros, in euros, in percent. */
-function xlsx(rows: string, { sheets = '<sheet name="Pay" r:id="r1"/>', texts = "" } = {}): Uint8Array {
+function xlsx(
+  rows: string,
+  { sheets = '<sheet name="Pay" r:id="r1"/>', texts = "", calc = "", cols = "" } = {},
+): Uint8Array {
   const styles = [0, 14, 164, 165, 10].map((id) => `<xf numFmtId="${id}"/>`).join("");
   return zip({
-    "xl/workbook.xml": `<workbook><sheets>${sheets}</sheets></workbook>`,
+    "xl/workbook.xml": `<workbook><sheets>${sheets}</sheets>${calc}</workbook>`,
     "xl/_rels/workbook.xml.rels": `<Relationships><Relationship Id="r1" Target="worksheets/sheet1.xml"/><Relationship Id="r2" Target="/xl/worksheets/sheet1.xml"/></Relationships>`,
     "xl/styles.xml": `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode='#,##0.00\\ [$€-407];[Red]\\-#,##0.00'/></numFmts><cellStyleXfs><xf numFmtId="9"/></cellStyleXfs><cellXfs>${styles}</cellXfs></styleSheet>`,
     "xl/sharedStrings.xml": `<sst>${texts}</sst>`,
-    "xl/worksheets/sheet1.xml": `<worksheet><sheetData>${rows}</sheetData></worksheet>`,
+    "xl/worksheets/sheet1.xml": `<worksheet>${cols}<sheetData>${rows}</sheetData></worksheet>`,
   });
 }
 
@@ -68,6 +72,37 @@ describe("a workbook", () => {
     const { rows, understood } = await readTable(zip({ "content.xml": content }));
     const row = ["00017", "1975-02-03", "58200.5", "58200.5"];
     assert.deepEqual([rows, understood.format], [[row, row], "ods"]);
+  });
+
+  it("from a program that can't calculate has formulas, not zeros", async () => {
+    const rows = `${header}<row><c><v>0</v></c><c><f>1+1</f><v>2</v></c><c><f>12*8</f><v>0</v></c></row>`;
+    assert.deepEqual((await readTable(xlsx(rows, { calc: '<calcPr fullCalcOnLoad="1"/>' }))).rows, [
+      ["0", "2", "=12*8"],
+    ]);
+    assert.deepEqual((await readTable(xlsx(rows))).rows, [["0", "2", "0"]]);
+  });
+
+  it("tells which cells are hidden", async () => {
+    const hiddenIn = async (bytes: Uint8Array): Promise<unknown> => {
+      const found: unknown[] = [];
+      for await (const rows of (await openTable(() => [bytes], {})).rows())
+        found.push(...rows.map(({ hidden }) => hidden));
+      return found;
+    };
+    const expected = [
+      [false, true, false],
+      [true, true, true],
+    ];
+    const cells = "<c><v>1</v></c>".repeat(3);
+    const cols = '<cols><col min="1" max="1"/><col min="2" max="2" hidden="1"/></cols>';
+    assert.deepEqual(
+      await hiddenIn(xlsx(`${header}<row>${cells}</row><row hidden="1">${cells}</row>`, { cols })),
+      expected,
+    );
+    const row = (text: string, attributes = ""): string =>
+      `<table:table-row${attributes}><table:table-cell table:number-columns-repeated="3"><text:p>${text}</text:p></table:table-cell></table:table-row>`;
+    const content = `<table:table table:name="Pay"><table:table-column/><table:table-column table:visibility="collapse"/>${row("pay")}${row("1")}${row("2", ' table:visibility="filter"')}</table:table>`;
+    assert.deepEqual(await hiddenIn(zip({ "content.xml": content })), expected);
   });
 
   it("that is none says what it is", async () => {

@@ -33,6 +33,8 @@ export type MapOptions = RequestOptions &
 
 /** Seconds that providers allow unless they say otherwise: the longer a job may take, the fewer jobs have to be paid for. */
 const LONGEST_S = 600;
+/** After so long without a result, people wonder whether the command hangs. */
+const REMINDER_MS = 120_000;
 
 /**
  * Runs a program once for each line of a table, or each file. The same command goes on where an earlier one was stopped.
@@ -248,6 +250,17 @@ async function runJobs(
   };
   const bound = boundOf(parameters.wishes);
   output.progress(`0 of ${count} jobs done`);
+  let [doneBefore, told] = [0, ""];
+  const reminder = setInterval(() => {
+    const [number, jobId] = [...jobs].find(([one]) => !ended.has(one)) ?? [];
+    if (done === doneBefore && number !== undefined && jobId !== undefined && jobId !== told) {
+      told = jobId;
+      output.step(
+        `still waiting for job ${number + 1}. If one of its providers has stopped, it waits until that provider's time is up. See how long: ${context.next(`job watch ${jobId.slice(0, 10)}`)}`,
+      );
+    }
+    doneBefore = done;
+  }, REMINDER_MS);
   try {
     // Each job without results may still take its most.
     do await runOpen();
@@ -257,6 +270,8 @@ async function runJobs(
     throw new Interrupted(
       `Stopped. Open jobs keep running without this command. To pick them up again: ${context.next("job map --resume")}`,
     );
+  } finally {
+    clearInterval(reminder);
   }
   if (ended.size < count)
     problems.add(

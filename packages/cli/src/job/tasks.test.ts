@@ -72,3 +72,17 @@ test("a pattern in quotes stands for the files that it names, and a table is one
   assert.equal(findFiles(table), table);
   assert.throws(() => findFiles({ each: join(folder, "scans/*.csv") }), { code: "USAGE_TASKS" });
 });
+
+test("a list or percentage that becomes a number is pointed out, and an apostrophe keeps it", async () => {
+  const each = file("shapes.csv", "shape;rate;pay;kept\n64,128,256;5%;1,250.50;'64,128,256\n32,128,512;7%;2.5;'5%\n");
+  const warnings: string[] = [];
+  const { rows } = await readTasks({ each }, (text) => warnings.push(text));
+  assert.deepEqual(
+    rows.map(({ kept }) => kept),
+    ["64,128,256", "5%"],
+  );
+  assert.deepEqual(
+    warnings.map((text) => /gets (.*?)\. /.exec(text)?.[1]),
+    ["64,128,256 as 64128256", "5% as 5"],
+  );
+});

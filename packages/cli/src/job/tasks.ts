@@ -37,7 +37,7 @@ export function findFiles<T extends TaskOptions>(options: T): T {
  * Reads the tasks of a command: the lines of a table, or files.
  *
  * @param options - As typed.
- * @param warn - Is told of lines that become no task.
+ * @param warn - Is told of lines that become no task, and of cells that may have changed their meaning.
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(
@@ -70,6 +70,10 @@ async function readRows(
     throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, error) : error;
   });
   for (const { line, why } of table.leftOut) warn(`Line ${line} of ${path} is left out: ${why}.`);
+  for (const { column, from, to } of table.rewritten ?? [])
+    warn(
+      `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. To keep such cells as they are, put an apostrophe before them: '${from}`,
+    );
   return rowsOfTable(path, table);
 }
 

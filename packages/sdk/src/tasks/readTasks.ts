@@ -95,7 +95,7 @@ export function rowsOfTable(
   );
 }
 
-/** Tables of results have one before a text that a spreadsheet would run. */
+/** Tables of results have one before a text that a spreadsheet would run. People put one before a list or percentage to keep it as it is. */
 function withoutApostrophe(cell: string): string {
-  return /^'[=+\-@\t]/.test(cell) ? cell.slice(1) : cell;
+  return /^'([=+\-@\t]|\d+([., ]\d+){2,}$|\d[\d., ]*%$)/.test(cell) ? cell.slice(1) : cell;
 }

@@ -9,6 +9,8 @@ const TOTAL_ALONE =
 
 /** What spreadsheets call the subtotal of a group. */
 const SUBTOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal)$/i;
+/** No person or company is called so, as one may be called Total. */
+const NAMED_SUBTOTAL = /^(sub-?total|grand total|sous-total|(zwischen|gesamt)?summe):? \S/i;
 
 const MOST_ASIDES = 1_000;
 
@@ -46,6 +48,7 @@ export function createBody({ headerLine, names }: Layout): {
     // SAP marks its totals with asterisks.
     if (/^\*+$/.test(first) && mostFilled > 1) return "total";
     if (filled < mostFilled && mostFilled > 1 && TOTAL.test(first)) return "total";
+    if (mostFilled > 1 && NAMED_SUBTOTAL.test(first)) return "total";
     // Excel names a subtotal after its group.
     if (filled <= mostFilled / 2 && filled > 1 && / (Ergebnis|Total)$/.test(first)) return "total";
     // What could be a row after all is one if another row follows.

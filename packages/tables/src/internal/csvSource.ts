@@ -37,8 +37,12 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
     head: plain(new CsvSplitter(delimiter).push(text, isWhole)),
     async *rows() {
       const splitter = new CsvSplitter(delimiter);
-      for await (const piece of source.pieces()) yield plain(splitter.push(piece));
-      yield plain(splitter.push("", true));
+      let isEnded = true;
+      for await (const piece of source.pieces()) {
+        if (piece !== "") isEnded = /[\r\n"]/.test(piece.slice(-1));
+        yield plain(splitter.push(piece));
+      }
+      yield plain(splitter.push("", true).map((row) => (isEnded ? row : { ...row, isUnended: true })));
     },
   };
 }
@@ -61,12 +65,17 @@ function isNoDirective({ line, cells }: RawRow): boolean {
 
 function delimiterDoubt(delimiters: readonly string[], text: string): readonly Doubt[] {
   if (delimiters.length < 2) return [];
-  const [first = ""] = text.split(/\r\n|\r|\n/, 1);
+  const lines = text.split(/\r\n|\r|\n/, 20);
+  const at = Math.max(
+    0,
+    lines.findIndex((line) => delimiters.some((delimiter) => line.includes(delimiter))),
+  );
+  const first = lines[at] ?? "";
   return [
     {
       option: "delimiter",
       question: "What divides the columns?",
-      line: 1,
+      line: at + 1,
       readings: delimiters.map((value) => ({ value, meaning: first.split(value).join(" | ").slice(0, 200) })),
     },
   ];

@@ -13,6 +13,8 @@ export type Layout = {
 };
 
 const DELIMITERS = [",", ";", "\t", "|"];
+/** One column with a name, whose numbers may have decimal commas: spreadsheets put no quotes around them. */
+const DECIMAL_COMMAS = /^[^,;\t|\r\n]+(?:[\r\n]+-?\d+(?:\.\d{3})*(?:,\d+)?)+[\r\n]*$/;
 
 /** How many cells of a row hold something. */
 export function filledIn(cells: readonly string[]): number {
@@ -29,9 +31,13 @@ export function filledIn(cells: readonly string[]): number {
 export function findDelimiters(text: string, isWhole: boolean): readonly string[] {
   const [, said] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
   if (said !== undefined) return [said];
+  const lines = isWhole ? text : text.slice(0, text.lastIndexOf("\n") + 1);
+  if (lines.includes(",") && DECIMAL_COMMAS.test(lines)) return [";", ","];
   const scores = DELIMITERS.map((delimiter) => ({ delimiter, ...evenness(text, delimiter, isWhole) }));
   const most = Math.max(...scores.map(({ share }) => share));
-  return most === 0 ? [","] : scores.filter(({ share }) => share === most).map(({ delimiter }) => delimiter);
+  // The wrong one would blame the quotes of a row that's only too long.
+  if (most === 0) return [DELIMITERS.find((delimiter) => /^.*/.exec(text)?.[0].includes(delimiter)) ?? ","];
+  return scores.filter(({ share }) => share === most).map(({ delimiter }) => delimiter);
 }
 
 /** Which part of the rows has as many cells as most of them have. */

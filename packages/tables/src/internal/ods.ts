@@ -25,6 +25,7 @@ export function openOds(bytes: Uint8Array): Workbook {
       let isIn = false;
       let isOver = false;
       let line = 0;
+      const hiddenColumns: boolean[] = [];
       for (const piece of wholeTags(bytes, "content.xml", endOfRow)) {
         const rows: RawRow[] = [];
         let cells: Cells = { texts: [], typed: [] };
@@ -34,20 +35,28 @@ export function openOds(bytes: Uint8Array): Workbook {
         /** Of the cell, before what somebody noted beside it. */
         let before = "";
         let repeated = 1;
+        let isHidden = false;
         for (const tag of tagsOf(piece)) {
           if (tag.name === "table") {
             if (isIn && tag.kind === "close") isOver = true;
             isIn = tag.kind === "open" && attributeIn(tag.attributes, "name") === sheet;
           }
           if (!isIn) continue;
-          if (tag.name === "table-row" && tag.kind !== "close") {
+          if (tag.name === "table-column" && tag.kind !== "close") {
+            const from = hiddenColumns.length;
+            const width = Number(attributeIn(tag.attributes, "number-columns-repeated")) || 1;
+            for (let n = from; n < Math.min(from + width, MOST_COLUMNS); n += 1) hiddenColumns.push(isOutOfSight(tag));
+          } else if (tag.name === "table-row" && tag.kind !== "close") {
+            isHidden = isOutOfSight(tag);
             repeated = Number(attributeIn(tag.attributes, "number-rows-repeated") ?? 1);
             cells = { texts: [], typed: [] };
             at = 0;
             if (tag.kind === "alone") line += repeated;
           } else if (tag.name === "table-row") {
             const count = cells.texts.length === 0 ? 0 : Math.min(repeated, MOST_REPEATED);
-            for (let n = 1; n <= count; n += 1) rows.push({ line: line + n, cells: cells.texts, typed: cells.typed });
+            const hidden = Array.from(cells.texts, (_, n) => isHidden || hiddenColumns[n] === true);
+            const row = { cells: cells.texts, typed: cells.typed, ...(hidden.includes(true) ? { hidden } : {}) };
+            for (let n = 1; n <= count; n += 1) rows.push({ line: line + n, ...row });
             line += repeated;
           } else if (/^(covered-)?table-cell$/.test(tag.name)) {
             if (tag.kind === "open") [cell, text] = [tag, ""];
@@ -76,6 +85,10 @@ export function openOds(bytes: Uint8Array): Workbook {
       }
     },
   };
+}
+
+function isOutOfSight({ attributes }: Tag): boolean {
+  return /^(collapse|filter)$/.test(attributeIn(attributes, "visibility") ?? "");
 }
 
 function shownIn(attributes: string, text: string): { readonly text: string; readonly isTyped: boolean } {

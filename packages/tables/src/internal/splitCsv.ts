@@ -5,6 +5,10 @@ export type RawRow = {
   readonly cells: readonly string[];
   /** Which of them are numbers or dates by themselves, and no texts that look like some. */
   readonly typed?: readonly boolean[];
+  /** Which of them a workbook doesn't show, if it hides any row or column. */
+  readonly hidden?: readonly boolean[];
+  /** The file ends in this row, without a line end. */
+  readonly isUnended?: true;
 };
 
 /** Longest row, characters: many times what anybody has, and little enough to hold. */

@@ -27,8 +27,10 @@ export function openXlsx(bytes: Uint8Array): Workbook {
   }
   const sheets = new Map<string, string>();
   let epoch = EPOCHS[1900];
+  let isUncalculated = false;
   for (const { name, attributes } of tagsOf(wholePart(bytes, "xl/workbook.xml"))) {
-    if (name === "workbookPr" && /^(1|true)$/.test(attributeIn(attributes, "date1904") ?? "")) epoch = EPOCHS[1904];
+    if (name === "workbookPr" && isSet(attributes, "date1904")) epoch = EPOCHS[1904];
+    if (name === "calcPr") isUncalculated = isSet(attributes, "fullCalcOnLoad");
     const path = paths.get(attributeIn(attributes, "id") ?? "");
     if (name === "sheet" && path !== undefined && !/hidden/i.test(attributeIn(attributes, "state") ?? ""))
       sheets.set(attributeIn(attributes, "name") ?? "", path);
@@ -42,13 +44,18 @@ export function openXlsx(bytes: Uint8Array): Workbook {
       texts ??= sharedTexts(bytes);
       styles ??= stylesOf(wholePart(bytes, "xl/styles.xml"));
       let line = 0;
+      const hiddenColumns: Context["hiddenColumns"] = [];
       for (const piece of wholeTags(bytes, sheets.get(sheet) ?? "", endOfRow)) {
-        const rows = readRows(piece, { texts, styles, epoch, line });
+        const rows = readRows(piece, { texts, styles, epoch, isUncalculated, hiddenColumns, line });
         line = rows.at(-1)?.line ?? line;
         yield rows;
       }
     },
   };
+}
+
+function isSet(attributes: string, name: string): boolean {
+  return /^(1|true)$/.test(attributeIn(attributes, name) ?? "");
 }
 
 function endOfRow(text: string): number {
@@ -115,6 +122,10 @@ type Context = {
   readonly texts: readonly string[];
   readonly styles: readonly Style[];
   readonly epoch: number;
+  /** Programs that can't calculate write 0 for each formula, and ask the spreadsheet to do it. */
+  readonly isUncalculated: boolean;
+  /** First and last of each stretch, from 1. Those of this piece are added. */
+  readonly hiddenColumns: (readonly [number, number])[];
   /** Of the row before. */
   readonly line: number;
 };
@@ -127,19 +138,29 @@ function readRows(xml: string, context: Context): readonly RawRow[] {
   let at = -1;
   let formula = "";
   let value = "";
+  let isHidden = false;
+  const { hiddenColumns } = context;
+  const isOutOfSight = (_: unknown, n: number): boolean =>
+    isHidden || hiddenColumns.some(([first, last]) => first <= n + 1 && n < last);
   for (const tag of tagsOf(xml)) {
-    if (tag.name === "row" && tag.kind !== "close") {
+    if (tag.name === "col" && isSet(tag.attributes, "hidden")) {
+      hiddenColumns.push([Number(attributeIn(tag.attributes, "min")), Number(attributeIn(tag.attributes, "max"))]);
+    } else if (tag.name === "row" && tag.kind !== "close") {
+      isHidden = isSet(tag.attributes, "hidden");
       line = Number(attributeIn(tag.attributes, "r") ?? line + 1);
       cells = { texts: [], typed: [] };
       at = -1;
-    } else if (tag.name === "row") rows.push({ line, cells: cells.texts, typed: cells.typed });
-    else if (tag.name === "c" && tag.kind !== "close") {
+    } else if (tag.name === "row") {
+      const hidden = isHidden || hiddenColumns.length > 0 ? { hidden: Array.from(cells.texts, isOutOfSight) } : {};
+      rows.push({ line, cells: cells.texts, typed: cells.typed, ...hidden });
+    } else if (tag.name === "c" && tag.kind !== "close") {
       const place = /^[A-Z]+/.exec(attributeIn(tag.attributes, "r") ?? "")?.[0];
       at = place === undefined ? at + 1 : columnOf(place);
       cell = tag;
       formula = "";
       value = "";
     } else if (tag.name === "c" && cell !== undefined) {
+      if (context.isUncalculated && formula !== "" && value === "0") value = "";
       const { text, isTyped } = cellText(cell.attributes, value, context);
       if (text !== "") put(cells, at, text, isTyped);
       // A formula that was never calculated isn't an empty cell. One that gave an empty text is.

@@ -104,6 +104,11 @@ export function valueIn(
       "VALUE_INVALID",
       `A spreadsheet shortened the number in the column "${column}". Format the column as a number and save the file again.`,
     );
+  if (reading === undefined && textIn(row, column)?.startsWith("=") === true)
+    throw rowError(
+      "VALUE_INVALID",
+      `The column "${column}" has a formula that wasn't calculated. Open the file in a spreadsheet and save it again.`,
+    );
   if (reading === undefined) throw rowError("VALUE_INVALID", `The column "${column}" holds no plain number.`);
   // What other cells say doesn't make three decimals of thousands, where values never have so many.
   const [, sign] =

@@ -101,7 +101,7 @@ async function* readObjects(
   } catch (error) {
     // The parser's own words repeat what it could not read.
     if (!/^Parser /.test((error as Error).message)) throw error;
-    throw new TableProblem("it isn't valid JSON, which has no comments, no comma at an end and no NaN");
+    throw new TableProblem("it isn't valid JSON: it may be cut off, or have a comment, a comma at an end or NaN");
   }
   if (said !== undefined && line === 0) throw new TableProblem(`it has no list "${said}" with people in it`);
 }

@@ -35,7 +35,10 @@ export function createNotes(
   end(): readonly string[];
 } {
   const notes: string[] = [];
-  const [empty, swallowing]: [number[], number[]] = [[], []];
+  const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
+  const { values } = columnsOf(mapping);
+  /** Characters of the shortest value so far in the last column. */
+  let shortest: number | undefined;
   const sums = new Map<string, number>();
   const { needed } = columnsOf(mapping);
   /** By column, the lines with a last day that the mapping doesn't read; undefined for columns about something else. */
@@ -46,7 +49,7 @@ export function createNotes(
   return {
     seeAsides(remarks, found) {
       totals = found;
-      if (found.length > 0) for (const column of columnsOf(mapping).values) sums.set(column, 0);
+      if (found.length > 0) for (const column of values) sums.set(column, 0);
       const period = periodIn(remarks.join(" "));
       for (const record of mapping.records) {
         if (period === undefined || !("value" in record) || record.value.times !== undefined) continue;
@@ -59,6 +62,16 @@ export function createNotes(
     },
     see(row, mapped) {
       if (mapped?.records.length === 0) empty.push(row.line);
+      if (mapped !== undefined && row.hidden?.some((column) => values.has(column))) hidden.push(row.line);
+      const last = row.columns.at(-1) ?? "";
+      const length = values.has(last) ? row.values.get(last)?.length : undefined;
+      if (length !== undefined) {
+        if (row.unended === last && length < (shortest ?? 0))
+          notes.push(
+            `The file may be cut off: line ${row.line} has no line end, and its "${last}" is shorter than all others. Check that value.`,
+          );
+        shortest = Math.min(length, shortest ?? length);
+      }
       for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
       for (const [column, text] of row.values) {
         if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
@@ -85,6 +98,10 @@ export function createNotes(
       if (empty.length > 0)
         notes.push(
           `These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}. In a workbook, look for merged cells and formulas that weren't calculated.`,
+        );
+      if (hidden.length > 0)
+        notes.push(
+          `The workbook hides the values in these lines, but they count: ${firstOf(hidden)}. Unhide its rows and columns to check them.`,
         );
       if (swallowing.length > 0)
         notes.push(

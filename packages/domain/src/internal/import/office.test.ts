@@ -234,7 +234,7 @@ describe("a file of an office", () => {
     [
       "of JSON with a comment",
       '[{"id":1,"income":5},\n// x\n{"id":2}]',
-      /it isn't valid JSON, which has no comments/,
+      /it isn't valid JSON: it may be cut off/,
       { format: "json" },
     ],
     ["of JSON that is empty", "\n", /it's empty/, { format: "json" }],
@@ -534,5 +534,18 @@ describe("papers", () => {
       assert.deepEqual(await take(world, again, { ...correct, isNew: ["42"], leaveOut: ["4030"] }), ["0042 5", "42 6"]);
       assert.deepEqual(await take(world, again, { ...correct, isNew: true }), ["0042 5", "42 6", "4030 7"]);
     });
+  });
+});
+
+it("a file that ends within its last value is noted, and one that only lacks a line end is not", async () => {
+  await within(async ({ dataDir, account }) => {
+    const source = { format: "csv", path: join(dir, "cut.csv") } as const;
+    const notesOf = async (last: string): Promise<string> => {
+      writeFileSync(source.path, `id,income\nA,50000\nB,160000\nC,${last}`);
+      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+    };
+    assert.match(await notesOf("61"), /^The file may be cut off: line 4 /);
+    assert.equal((await notesOf("61000")) + (await notesOf("61\n")), "");
+    await assert.rejects(notesOf("=12*5000"), /line 4: VALUE_INVALID: .* formula that wasn't calculated/);
   });
 });

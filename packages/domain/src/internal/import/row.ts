@@ -11,6 +11,10 @@ export type Row = {
   readonly numbers?: ReadonlySet<string>;
   /** Columns with an object or a list in place of a value. */
   readonly nested?: ReadonlySet<string>;
+  /** Columns whose cell a workbook doesn't show. */
+  readonly hidden?: readonly string[];
+  /** The column in which the file ends, without a line end. */
+  readonly unended?: string;
   /** How the table writes numbers and dates, where all of its cells tell. */
   readonly notation?: Notation;
 };

@@ -170,7 +170,11 @@ export async function lookThrough(
  * @param table Whose row it is.
  * @param notation Of the table.
  */
-export function rowOfTable({ line, cells, typed }: RawRow, table: OpenTable, notation: Notation): Row {
+export function rowOfTable(
+  { line, cells, typed, hidden, isUnended }: RawRow,
+  table: OpenTable,
+  notation: Notation,
+): Row {
   const values = new Map<string, string>();
   const numbers = typed === undefined ? undefined : new Set<string>();
   for (let n = 0; n < table.names.length; n += 1) {
@@ -179,5 +183,7 @@ export function rowOfTable({ line, cells, typed }: RawRow, table: OpenTable, not
     values.set(name, text);
     if (typed?.[n] === true) numbers?.add(name);
   }
-  return { line, values, columns: table.names, notation, ...(numbers === undefined ? {} : { numbers }) };
+  const row = { line, values, columns: table.names, notation, ...(numbers === undefined ? {} : { numbers }) };
+  if (hidden !== undefined) return { ...row, hidden: table.names.filter((_, n) => hidden[n]) };
+  return isUnended === true ? { ...row, unended: table.names[cells.length - 1] ?? "" } : row;
 }
