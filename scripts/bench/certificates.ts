@@ -1,98 +1,13 @@
-// `npm run bench -- certificates`: every ready program as a settled job, whose certificate is checked in all ways, and forged.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { type Program, programs } from "@quorate/programs";
-import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
-import { forgeriesOf, type Genuine } from "../../packages/sdk/src/testing/forgeries.ts";
-import { openResultPage } from "../../packages/sdk/src/testing/resultPage.ts";
-import { ok } from "../../test/e2e/cli/quorate.ts";
-import { type Stage, setStage } from "../../test/e2e/web/support/stage.ts";
+// `npm run bench -- certificates`: whether certificates are checked in all ways, and forgeries refused.
+import { measureCertificates } from "../../test/e2e/web/certificates.ts";
 import { readOptions } from "../lib/check.ts";
-import { ensureBuilt } from "../web.ts";
 
 const USAGE = `usage: npm run bench -- certificates [--json]
 
 Runs each ready program with its example on a local market, and checks the certificate of the result by the SDK, the command line, the web
 app and the element for pages. Then forges it, in some forty ways.`;
 
-const ACCEPTED = /^Accepted by [23] of 3 providers on /;
-
-/** Has a program computed by three organizations, as the requester of the market; two certificates tell of it. */
-async function certify({ market: { folder } }: Stage, { name, version, example }: Program) {
-  const home = join(folder, "requester");
-  const table = join(folder, example.file);
-  writeFileSync(table, example.text);
-  const set = Object.entries(example.options).flatMap(([option, value]) => ["--set", `${option}=${value}`]);
-  const quorate = (...args: readonly string[]) =>
-    ok(["job", ...args, "--passphrase-file", join(home, "passphrase")], { home });
-  const { jobId } = await quorate("run", `${name}@${version}`, "--price", "150", "--yes", "--data", table, ...set);
-  const shown = async (shows: string) => {
-    const file = join(folder, `${name}-${shows}.json`);
-    await quorate("certify", jobId as string, "--show", shows, "--out", file);
-    return parseCertificate(readFileSync(file, "utf8"));
-  };
-  return { everything: await shown("everything"), program: await shown("program") };
-}
-
-/** Checks a certificate by the SDK, the command line, the web app and the element for pages; all have to accept it. */
-async function check(stage: Stage, text: string) {
-  const { chainId, market, rpc } = stage.market.network;
-  const options = { accepts: { chainId, market }, rpc };
-  const began = performance.now();
-  const { verdict, sentence, package: pkg } = await checkCertificate(text, options);
-  const seconds = (performance.now() - began) / 1_000;
-  if (verdict !== "accepted" || pkg === undefined) throw new Error(sentence);
-  const file = join(stage.market.folder, "certificate.json");
-  writeFileSync(file, text);
-  await ok(["check", file, "--again", "--market", market, "--rpc", ...rpc], {
-    home: join(stage.market.folder, "reader"),
-  });
-
-  const { page, open } = await stage.visitor();
-  await open("#/check");
-  const choosing = page.waitForEvent("filechooser");
-  await page.getByRole("button", { name: "Choose a file" }).click();
-  await (await choosing).setFiles(file);
-  await page.getByText(ACCEPTED).waitFor();
-  await page.getByRole("button", { name: "Run it again here" }).click();
-  await page.getByText("Same result here.").waitFor();
-  await stage.endStory();
-  const other = await openResultPage(stage.browser, text, options);
-  await other.getByRole("heading", { name: ACCEPTED }).waitFor();
-  await other.close();
-  return { seconds, pkg, bytes: text.length };
-}
-
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
-
 const { json } = readOptions(USAGE, { json: { type: "boolean" } });
-await ensureBuilt(console.error);
-const stage = await setStage();
-try {
-  const made: (Omit<Genuine, "another"> & Awaited<ReturnType<typeof check>>)[] = [];
-  for (const program of programs) {
-    const certificates = await certify(stage, program);
-    made.push({ ...certificates, ...(await check(stage, encodeCertificate(certificates.everything))) });
-    console.log(`${program.title}: accepted, and checked in four ways`);
-  }
-  const { chainId, market, rpc } = stage.market.network;
-  const forged: string[] = [];
-  for (const [index, one] of made.entries()) {
-    const another = made.at(index - 1)?.everything ?? one.everything;
-    for (const { name, certificate } of forgeriesOf({ ...one, another })) {
-      const { verdict } = await checkCertificate(certificate, { accepts: { chainId, market }, rpc });
-      if (verdict !== "refused") forged.push(name);
-    }
-  }
-  const figures = {
-    programs: programs.length,
-    checked: made.length,
-    forgedAccepted: forged.length,
-    bytesMedian: median(made.map(({ bytes }) => bytes)),
-    checkSeconds: Number(median(made.map(({ seconds }) => seconds)).toFixed(2)),
-  };
-  console.log(json ? JSON.stringify({ certificates: figures }) : figures);
-  if (forged.length > 0) throw new Error(`accepted, though forged: ${forged.join(", ")}`);
-} finally {
-  await stage.close();
-}
+const { figures, forged } = await measureCertificates();
+console.log(json ? JSON.stringify({ certificates: figures }) : figures);
+if (forged.length > 0) throw new Error(`accepted, though forged: ${forged.join(", ")}`);

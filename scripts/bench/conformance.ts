@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { conformancePackages } from "../../packages/sandbox/src/testing/conformance.ts";
 import { answerOf, runBatch } from "../../packages/sandbox/src/testing/run-batch.ts";
+import { runInPage } from "../../test/e2e/web/support/run-in-page.ts";
 import { keepFiles, prettyJson, readOptions } from "../lib/check.ts";
 import { root } from "../lib/workspace.ts";
-import { runInPage } from "./lib/page.ts";
 
 const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
 

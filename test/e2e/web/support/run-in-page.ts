@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { FailureCause, nameOf, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { build } from "esbuild";
-import { answerOf } from "../../../packages/sandbox/src/testing/run-batch.ts";
-import { launchChromium } from "../../lib/chromium.ts";
-import { root } from "../../lib/workspace.ts";
+import { answerOf } from "../../../../packages/sandbox/src/testing/run-batch.ts";
+import { launchChromium } from "../../../../scripts/lib/chromium.ts";
+import { root } from "../../../../scripts/lib/workspace.ts";
 
 type Encoded = { readonly manifest: Package["manifest"]; readonly files: readonly (readonly [string, string])[] };
 
