@@ -26,6 +26,12 @@ test("with json, standard output gets one line and everything else goes to stand
   assert.deepEqual(err, ["• first\n", "… waiting\n", "! careful\n"]);
 });
 
+test("advice for the SDK is left out of what people read", () => {
+  const { output, err } = streams(false, { colours: false });
+  output.failure(new FatalError("VALIDITY_OVERLAPS", "Repeat with --add-up (in code: `addUp`)."));
+  assert.deepEqual(err, ["VALIDITY_OVERLAPS: Repeat with --add-up.\n"]);
+});
+
 test("without a terminal there are plain lines, and a progress that repeats is said once", () => {
   const { output, out, err } = streams(false);
   output.progress("waiting");

@@ -3,6 +3,9 @@ import { fileURLToPath } from "node:url";
 import { isQuorateError, visibleText } from "@quorate/core";
 import pc from "picocolors";
 
+/** What a message says to those who call the SDK, and not the command line. */
+const FOR_CODE = / \(in code: [^)]*\)/g;
+
 /** Where a command says what it does and what came out of it. */
 export type Output = {
   /** True with `--json`: {@link Output.result} prints one JSON line. */
@@ -90,7 +93,7 @@ export function createOutput(options: OutputOptions): Output {
         return;
       }
       const { code, message, causes = [], docs } = describeError(error);
-      stderr.write(`${colours.red(code)}: ${visibleText(message)}\n`);
+      stderr.write(`${colours.red(code)}: ${visibleText(message.replaceAll(FOR_CODE, ""))}\n`);
       for (const cause of causes) stderr.write(`  because: ${visibleText(cause)}\n`);
       const page = docs === undefined ? undefined : manualPage(docs);
       if (page !== undefined) stderr.write(`  see: ${page}\n`);

@@ -4,7 +4,7 @@ import { columnsOf } from "./columns.ts";
 import type { MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { periodIn, periodsOf } from "./measures.ts";
-import { isLastDay } from "./presets.ts";
+import { isHireDate, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
 const MOST_NAMED = 10;
@@ -26,7 +26,7 @@ export function firstOf(items: readonly (number | string)[]): string {
  */
 export function createNotes(
   mapping: ImportMapping,
-  { attributes }: DatasetDefinition,
+  { attributes, history }: DatasetDefinition,
 ): {
   /** Call it before the rows, or their totals aren't checked. */
   seeAsides(remarks: readonly string[], totals: readonly Row[]): void;
@@ -35,6 +35,11 @@ export function createNotes(
   end(): readonly string[];
 } {
   const notes: string[] = [];
+  for (const { validFrom } of history ? mapping.records : [])
+    if (typeof validFrom === "object" && isHireDate(validFrom.column))
+      notes.push(
+        `These values count from "${validFrom.column}" on, and your dataset answers about the past. If somebody had a raise since, those answers are wrong. Set "validFrom" in the mapping to the day that the values are from.`,
+      );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
   const { values } = columnsOf(mapping);
   /** Characters of the shortest value so far in the last column. */

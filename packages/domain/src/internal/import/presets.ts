@@ -122,6 +122,15 @@ export function isLastDay(column: string): boolean {
 }
 
 /**
+ * Tells whether a column says when people were hired.
+ *
+ * @param column Its name.
+ */
+export function isHireDate(column: string): boolean {
+  return JOINED.some((name) => isSameColumn(name, coreOf(column)));
+}
+
+/**
  * Tells whether known systems have two names for the same column, such as `born` and `Geburtsdatum`.
  *
  * @param one Name of a column.

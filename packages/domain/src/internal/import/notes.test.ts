@@ -1,0 +1,15 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createNotes } from "./notes.ts";
+import { proposeMapping } from "./presets.ts";
+
+test("today's pay that counts from the hire date is pointed out where the past can be asked about", () => {
+  const days = { attribute: "income", validFrom: "2026-01-01", validUntil: "2026-12-31" };
+  const notesOf = (history: boolean, ...columns: string[]): readonly string[] => {
+    const { mapping } = proposeMapping(["employee", "income", ...columns], days);
+    return createNotes(mapping, { version: 1, name: "payroll", history, attributes: [], scorecards: [] }).end();
+  };
+  assert.match(notesOf(true, "Hire Date").join(), /count from "Hire Date" on/);
+  assert.deepEqual(notesOf(false, "Hire Date"), []);
+  assert.deepEqual(notesOf(true), []);
+});
