@@ -8,6 +8,8 @@ import { isHireDate, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
 const MOST_NAMED = 10;
+/** An amount whose thousands separator was taken for the end of its cell. */
+const SPLIT = /^\d{1,3},\d{3}(\.\d+)?$/;
 /** Objects of JSON may each bring new ones. */
 const MOST_COLUMNS = 1_000;
 
@@ -44,6 +46,8 @@ export function createNotes(
   const { values } = columnsOf(mapping);
   /** Characters of the shortest value so far in the last column. */
   let shortest: number | undefined;
+  /** Lines whose value and next cell look like one number, and whether that cell is a number in all lines. */
+  const split = { lines: [] as number[], isUsual: true };
   const sums = new Map<string, number>();
   const { needed } = columnsOf(mapping);
   /** By column, the lines with a last day that the mapping doesn't read; undefined for columns about something else. */
@@ -77,6 +81,11 @@ export function createNotes(
           );
         shortest = Math.min(length, shortest ?? length);
       }
+      for (const column of values) {
+        const next = row.values.get(row.columns[row.columns.indexOf(column) + 1] ?? "") ?? "";
+        if (SPLIT.test(`${row.values.get(column)},${next}`)) split.lines.push(row.line);
+        else split.isUsual &&= /^\d/.test(next);
+      }
       for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
       for (const [column, text] of row.values) {
         if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
@@ -100,6 +109,10 @@ export function createNotes(
           notes.push(
             `The mapping ignores the column "${column}", which has a last day in these lines: ${firstOf(lines)}. To end their records on that day, write "validUntil": { "column": "${column}" } in the mapping.`,
           );
+      if (split.lines.length > 0 && !split.isUsual)
+        notes.push(
+          `A comma may have split an amount into two columns in these lines: ${firstOf(split.lines)}. Put it in quotes, or leave the comma out.`,
+        );
       if (empty.length > 0)
         notes.push(
           `These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}. In a workbook, look for merged cells and formulas that weren't calculated.`,

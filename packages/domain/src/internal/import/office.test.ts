@@ -549,3 +549,16 @@ it("a file that ends within its last value is noted, and one that only lacks a l
     await assert.rejects(notesOf("=12*5000"), /line 4: VALUE_INVALID: .* formula that wasn't calculated/);
   });
 });
+
+it("an amount that its comma split into two columns is noted, and a column of small numbers beside it is not", async () => {
+  await within(async ({ dataDir, account }) => {
+    const source = { format: "csv", path: join(dir, "split.csv") } as const;
+    const notesOf = async (text: string): Promise<string> => {
+      writeFileSync(source.path, text);
+      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+    };
+    assert.match(await notesOf("id,income,note\nA,50000,\nB,58,291\n"), /^A comma may have split .* lines: 3\./);
+    assert.equal(await notesOf("id,income,room\nA,50000,12\nB,580,291\n"), "");
+    await assert.rejects(notesOf("id,income,\nA,50000,\nB,58,291\n"), /line 3/);
+  });
+});
