@@ -200,7 +200,7 @@ function describeFact(
       const { request, places, spares } = event.args;
       const place = places.findIndex((candidate) => candidate.provider.toLowerCase() === provider.toLowerCase());
       const role = place < 0 ? "and this provider wasn't chosen" : `and this provider has place ${place}`;
-      return `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} spares, ${role}.`;
+      return `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} ${spares === 1 ? "spare" : "spares"}, ${role}.`;
     }
     case "CommitmentPlaced":
       return `On chain: ${who(event.args.place)} locked in an answer.`;
@@ -219,7 +219,7 @@ function describeFact(
     case "JobSettled": {
       const result = own === undefined ? undefined : event.args.results[own];
       const accepted =
-        event.args.status === JobStatus.Accepted ? `accepted ${outcomeWords[event.args.outcome]}` : "no decision";
+        event.args.status === JobStatus.Accepted ? `accepted (${outcomeWords[event.args.outcome]})` : "no decision";
       return `Settled by ${event.args.carrier}: ${accepted}. Paid to this provider: ${format(result?.paid ?? 0n)}.`;
     }
     default:

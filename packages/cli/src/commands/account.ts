@@ -123,7 +123,7 @@ export function accountCommand(command: Command): void {
                 `Queries   ${token.format(queries.free)} available in the query market, ${token.format(queries.locked)} in bonds of open questions`,
               ]),
           ...others.map(({ line }) => line),
-          `Standing  ${standing.aligned} aligned, ${standing.faults} faults, ${standing.late} late, ${standing.reported} reports, ${standing.declined} declined` +
+          `Standing  ${standing.aligned} matching, ${standing.faults} wrong, ${standing.late} late, ${standing.reported} reported a problem, ${standing.declined} declined` +
             (standing.onProbation
               ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row`
               : ""),

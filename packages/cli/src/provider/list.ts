@@ -19,7 +19,11 @@ export async function list(context: Context, options: { readonly token?: string 
     })
     .sort(({ from: a }, { from: b }) => (a === b ? 0 : b === undefined || (a !== undefined && a < b) ? -1 : 1));
   if (providers.length === 0) {
-    output.result({ providers }, [`The relays know ${known.length} providers, and none of them is online now.`]);
+    output.result({ providers }, [
+      known.length === 0
+        ? "The relays don't know any providers yet. One appears here once it's started."
+        : `No provider is online now. The relays know of ${known.length}.`,
+    ]);
     return;
   }
   output.result({ providers }, [

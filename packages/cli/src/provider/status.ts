@@ -49,8 +49,8 @@ export async function status(context: Context, options: { token?: string }): Pro
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
   const stands =
     running === undefined
-      ? `does not run${open.length > 0 && locked !== undefined ? `: start it now, or ${locked} of bonds can be lost: quorate provider start` : ""}`
-      : `runs as process ${running.pid}${health === undefined ? "" : `; ${health}`}`;
+      ? `isn't running${open.length > 0 && locked !== undefined ? `: start it now, or ${locked} of bonds can be lost: quorate provider start` : ""}`
+      : `running as process ${running.pid}, ${health ?? "not taking jobs yet"}`;
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
   const gasForDay =
@@ -130,7 +130,7 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
     left > 0
       ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for another ${formatDuration(left)}`
       : "Limits    the agent is not authorized: quorate provider setup",
-    `Standing  ${standing.aligned} matching answers, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
+    `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "answer" : "answers"}, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
   ];
 }
 
