@@ -149,6 +149,8 @@ const refused: readonly [string, string, number, readonly string[]][] = [
   ["relay settings that are missing", "CONFIG_INVALID", 2, ["relay", "start", "--config", join(folder, "none.json")]],
   ["relay settings that are no object", "CONFIG_INVALID", 2, ["relay", "start", "--config", program]],
   ["blocks faster than a second", "USAGE_NUMBER", 2, ["devnet", "start", "--block-time", "10"]],
+  ["a market on a port that fetch refuses", "USAGE_NUMBER", 2, ["devnet", "start", "--port", "10080"]],
+  ["a market whose web app would get such a port", "USAGE_NUMBER", 2, ["devnet", "start", "--port", "5995"]],
   ["a backup of nothing", "STATE_MISSING", 2, ["backup", join(folder, "copy"), "--home", join(folder, "nothing")]],
   ["a restore of something else", "BACKUP_INVALID", 2, ["restore", home, "--home", join(folder, "new")]],
 ];

@@ -82,6 +82,7 @@ test("a service is installed with its passphrase beside it, and what is there is
 
   await install(contextOf(), server, { print: true }, place);
   assert.match(said, /\[Service\].*--network a provider start --passphrase-file/s);
+  assert.match(said, /by hand, put the passphrase of agent in .*quorate-provider\.passphrase/);
   assert.equal(existsSync(file), false);
 
   process.env.QUORATE_PASSPHRASE = "wrong";

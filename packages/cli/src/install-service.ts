@@ -94,6 +94,10 @@ export async function install(
   });
   if (options.print === true) {
     output.result({ file, unit: text }, [text.trimEnd()]);
+    if (passphraseFile !== undefined && !existsSync(passphraseFile))
+      output.step(
+        `if you install it by hand, put the passphrase of ${key} in ${passphraseFile} and make that file private`,
+      );
     return;
   }
   if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {

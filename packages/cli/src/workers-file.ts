@@ -2,6 +2,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { parseFile } from "./json-file.ts";
+import type { Output } from "./output.ts";
 import { writeWhole } from "./write-whole.ts";
 
 const fileOf = (home: string): string => join(home, "workers.json");
@@ -48,4 +49,25 @@ export async function parseDatabase(text: string, what: string): Promise<string>
     "USAGE_DATABASE",
     `${what} isn't valid: ${issue.message}. In a password, write # as %23, / as %2F and ? as %3F.`,
   );
+}
+
+/**
+ * Warns if the workers' database is also one with a server's data.
+ *
+ * @param output - For the warning.
+ * @param queue - URL of the workers' database, if any.
+ * @param data - URLs of the databases with data.
+ */
+export async function warnOfSharedDatabase(
+  output: Pick<Output, "warn">,
+  queue: string | undefined,
+  data: readonly (string | undefined)[],
+): Promise<void> {
+  if (queue === undefined) return;
+  const { databaseName } = await import("@quorate/cluster");
+  const name = databaseName(queue);
+  if (data.some((url) => url !== undefined && databaseName(url) === name))
+    output.warn(
+      `Your workers and your data share the database ${name}. Workers run strangers' programs, and whoever can write to your data can make your agent send transactions. Give the workers a database and a user of their own, and name it with quorate worker use.`,
+    );
 }

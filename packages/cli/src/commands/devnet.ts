@@ -3,6 +3,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { isLocal } from "../config.ts";
+import { parsePorts } from "../ports.ts";
 import { chooseToken } from "../token.ts";
 import { parseAddress, parseWhole } from "../units.ts";
 
@@ -26,7 +27,7 @@ export function devnetCommand(command: Command): void {
     .option("--no-stories", "start without the example jobs and questions")
     .action(
       action(async ({ output, signal }, options: DevnetOptions) => {
-        const port = parseWhole(options.port, "--port", 1, 65_530);
+        const port = parsePorts(options.port, "--port", 6);
         const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
         // Loaded when needed: a whole tool chain hangs on it.
         const { runDevnet } = await import("@quorate/devnet");

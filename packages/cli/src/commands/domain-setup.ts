@@ -32,11 +32,12 @@ import {
 import { ask, begin, type GuidedOptions, withGuide } from "../guided.ts";
 import { readJsonFile } from "../json-file.ts";
 import { keyAddress, keyNames } from "../key-files.ts";
+import { parsePort } from "../ports.ts";
 import { loadQueries, verifiersOf } from "../queries.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, isRevoked, levelOf, supply } from "../supply.ts";
 import { chooseToken, type Token, usualAmounts } from "../token.ts";
-import { parseAddress, parseDuration, parseWhole } from "../units.ts";
+import { parseAddress, parseDuration } from "../units.ts";
 import { writeWhole } from "../write-whole.ts";
 
 /** How long the provider's signed name is good, seconds; `domain init` signs it anew. */
@@ -294,8 +295,8 @@ async function makeDomain(
   const profile = await signDomainProfile(named, client.account, { chainId, market });
   const settings: DomainSettings = {
     ...known,
-    listen: listenOf(known?.listen, options),
-    health: healthOf(known?.health, options),
+    listen: listenOf(context, known?.listen, options),
+    health: healthOf(context, known?.health, options),
     prover,
     version: 1,
     provider,
@@ -361,22 +362,26 @@ async function authorize(
   return { words: `let the agent ${agent} sign for you`, send: () => authorizeAgent(client, what) };
 }
 
-function healthOf(known: unknown, { healthPort }: InitOptions): unknown {
+function healthOf({ output }: Context, known: unknown, { healthPort }: InitOptions): unknown {
   if (healthPort === undefined) return known ?? { host: defaults.host, port: 0 };
   return {
     host: defaults.host,
     ...(known as object | undefined),
-    port: parseWhole(healthPort, "--health-port", 0, 65_535),
+    port: parsePort(output, healthPort, "--health-port"),
   };
 }
 
 /** Where the agent listens: as it did, but for what was said now. */
-function listenOf(known: unknown, { host, port }: InitOptions): { readonly host: string; readonly port: number } {
+function listenOf(
+  { output }: Context,
+  known: unknown,
+  { host, port }: InitOptions,
+): { readonly host: string; readonly port: number } {
   const before = { host: defaults.host, port: Number(defaults.port), ...(known as object | undefined) };
   return {
     ...before,
     ...(host === undefined ? {} : { host }),
-    ...(port === undefined ? {} : { port: parseWhole(port, "--port", 0, 65_535) }),
+    ...(port === undefined ? {} : { port: parsePort(output, port, "--port") }),
   };
 }
 

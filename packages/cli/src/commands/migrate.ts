@@ -10,7 +10,7 @@ import { loadDomain } from "../domain-access.ts";
 import { domainData } from "../domain-files.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
 import { hasProvider } from "../provider-files.ts";
-import { parseDatabase } from "../workers-file.ts";
+import { parseDatabase, readWorkers, warnOfSharedDatabase } from "../workers-file.ts";
 
 type MigrateOptions = {
   readonly to: string;
@@ -56,6 +56,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
   // Nothing moves while any of them runs here.
   for (const { folder, files } of servers)
     if (existsSync(folder)) for (const file of files) lockState(join(folder, file)).close();
+  if (url !== undefined) await warnOfSharedDatabase(output, readWorkers(context.home), [url]);
   const place = url === undefined ? "SQLite" : `PostgreSQL at ${databaseName(url)}`;
   const moved: (Partial<Moved> & Pick<Server, "server" | "folder">)[] = [];
   for (const { server, ...holdings } of servers) {

@@ -71,3 +71,8 @@ test("every node is asked for its chain", async () => {
   const context = createContext({ home: join(folder, "c"), json: true }, output, new AbortController().signal);
   assert.match((await nodeProblems(context, 2)).join("\n"), /serves chain 1, not 12345.*\nYou have 1 of the 2 working/);
 });
+
+test("a port that fetch refuses gets a warning", async () => {
+  const said = await call("blocked", "relay", "setup", ...network, "--port", "6000", "--proxies", "9");
+  assert.match(said, /refuse to connect to port 6000.*USAGE_NUMBER/s);
+});

@@ -7,6 +7,7 @@ import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { given } from "../given.ts";
 import { ask, type GuidedOptions, onNetwork, withNetwork } from "../guided.ts";
+import { parsePort } from "../ports.ts";
 import { readRelaySettings, relaySettingsFile } from "../relay-files.ts";
 import { clockProblems, requireNoProblem } from "../setup-checks.ts";
 import { parseWhole } from "../units.ts";
@@ -35,27 +36,22 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const context = await onNetwork(typed, options, "relay");
   const { name, network } = context.network();
   const known = readRelaySettings(home, undefined);
-  const number = async (
-    said: string | undefined,
-    kept: unknown,
-    question: string,
-    option: string,
-    usual: string,
-    most: number,
-  ) =>
-    said === undefined && kept !== undefined
-      ? kept
-      : parseWhole(said ?? (await ask(context, question, option, usual)), option, 0, most);
+  const answer = async (said: string | undefined, kept: unknown, question: string, option: string, usual: string) =>
+    said ?? String(kept ?? (await ask(context, question, option, usual)));
+  const port = parsePort(
+    output,
+    await answer(options.port, known.port, "Port to listen on", "--port", "7400"),
+    "--port",
+  );
+  const proxies = "Proxies in front of it, such as one for TLS";
   const settings = {
     ...known,
     ...given({ host: options.host, dataDir: options.data && resolve(options.data) }),
-    port: await number(options.port, known.port, "Port to listen on", "--port", "7400", 65_535),
-    trustProxy: await number(
-      options.proxies,
-      known.trustProxy,
-      "Proxies in front of it, such as one for TLS",
+    port,
+    trustProxy: parseWhole(
+      await answer(options.proxies, known.trustProxy, proxies, "--proxies", "0"),
       "--proxies",
-      "0",
+      0,
       8,
     ),
   };

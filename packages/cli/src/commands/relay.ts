@@ -6,8 +6,8 @@ import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { given } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
+import { parsePort } from "../ports.ts";
 import { readRelaySettings } from "../relay-files.ts";
-import { parseWhole } from "../units.ts";
 import { setupCommand } from "./relay-setup.ts";
 
 type RelayOptions = {
@@ -62,7 +62,7 @@ export async function runRelay(
   }
   settings.dataDir = resolve(options.data ?? (settings.dataDir as string | undefined) ?? join(home, "relay"));
   if (options.host !== undefined) settings.host = options.host;
-  if (options.port !== undefined) settings.port = parseWhole(options.port, "--port", 0, 65_535);
+  if (options.port !== undefined) settings.port = parsePort(context.output, options.port, "--port");
   const logger = createLogger({ level: "info", stream: process.stderr });
   const relay = await startRelay({ ...parseRelayConfig(settings), logger });
   try {

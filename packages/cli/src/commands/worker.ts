@@ -6,12 +6,13 @@ import { type Command, Option } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { loadDomain } from "../domain-access.ts";
+import { domainData } from "../domain-files.ts";
 import { given } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
-import { loadAgent } from "../provider/agent-config.ts";
+import { dataFolder, loadAgent } from "../provider/agent-config.ts";
 import { programsThatFit } from "../provider/memory.ts";
 import { parseSize, parseWhole, typedSize } from "../units.ts";
-import { parseDatabase, readWorkers, writeWorkers } from "../workers-file.ts";
+import { parseDatabase, readWorkers, warnOfSharedDatabase, writeWorkers } from "../workers-file.ts";
 
 type WorkerOptions = {
   readonly database?: string;
@@ -121,8 +122,13 @@ async function installWorker(context: Context, options: WorkerOptions & InstallO
   const settings = given({ slots, memory, isolation, prover: pathOf(prover), "proving-keys": pathOf(provingKeys) });
   const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
   await install(context, { name: "worker", options: words }, options);
+  if (url === readWorkers(context.home)) return;
   // Anybody can read a unit, and the URL may have a password.
-  if (options.print !== true && url !== readWorkers(context.home)) writeWorkers(context.home, url);
+  if (options.print !== true) writeWorkers(context.home, url);
+  else
+    context.output.step(
+      "the service doesn't name the database. If you install it by hand, run quorate worker use first",
+    );
 }
 
 async function use(context: Context, database: string): Promise<void> {
@@ -132,8 +138,10 @@ async function use(context: Context, database: string): Promise<void> {
     output.result({ database: null }, ["From its next start, your provider or data provider does its own work."]);
     return;
   }
-  const { databaseName, describeWorkers, listWorkers } = await import("@quorate/cluster");
+  const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster");
   const url = await databaseOf(context, { database });
+  const data = [dataFolder(home), domainData(home), join(home, "relay")].map((folder) => readLink(folder)?.url);
+  await warnOfSharedDatabase(output, url, data);
   const workers = await listWorkers(url);
   writeWorkers(home, url);
   output.result({ database: databaseName(url), workers: workers.length }, [

@@ -6,9 +6,9 @@ import { loadPolicyFile, parsePolicy } from "@quorate/service";
 import type { Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { keyAddress, keyNames } from "../key-files.ts";
+import { parsePort } from "../ports.ts";
 import { hasProvider, policyFile, writeProvider } from "../provider-files.ts";
 import { chooseToken, type Token } from "../token.ts";
-import { parseWhole } from "../units.ts";
 import { writeWhole } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
 import { fitToMachine, memoryProblem } from "./memory.ts";
@@ -95,7 +95,7 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
     provider: provider.address,
     agentKey: options.agentKey,
     isolation,
-    health: { host: "127.0.0.1", port: parseWhole(options.healthPort, "--health-port", 0, 65_535) },
+    health: { host: "127.0.0.1", port: parsePort(context.output, options.healthPort, "--health-port") },
     profile,
   });
   const problem = memoryProblem(policy);

@@ -6,11 +6,11 @@ import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
 import { ask, begin, type GuidedOptions } from "../guided.ts";
 import { keyAddress } from "../key-files.ts";
+import { parsePort } from "../ports.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, levelOf, supply } from "../supply.ts";
 import { chooseToken, makeToken, readToken, type Token, usualAmounts } from "../token.ts";
-import { parseWhole } from "../units.ts";
 import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
 import { makeProvider } from "./init.ts";
@@ -53,7 +53,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   }
   if (options.healthPort !== undefined) {
     const known = readProvider(home);
-    const port = parseWhole(options.healthPort, "--health-port", 0, 65_535);
+    const port = parsePort(output, options.healthPort, "--health-port");
     writeProvider(home, { ...known, health: { ...known.health, port } });
   }
   const settings = readProvider(home);
