@@ -63,7 +63,7 @@ export async function ask(
 ): Promise<string> {
   if (!process.stdin.isTTY || output.json) {
     if (otherwise !== undefined) return otherwise;
-    throw new FatalError("USAGE_COMMAND_LINE", `${question}: there's no terminal to ask in. Give it with ${option}.`);
+    throw new FatalError("USAGE_COMMAND_LINE", `${question}: this can't be asked without a terminal. Add ${option}.`);
   }
   const prompt = `${question}${otherwise ? ` [${otherwise}]` : ""}: `;
   for (;;) {

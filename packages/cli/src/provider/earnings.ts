@@ -25,7 +25,8 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   for (const address of addresses)
     known.set(address, await answerOf(readToken(context, address)).catch(() => undefined));
 
-  // A token that nobody knows now: its amounts stay in base units, under its address.
+  if ([...known.values()].includes(undefined))
+    output.warn("The node doesn't answer, so some tokens are shown by their address, in their smallest unit.");
   const amount = (token: Address, value: bigint): string => formatUnits(value, known.get(token)?.decimals ?? 0);
   const rows = weeks.flatMap(({ week, tokens, gas }) => {
     const money = tokens.map(({ token, jobs, ...amounts }) => [
