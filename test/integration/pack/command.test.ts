@@ -150,21 +150,18 @@ describe("the installed command line", () => {
     run("git", ["add", "--all"], repository);
     run("git", [...git, "commit", "--quiet", "--message", "test"], repository);
 
-    const project = join(folder, "project");
-    mkdirSync(project);
-    run("npm", ["install", ...npm, `git+file://${encodeURI(repository)}`], project);
-    assert.deepEqual(
-      readdirSync(join(project, "node_modules")).filter((name) => !name.startsWith(".")),
-      ["quorate"],
-    );
-    const fromGit = join(project, "node_modules", "quorate");
+    // As the README says. Without --global, npm does more of the work itself.
+    const prefix = join(folder, "from git");
+    run("npm", ["install", "--global", "--prefix", prefix, ...npm, `git+file://${encodeURI(repository)}`], folder);
+    assert.deepEqual(readdirSync(join(prefix, "lib", "node_modules")), ["quorate"]);
+    const fromGit = join(prefix, "lib", "node_modules", "quorate");
     // The web app is built for the packed file only, and scripts are left out there; parts were installed above.
     const shared = (path: string): readonly string[] =>
       filesOf(path).filter((file) => !/^(packages\/(web\/site|cli\/dist\/node_modules)\/|package\.json )/.test(file));
     assert.deepEqual(shared(fromGit), shared(installed));
     const main = join("packages", "cli", "dist", "main.js");
     assert.equal(readFileSync(join(fromGit, main), "utf8"), readFileSync(join(installed, main), "utf8"));
-    const version = run(node, [join(project, "node_modules", ".bin", "quorate"), "--version"], project);
+    const version = run(node, [join(prefix, "bin", "quorate"), "--version"], folder);
     assert.equal(version.trim(), readManifest(root).version);
   });
 });
