@@ -1,5 +1,6 @@
 // One program over a thousand tasks, spread over the five organizations of a local market.
-import { type Hex, isQuorateError } from "@quorate/core";
+import type { Hex } from "@quorate/core";
+import { isOver } from "@quorate/sdk/tasks";
 import { observeJobs, summarizeJob } from "../observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
@@ -46,7 +47,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
         if (results === undefined) {
           console.log(`job ${number + 1}: ${String(error)}`);
           // Settled without a result; any other goes on.
-          if (isQuorateError(error, "JOB_INCONCLUSIVE")) jobs.delete(number);
+          if (isOver(error)) jobs.delete(number);
           continue;
         }
         done.add(number);
