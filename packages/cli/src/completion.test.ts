@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { test } from "node:test";
 import { completionScript, SHELLS } from "./completion.ts";
 import { createProgram } from "./program.ts";
+import { examples } from "./project.ts";
 
 const program = await createProgram(() => {});
 
@@ -10,7 +12,10 @@ test("bash completes commands and their options, after options too", () => {
   const ask = (...words: readonly string[]): string[] => {
     const script = `${completionScript(program, "bash")}
       COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _quorate; echo "\${COMPREPLY[@]}"`;
-    const { stdout, stderr } = spawnSync("bash", ["-c", script, "bash", "quorate", ...words], { encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("bash", ["-c", script, "bash", "quorate", ...words], {
+      encoding: "utf8",
+      cwd: join(examples, "seats"),
+    });
     assert.equal(stderr, "");
     return stdout.trim().split(" ");
   };
@@ -19,6 +24,16 @@ test("bash completes commands and their options, after options too", () => {
   assert.deepEqual(ask("--json", "job", "run", "--pri"), ["--price"]);
   assert.deepEqual(ask("job", "run", "program.j"), [""]);
   assert.deepEqual(ask("job", "run", "dr"), ["draw"]);
+  assert.deepEqual(ask("job", "run", "sta"), ["statistics", "states.csv"]);
+  assert.deepEqual(ask("completion", "z"), ["zsh"]);
+  // Where nothing is offered, bash completes files.
+  for (const words of [
+    ["job", "run", "seats.js", "--data", "s"],
+    ["job", "run", "--data", "a.csv", ""],
+    ["--home", ""],
+    ["check", ""],
+  ])
+    assert.deepEqual(ask(...words), [""], words.join(" "));
 });
 
 test("every shell gets every command with what it does", () => {

@@ -18,17 +18,24 @@ function wordsOf(command: Command, path = "", inherited: readonly Word[] = []): 
   const commands = command.commands.map((child): Word => [child.name(), child.description()]);
   const takesProgram = command.registeredArguments.some((argument) => argument.name() === "program");
   const ready = takesProgram ? programs.map(({ name, title }): Word => [name, title]) : [];
+  const choices = (command.registeredArguments[0]?.argChoices ?? []).map((word): Word => [word, word]);
   return new Map([
-    [path, [...ready, ...commands, ...all, ["--help", "display help for command"]]],
+    [path, [...ready, ...choices, ...commands, ...all, ["--help", "display help for command"]]],
     ...command.commands.flatMap((child) => [...wordsOf(child, `${path} ${child.name()}`, all)]),
   ]);
+}
+
+/** Options that take a value and may stand before the name of a command. */
+function valuedOf(command: Command): readonly string[] {
+  const own = command.options.flatMap(({ long, required }) => (required && long ? [long] : []));
+  return command.commands.length === 0 ? [] : [...own, ...command.commands.flatMap(valuedOf)];
 }
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 const fishQuoted = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
 
 /**
- * Writes the script by which a shell completes commands and options; where none fits, it completes files.
+ * Writes the script by which a shell completes commands, options and files.
  *
  * @param program - With all commands.
  * @param shell - That reads the script.
@@ -55,12 +62,17 @@ ${lines.join("\n")}
 `;
   }
   const find = `case "$where $word" in ${paths.map(quoted).join("|")}) where="$where $word";; esac`;
+  const valued = [...new Set(valuedOf(program))].join("|");
+  // Commands without others below them take files. Only the word right after their name may be one of ours.
+  const isLast = (path: string): boolean => !paths.some((other) => other.startsWith(`${path} `));
   const cases = (list: (next: readonly Word[]) => string): string =>
-    [...words].map(([path, next]) => `    ${quoted(path)}) next=(${list(next)});;`).join("\n");
+    [...words]
+      .map(([path, next]) => `    ${quoted(path)}) last=${isLast(path) ? 1 : 0} next=(${list(next)});;`)
+      .join("\n");
   if (shell === "zsh") {
     return `#compdef ${name}
 _${name}() {
-  local word where=''
+  local word where='' last previous="\${words[CURRENT-1]}"
   local -a next
   for word in "\${(@)words[2,CURRENT-1]}"; do
     ${find}
@@ -68,20 +80,39 @@ _${name}() {
   case "$where" in
 ${cases((next) => next.map(([word, about]) => quoted(`${word}:${about}`)).join(" "))}
   esac
-  _describe ${name} next || _files
+  if [[ "\${words[CURRENT]}" == -* ]]; then
+    _describe ${name} next
+  elif (( last )); then
+    next=(\${next:#--*})
+    [[ "$where" == *" $previous" ]] && _describe ${name} next
+    _files
+  else
+    case "$previous" in ${valued}) _files;; *) _describe ${name} next;; esac
+  fi
 }
 compdef _${name} ${name}
 `;
   }
   return `_${name}() {
-  local word where='' next
+  local word where='' next last now="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}"
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
     ${find}
   done
   case "$where" in
 ${cases((next) => next.map(([word]) => word).join(" "))}
   esac
-  COMPREPLY=($(compgen -W "\${next[*]}" -- "\${COMP_WORDS[COMP_CWORD]}"))
+  COMPREPLY=()
+  if [[ "$now" != -* ]]; then
+    case "$previous" in ${valued}) return;; esac
+    if (( last )); then
+      [[ "$where" == *" $previous" ]] && COMPREPLY=($(compgen -W "\${next[*]}" -X '--*' -- "$now"))
+      (( \${#COMPREPLY[@]} )) || return 0
+      compopt -o filenames 2>/dev/null
+      while IFS= read -r word; do COMPREPLY+=("$word"); done < <(compgen -f -- "$now")
+      return
+    fi
+  fi
+  COMPREPLY=($(compgen -W "\${next[*]}" -- "$now"))
 }
 complete -o default -F _${name} ${name}
 `;
