@@ -41,7 +41,7 @@ export function bundleProgram(source: string, target: string): void {
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
     // npm takes the one of the project, or gets it once.
     const args = ["exec", "--yes", `--package=${ESBUILD}`, "--", "esbuild", ...files, ...options, ...modules];
-    const advice = "If packages are missing, run npm install";
+    const advice = `If packages are missing, run npm install in ${dirname(resolve(source))}`;
     run("npm", args, dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
     const { inputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
     const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>

@@ -90,6 +90,8 @@ test("the runtime follows from the extension or from what is said", async () => 
   assert.equal(packageFromFiles(write("p.bin", "x"), { ...options, runtime: "wasi" }).manifest.engine.name, "wasi-p1");
   const { message } = await assertCode(() => packageFromFiles(write("p.rb", "x"), options), "USAGE_RUNTIME");
   assert.match(message, /p\.rb can't run here\. Programs are .*Python .* or WebAssembly/);
+  assert.throws(() => packageFromFiles(write("p.ts", "x"), options), /Bundle it first: quorate package build /);
+  assert.throws(() => packageFromFiles(write("p.ipynb", "x"), options), /jupyter nbconvert/);
   await assertCode(() => packageFromFiles(program, { ...options, runtime: "ruby" }), "USAGE_RUNTIME");
 });
 

@@ -87,6 +87,24 @@ export function warningsOf(pkg: Package & { readonly notes?: readonly string[] }
 }
 
 /**
+ * Names the values that an SQL script uses and doesn't get. SQLite takes them for NULL without a word.
+ *
+ * @param pkg - Of a single run: tasks bring their own values.
+ * @returns A warning for each.
+ */
+export function unsetValues({ manifest: { program, args }, files }: Package): readonly string[] {
+  if (!program.startsWith("sqlite-")) return [];
+  const [script = "", ...values] = args;
+  const text = new TextDecoder().decode(files.get(script));
+  if (/^\.param/m.test(text)) return [];
+  // Texts, quoted names, comments and commands of the shell hold no values.
+  const code = text.replaceAll(/'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?\*\/|^[.#].*/gm, " ");
+  return [...new Set(code.match(/(?<=:)[\p{L}\d_]+/gu))]
+    .filter((name) => !values.some((value) => value.startsWith(`${name}=`)))
+    .map((name) => `:${name} has no value, so SQL takes it for NULL. Add --arg ${name}=VALUE.`);
+}
+
+/**
  * Loads the interpreter that a program needs.
  *
  * @param program - `analysis.py`; others may need none.
@@ -244,6 +262,11 @@ function chooseEngine(program: string, runtime: string | undefined): Manifest["e
   const name = runtime === undefined ? engineOf(program) : runtimes[runtime];
   const engine = engines.find((candidate) => candidate.name === name);
   if (engine === undefined) {
+    const first = /\.[cm]?ts$/.test(program)
+      ? `Bundle it first: quorate package build ${shellWord(program)}`
+      : program.endsWith(".ipynb") && `Make it a script first: jupyter nbconvert --to python ${shellWord(program)}`;
+    if (first && runtime === undefined)
+      throw new FatalError("USAGE_RUNTIME", `${program} can't run as it is. ${first}`);
     throw new FatalError(
       "USAGE_RUNTIME",
       runtime === undefined

@@ -159,7 +159,7 @@ function missingModule(said: string): string {
   const own = existsSync(`${name}.py`) ? `${name}.py` : isFolder(name) ? name : undefined;
   if (own !== undefined) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
   if (name === "openpyxl")
-    return " To read workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
+    return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
   const instead = INSTEAD.find(([names]) => names.split(" ").includes(name))?.[1];
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
   return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;

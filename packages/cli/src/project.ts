@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
@@ -102,6 +102,31 @@ export function optionsOfProject<Options extends PackageOptions>(
     ...{ memory, output, wallTime },
   };
   return { program: inside(project.program), options: { ...given(own), ...given(typed) } as object as Options };
+}
+
+/** Extensions of what programs are built from. */
+const SOURCE = /\.([cm]?[jt]s|[ch](pp)?|rs|go|zig)$/;
+/** Files that were copied or checked out together are no further apart, milliseconds. */
+const TOGETHER_MS = 2_000;
+
+/**
+ * Says so if a folder's source was changed after its program was built.
+ *
+ * @param folder - Of the package.
+ * @param project - What it says.
+ * @returns One warning, or none.
+ */
+export function staleBuild(folder: string, { program, source, build }: Project): readonly string[] {
+  if (source === undefined && build === undefined) return [];
+  const timeOf = (path: string): number => statSync(join(folder, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const changed = [".", "src", dirname(source ?? ".")]
+    .filter((place) => isFolder(join(folder, place)))
+    .flatMap((place) => readdirSync(join(folder, place)).map((name) => join(place, name)))
+    .find((path) => SOURCE.test(path) && timeOf(path) > timeOf(program) + TOGETHER_MS);
+  if (changed === undefined) return [];
+  return [
+    `${changed} is newer than ${program}, so this is the program without your changes. Build it first: quorate package build ${shellWord(folder)}`,
+  ];
 }
 
 /**

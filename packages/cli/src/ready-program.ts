@@ -16,7 +16,7 @@ import {
 import { interpreterOf, type PackageOptions, packageFromFiles } from "./job-files.ts";
 import { findAnyProgram } from "./own-programs.ts";
 import { withAskedCopies } from "./own-tables.ts";
-import { findProject, optionsOfProject } from "./project.ts";
+import { findProject, optionsOfProject, staleBuild } from "./project.ts";
 import { shellWord } from "./shell-word.ts";
 import { answersTo, readingOf, type TableOptions } from "./table-options.ts";
 
@@ -105,7 +105,9 @@ export async function packageOf(
   const project = findProject(program);
   if (project !== undefined) {
     const found = optionsOfProject(program, project, options);
-    return packageOf(found.program, found.options, home, mayRehearse);
+    const pkg = await packageOf(found.program, found.options, home, mayRehearse);
+    const notes = [...staleBuild(program, project), ...(pkg.notes ?? [])];
+    return notes.length === 0 ? pkg : { ...pkg, notes };
   }
   const ready = await findAnyProgram(home, program);
   const isFile = statSync(program, { throwIfNoEntry: false })?.isFile() === true;

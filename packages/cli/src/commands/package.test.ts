@@ -8,6 +8,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -88,7 +89,11 @@ test("TypeScript and its imports become one program; what needs a network is ref
   try {
     const built = await call("build", own);
     assert.equal(built.code, 0, built.said);
-    assert.match((await call("run", own)).said, /^42$/m);
+    const fresh = await call("run", own);
+    assert.match(fresh.said, /^42$/m);
+    assert.doesNotMatch(fresh.said, /is newer/);
+    utimesSync(join(own, "add.ts"), new Date(), new Date(Date.now() + 60_000));
+    assert.match((await call("run", own)).said, /add\.ts is newer than sum\.js.* quorate package build /);
     writeFileSync(
       join(own, "add.ts"),
       'import { get } from "http";\nexport const add = () => get("http://localhost/sum");\n',

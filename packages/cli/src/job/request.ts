@@ -4,7 +4,7 @@ import { escrowBoundOf, getFunds, type JobWishes, makePackage, type Requester } 
 import type { Command } from "commander";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
-import { runtimeNames, warningsOf } from "../job-files.ts";
+import { runtimeNames, unsetValues, warningsOf } from "../job-files.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
@@ -115,7 +115,7 @@ export async function request(
   // Said before anything runs here.
   callbackOf(options);
   const pkg = await packageOf(program, options, context.home, true);
-  for (const text of warningsOf(pkg)) output.warn(text);
+  for (const text of [...warningsOf(pkg), ...unsetValues(pkg)]) output.warn(text);
   // Whoever mends a list after it was fixed would draw a second time.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);

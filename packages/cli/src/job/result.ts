@@ -3,7 +3,7 @@ import { FatalError, type Hex, readProgramResult, utf8 } from "@quorate/core";
 import { type CertificateShows, encodeCertificate, type Requester } from "@quorate/sdk";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
-import { warningsOf } from "../job-files.ts";
+import { unsetValues, warningsOf } from "../job-files.ts";
 import { EMPTY_RESULT, tryProgram } from "../preview.ts";
 import { type ProgramOptions, packageOf } from "../ready-program.ts";
 import { shellWord } from "../shell-word.ts";
@@ -22,7 +22,7 @@ export async function previewJob(
   const { output: out, signal } = context;
   requireRoom(options);
   const pkg = await packageOf(program, options, context.home, true);
-  for (const text of warningsOf(pkg)) out.warn(text);
+  for (const text of [...warningsOf(pkg), ...unsetValues(pkg)]) out.warn(text);
   if (pkg.isRehearsal) {
     out.warn(
       "This is a rehearsal, and its winners mean nothing. The number that decides comes once the list is fixed.",

@@ -181,9 +181,11 @@ const SEATS = 3;
  */
 export async function costLine(context: Context, pkg: Package): Promise<string | undefined> {
   try {
-    const { token: address } = context.network().network;
-    const comparison = address && (await askTerms(context, pkg, { token: address, seats: SEATS }));
-    if (!comparison || comparison.needed < SEATS) return undefined;
+    const { token: address, relays } = context.network().network;
+    if (address === undefined || relays.length === 0) return undefined;
+    const comparison = await askTerms(context, pkg, { token: address, seats: SEATS });
+    if (comparison === undefined) return "can't tell what a job would cost: no relay answered in time";
+    if (comparison.needed < SEATS) return undefined;
     const token = await readToken(context, address);
     const all = comparison.takers.flatMap(({ price }) => price ?? []);
     const prices = all.slice(0, SEATS);
