@@ -15,9 +15,12 @@ function quoted(cell: string): string {
  * Writes lines as CSV for spreadsheets, which run a text that begins like a formula: an apostrophe before it keeps it text.
  *
  * @param lines Cells of each line, the names of the columns first.
+ * @param decimalMark Where it's a comma, spreadsheets expect semicolons between the cells.
  */
-export function writeForSpreadsheets(lines: readonly (readonly string[])[]): string {
-  return lines.map((cells) => `${cells.map((cell) => quoted(asText(cell))).join(",")}\r\n`).join("");
+export function writeForSpreadsheets(lines: readonly (readonly string[])[], decimalMark = "."): string {
+  const written = (cell: string): string =>
+    quoted(/^-?\d+\.\d+$/.test(cell) ? cell.replace(".", decimalMark) : asText(cell));
+  return lines.map((cells) => `${cells.map(written).join(decimalMark === "," ? ";" : ",")}\r\n`).join("");
 }
 
 function asText(cell: string): string {

@@ -47,7 +47,7 @@ async function check(stage: Stage, text: string) {
   const choosing = page.waitForEvent("filechooser");
   await page.getByRole("button", { name: "Choose a file" }).click();
   await (await choosing).setFiles(file);
-  await page.getByText(ACCEPTED).waitFor();
+  await page.getByText(/^[23] of 3 companies agreed on this result \(/).waitFor();
   await page.getByRole("button", { name: "Run it again here" }).click();
   await page.getByText("Same result here.").waitFor();
   await stage.endStory();

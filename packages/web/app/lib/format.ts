@@ -89,6 +89,15 @@ export function formatDuration(seconds: number): string {
   return parts.length === 0 ? "0 s" : parts.join(" ");
 }
 
+/**
+ * How long ago something was, to the minute.
+ *
+ * @param seconds - Since then.
+ */
+export function formatAgo(seconds: number): string {
+  return seconds < 60 ? "just now" : `${formatDuration(seconds - (seconds % 60))} ago`;
+}
+
 const moment = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "medium" });
 const day = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeZone: "UTC" });
 

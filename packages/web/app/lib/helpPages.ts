@@ -1,9 +1,9 @@
 /** Pages of the documentation that the app carries, in the order of its help; the build turns links between them into links of the app. */
 export const helpPages = {
-  "first-job": { title: "Your first job in ten minutes", note: "On your own computer, with test money." },
   concepts: { title: "How it works", note: "A job and a question in pictures." },
   faq: { title: "Questions people ask", note: "What if they cheat? Who sees my data? What does it cost?" },
   glossary: { title: "What the words mean", note: "Short explanations, with a picture." },
+  "first-job": { title: "Your first job in ten minutes", note: "With the command line and test money." },
   programs: { title: "Ready programs", note: "Draws, elections, payouts, and your own in Python." },
   certificates: { title: "Show others a result", note: "They check it themselves." },
   queries: { title: "Ask about a person", note: "With the command line, or from your own site." },

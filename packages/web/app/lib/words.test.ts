@@ -9,7 +9,16 @@ import { draftOf, judgeDraft, policyWords } from "../features/trust/draft.ts";
 import { emptyModel, foldLogs } from "../market/model.ts";
 import { allAligned, markets, opened, settled } from "../market/testing.ts";
 import { explain } from "./explain.ts";
-import { amountText, count, formatAmount, formatBytes, formatDuration, shortHex, wholeNumber } from "./format.ts";
+import {
+  amountText,
+  count,
+  formatAgo,
+  formatAmount,
+  formatBytes,
+  formatDuration,
+  shortHex,
+  wholeNumber,
+} from "./format.ts";
 import { splitAddress } from "./location.ts";
 
 const dollars = { symbol: "tUSD", decimals: 6 };
@@ -30,6 +39,7 @@ test("amounts are grouped for reading, and stand in a field as they are read bac
 });
 
 test("durations, sizes, counts and short forms are plain", () => {
+  assert.deepEqual([0, 59, 326].map(formatAgo), ["just now", "just now", "5 min ago"]);
   assert.equal(formatDuration(0), "0 s");
   assert.equal(formatDuration(3_661), "1 h 1 min");
   assert.equal(formatDuration(86_400), "1 d");

@@ -7,7 +7,7 @@ import { isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { isLocalChain } from "../../src/config.ts";
 import { AddressName, useSession } from "../connection/index.ts";
-import { formatBytes } from "../lib/format.ts";
+import { formatBytes, formatDay } from "../lib/format.ts";
 import { routes } from "../routes.ts";
 import { Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
@@ -57,6 +57,13 @@ const lines = (steps: CheckedCertificate["steps"]): ReactNode => steps.map(({ id
 
 const tones = { accepted: "good", refused: "bad", unknown: "warn", unanchored: "warn" } as const;
 
+/** The SDK's sentence is for programmers, and English in every language. */
+function agreedWords({ agreeing, seats, settledAt }: NonNullable<CheckedCertificate["settlement"]>): string {
+  return settledAt === undefined
+    ? `${agreeing} of ${seats} companies agreed on this result.`
+    : `${agreeing} of ${seats} companies agreed on this result (${formatDay(settledAt)}).`;
+}
+
 function Checked({
   checked,
   onRetry,
@@ -70,7 +77,7 @@ function Checked({
     <>
       <Note tone={tones[verdict]}>
         <p>
-          <strong>{sentence}</strong>
+          <strong>{isAccepted && settlement !== undefined ? agreedWords(settlement) : sentence}</strong>
         </p>
         {verdict === "refused" ? (
           <p>Don't rely on anything that it says.</p>
@@ -120,7 +127,7 @@ function Checked({
       ) : undefined}
       {jobId === undefined || verdict === "refused" ? undefined : (
         <p className="soft small">
-          Job <Hash value={jobId} label="job id" />, <a href={routes.job(jobId)}>as the market shows it</a>
+          <a href={routes.job(jobId)}>See this job on the market</a> <Hash value={jobId} label="job id" />
         </p>
       )}
     </>

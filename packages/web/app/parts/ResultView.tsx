@@ -22,6 +22,7 @@ import {
   MOST_ROWS,
   placesOf,
   type ResultTable,
+  rowOf,
   type ShownResult,
 } from "./result.ts";
 
@@ -51,7 +52,8 @@ export function ResultView({ bytes, name, headings }: ResultProps): ReactNode {
 /** Bytes as what they are: table, chart, text, image. Never as a page: whatever a program wrote stays text. */
 function Content({ bytes, name, headings, file }: ResultProps & { readonly file?: string }): ReactNode {
   const shown = useMemo(() => classifyResult(bytes), [bytes]);
-  const table = "table" in shown ? shown.table : undefined;
+  const table =
+    ("table" in shown ? shown.table : undefined) ?? (shown.kind === "json" ? rowOf(shown.value) : undefined);
   return (
     <div className="stack">
       <Shown bytes={bytes} headings={headings} shown={shown} />
@@ -160,7 +162,10 @@ function Tabular({
   const drawable = useMemo(() => drawableOf(table), [table]);
   const places = useMemo(() => table.columns.map((column) => placesOf(table, column)), [table]);
   const isCut = table.rows.length > MOST_ROWS;
-  const beside = table.beside.map(([field, value]) => [fieldWords(field), cellText(value)] as const);
+  // The total of a column has the column's decimals.
+  const beside = table.beside.map(
+    ([field, value]) => [fieldWords(field), cellText(value, places[table.columns.indexOf(field)])] as const,
+  );
   const isLong = ([, text]: (typeof beside)[number]): boolean => text.length > LONGEST_FACT;
   const [short, long] = [beside.filter((fact) => !isLong(fact)), beside.filter(isLong)];
   const rows = useMemo(
@@ -198,7 +203,13 @@ function Tabular({
           },
           ...(drawable === undefined
             ? []
-            : [{ id: "chart", title: "Chart", content: <Bars table={table} drawable={drawable} /> }]),
+            : [
+                {
+                  id: "chart",
+                  title: "Chart",
+                  content: <Bars table={table} drawable={drawable} headings={headings} />,
+                },
+              ]),
           { id: "text", title: "Text", content: <TextView text={text} /> },
         ]}
         // A program that draws is asked for its drawing.
@@ -214,9 +225,15 @@ function Tabular({
   );
 }
 
-function Bars({ table, drawable }: { readonly table: ResultTable; readonly drawable: Drawable }): ReactNode {
+function Bars({
+  table,
+  drawable,
+  headings,
+}: Pick<ResultProps, "headings"> & { readonly table: ResultTable; readonly drawable: Drawable }): ReactNode {
   const [column, setColumn] = useState(drawable.numbers.at(-1) ?? "");
   const { label } = drawable;
+  const titleOf = (name: string): string => headingOf(headings, name) ?? fieldWords(name);
+  const title = titleOf(column);
   const draw = useCallback(
     (plot: Plot) => {
       const rows = table.rows.map((row, index) => ({
@@ -228,16 +245,16 @@ function Bars({ table, drawable }: { readonly table: ResultTable; readonly drawa
         marginLeft: 56,
         marginBottom: 40,
         x: { label: null, domain: rows.map(({ name }) => name) },
-        y: { label: fieldWords(column), grid: true },
+        y: { label: title, grid: true },
         marks: [
           plot.barY(rows, { x: "name", y: "value", fill: "var(--chart-1)", rx: 3 }),
           plot.ruleY([0], { stroke: "var(--line-strong)" }),
         ],
       };
     },
-    [table, label, column],
+    [table, label, column, title],
   );
-  const summary = `${fieldWords(column)}: ${table.rows
+  const summary = `${title}: ${table.rows
     .map((row, index) => `${label === undefined ? index + 1 : cellText(row[label])} ${cellText(row[column])}`)
     .join(", ")}`;
   return (
@@ -247,7 +264,7 @@ function Bars({ table, drawable }: { readonly table: ResultTable; readonly drawa
           label="Column"
           value={column}
           onChange={setColumn}
-          options={drawable.numbers.map((id) => ({ id, label: fieldWords(id) }))}
+          options={drawable.numbers.map((id) => ({ id, label: titleOf(id) }))}
         />
       )}
       <Chart summary={summary} draw={draw} />

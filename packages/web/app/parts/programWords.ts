@@ -1,3 +1,5 @@
+import type { Program } from "@quorate/programs";
+
 /** A ready program as people choose it. */
 export type ProgramWords = {
   readonly name: string;
@@ -33,7 +35,7 @@ export const programWords: readonly ProgramWords[] = [
 ];
 
 /** What settings are called where the program's own name for them isn't plain, by program. */
-export const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   draw: { seats: "Winners" },
   stv: { seats: "People to elect", withdrawn: "Withdrawn candidates", ties: "Order for ties" },
   tender: { weights: "Weights" },
@@ -42,3 +44,32 @@ export const settingTitles: Readonly<Record<string, Readonly<Record<string, stri
   settlement: { price: "Price per unit", total: "Total bill" },
   chart: { most: "Maximum bars" },
 };
+
+/**
+ * The label of a setting's field.
+ *
+ * @param program - Its name.
+ * @param setting - As the program calls it.
+ */
+export function settingTitle(program: string, setting: string): string {
+  return settingTitles[program]?.[setting] ?? setting.replace(/^./, (letter) => letter.toUpperCase());
+}
+
+/**
+ * Which field still has to be filled in, by its label. The programs' own messages are for the command line.
+ *
+ * @param program - A ready program.
+ * @param settings - What was typed.
+ */
+export function missingSetting(
+  { name, options }: Pick<Program, "name" | "options">,
+  settings: Readonly<Record<string, string>>,
+): string | undefined {
+  const has = (setting: string): boolean => Boolean(settings[setting]?.trim());
+  const missing = options.find((option) => option.otherwise === undefined && !has(option.name));
+  if (missing !== undefined) return `Fill in “${settingTitle(name, missing.name)}” to see the result.`;
+  const either = options.filter((option) => name === "settlement" && ["price", "total"].includes(option.name));
+  return either.length === 2 && has("price") === has("total")
+    ? `Fill in either “${settingTitle(name, "price")}” or “${settingTitle(name, "total")}”, not both.`
+    : undefined;
+}

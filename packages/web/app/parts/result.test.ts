@@ -10,6 +10,7 @@ import {
   endingOf,
   factsOf,
   fieldWords,
+  rowOf,
   tableOf,
 } from "./result.ts";
 import { workbookOf } from "./workbook.ts";
@@ -82,6 +83,11 @@ it("what a program wrote stays text in spreadsheets, and exact amounts are numbe
   assert.deepEqual(drawableOf(table), { label: "name", numbers: ["paid"] });
   const rows = cellsOf(table);
   assert.equal(csvOf(rows), `\ufeffname,paid,note\r\n'=1+1,-12.50,\r\n'@SUM(A1),3,"a ""b"""\r\n`);
+  assert.equal(csvOf(rows, ","), `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`);
+  assert.deepEqual(cellsOf(rowOf({ count: 5, sum: "1.5" }) ?? assert.fail()), [
+    ["count", "sum"],
+    ["5", "1.5"],
+  ]);
   const sheet = new TextDecoder().decode(unzipSync(workbookOf(rows))["xl/sheet.xml"]);
   assert.match(sheet, /<c t="inlineStr"><is><t xml:space="preserve">=1\+1<\/t><\/is><\/c><c><v>-12.50<\/v><\/c>/);
   assert.ok(!sheet.includes("<f>"));

@@ -192,6 +192,16 @@ export function factsOf(value: Json): readonly (readonly [name: string, value: J
 }
 
 /**
+ * Single values as a table of one row, for spreadsheets.
+ *
+ * @param value - The result.
+ */
+export function rowOf(value: Json): Pick<ResultTable, "columns" | "rows"> | undefined {
+  const facts = factsOf(value);
+  return facts && { columns: facts.map(([name]) => name), rows: [Object.fromEntries(facts)] };
+}
+
+/**
  * A table as rows of text, for spreadsheets.
  *
  * @param table - Rows.
@@ -213,10 +223,11 @@ export function cellsOf(
  * Rows as CSV for spreadsheets.
  *
  * @param rows - From {@link cellsOf}.
+ * @param decimalMark - Of the reader's language.
  */
-export function csvOf(rows: readonly (readonly string[])[]): string {
+export function csvOf(rows: readonly (readonly string[])[], decimalMark: string = DECIMAL_MARK): string {
   // Spreadsheets take a text for UTF-8 by its first character.
-  return `\ufeff${writeForSpreadsheets(rows)}`;
+  return `\ufeff${writeForSpreadsheets(rows, decimalMark)}`;
 }
 
 /**

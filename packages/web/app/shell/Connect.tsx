@@ -94,7 +94,11 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
           <p>
             This is a test market. A test wallet comes with 5,000 test dollars. This browser keeps its key, unprotected.
           </p>
-          <Button isSmall isDisabled={isPending || step !== undefined} onPress={() => void choose(burner)}>
+          <Button
+            kind={wallets.length === 0 ? "primary" : "secondary"}
+            isDisabled={isPending || step !== undefined}
+            onPress={() => void choose(burner)}
+          >
             Use a test wallet
           </Button>
         </Note>

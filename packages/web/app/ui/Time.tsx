@@ -1,5 +1,5 @@
 import { createElement, Fragment, type ReactNode } from "react";
-import { formatDuration, formatMoment } from "../lib/format.ts";
+import { formatAgo, formatDuration, formatMoment } from "../lib/format.ts";
 
 /** A moment of the chain, in the reader's time zone. */
 export function Moment({ at }: { readonly at: number }): ReactNode {
@@ -19,7 +19,7 @@ export function WithDates({ children }: { readonly children: string }): ReactNod
 /** How long ago something was, or how long until it is, by the chain's time. */
 export function Relative({ at, now }: { readonly at: number; readonly now: number | undefined }): ReactNode {
   if (now === undefined) return <Moment at={at} />;
-  const text = at > now ? `in ${formatDuration(at - now)}` : `${formatDuration(now - at)} ago`;
+  const text = at > now ? `in ${formatDuration(at - now)}` : formatAgo(now - at);
   return (
     <time dateTime={new Date(at * 1000).toISOString()} title={formatMoment(at)}>
       {text}

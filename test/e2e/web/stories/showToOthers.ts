@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { readCode } from "../support/readCode.ts";
 import type { KeptVisitor, Stage } from "../support/stage.ts";
 
-const ACCEPTED = /^Accepted by 3 of 3 providers on /;
+const ACCEPTED = /^3 of 3 companies agreed on this result \(/;
 
 /** The requester of a settled job shows its result; somebody with an empty browser checks it, and runs the program again. */
 export async function showToOthers(stage: Stage): Promise<void> {

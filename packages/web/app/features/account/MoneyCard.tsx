@@ -22,6 +22,12 @@ export function MoneyCard({
   const unit = useToken(token);
   const { questions } = useSession();
   const { balances, error } = useBalances(account.address, token);
+  const lockedNote = (locked: bigint): ReactNode =>
+    locked === 0n ? undefined : (
+      <>
+        available, and <Amount value={locked} token={token} /> locked in bonds
+      </>
+    );
   return (
     <Card
       title={`${unit.symbol}`}
@@ -39,21 +45,13 @@ export function MoneyCard({
             <Stat
               label="Balance for jobs"
               value={<Amount value={balances.jobs.free} token={token} />}
-              note={
-                <>
-                  available, and <Amount value={balances.jobs.locked} token={token} /> locked in bonds
-                </>
-              }
+              note={lockedNote(balances.jobs.locked)}
             />
             {balances.questions === undefined ? undefined : (
               <Stat
                 label="Balance for questions"
                 value={<Amount value={balances.questions.free} token={token} />}
-                note={
-                  <>
-                    available, and <Amount value={balances.questions.locked} token={token} /> locked in bonds
-                  </>
-                }
+                note={lockedNote(balances.questions.locked)}
               />
             )}
           </div>

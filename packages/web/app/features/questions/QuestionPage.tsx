@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect } from "react";
 import { type Hex, isHex } from "viem";
 import { useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
@@ -87,6 +87,11 @@ function Question({ question: { record, view } }: { readonly question: OwnQuesti
   const { title, tone, next } = stageWords(view.stage);
   const consent = useSetting<unknown>(consentSetting(record.queryId));
   const hasAgreed = view.stage === "prepared" && consent.value !== undefined;
+  // On a phone, the button that pays is a screen below the answer.
+  const isPaid = view.stage === "pending" || view.stage === "answered";
+  useEffect(() => {
+    if (isPaid) scrollTo({ top: 0 });
+  }, [isPaid]);
   return (
     <>
       <Card>
@@ -97,7 +102,10 @@ function Question({ question: { record, view } }: { readonly question: OwnQuesti
             </p>
             {hasAgreed ? undefined : <Badge tone={tone}>{title}</Badge>}
           </div>
-          <Stepper label="Steps of this question" steps={questionSteps(view.stage, record.quote !== undefined)} />
+          <Stepper
+            label="Steps of this question"
+            steps={questionSteps(hasAgreed ? "sent" : view.stage, record.quote !== undefined)}
+          />
           {hasAgreed ? undefined : <p className="soft">{next}</p>}
         </div>
       </Card>

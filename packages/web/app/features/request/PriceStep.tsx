@@ -148,8 +148,8 @@ function PriceCard({
         {cost === undefined ? undefined : (
           <p>
             The usual price is {cost.prices.map(plain).join(" + ")}
-            {cost.standby === 0n ? "" : `, ${plain(cost.standby)} for standing by`}, and {plain(cost.carrierFee)} for
-            settling. What isn't used comes back.
+            {cost.standby === 0n ? "" : `, ${plain(cost.standby)} for standing by`}, and a settlement fee of{" "}
+            {plain(cost.carrierFee)}.
           </p>
         )}
         <p className="soft">

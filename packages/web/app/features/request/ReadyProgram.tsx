@@ -3,7 +3,7 @@ import { argumentsOf } from "@quorate/programs";
 import { matchColumns, sentColumns } from "@quorate/tables";
 import { type ReactNode, useEffect } from "react";
 import { AddressName } from "../../connection/index.ts";
-import { settingTitles } from "../../parts/programWords.ts";
+import { settingTitle } from "../../parts/programWords.ts";
 import { Button, Disclosure, Note, Select, TextField } from "../../ui/index.ts";
 import { settingsOfExample } from "./fixedList.ts";
 import { LaterNumber } from "./LaterNumber.tsx";
@@ -48,7 +48,7 @@ export default function ReadyProgram({
       {shown.map(({ name, about, otherwise }) => (
         <TextField
           key={name}
-          label={settingTitles[program.name]?.[name] ?? name.replace(/^./, (letter) => letter.toUpperCase())}
+          label={settingTitle(program.name, name)}
           hint={otherwise === undefined ? about : `${about} If you leave it out: ${otherwise}.`}
           value={settings[name] ?? ""}
           isDisabled={isFixed}
@@ -141,7 +141,7 @@ function Columns({
         {needed.map(({ name, about, isOptional }) => (
           <Select
             key={name}
-            label={`Column for “${name}”`}
+            label={/^\d+$/.test(name) ? `Column for choice ${name}` : `Column for “${name}”`}
             hint={about}
             value={chosen[name] ?? NONE}
             onChange={(column) => {

@@ -2,6 +2,7 @@ import type { Program } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
+import { missingSetting } from "../../parts/programWords.ts";
 import type { RequestDraft } from "./draft.ts";
 import { settingsForList } from "./fixedList.ts";
 
@@ -60,7 +61,7 @@ export function useReady(
     const tried = { ...settings, ...later, ...Object.fromEntries(standIns) };
     return {
       ...{ program, author, settings, later },
-      problem: programs.settingsProblem(program, tried),
+      problem: missingSetting(program, tried) ?? programs.settingsProblem(program, tried),
       isTrial: missing.length > 0,
       isFixed: missing.length === 0 && waiting.length > 0 && fixed?.fixed !== undefined,
       args: programs.argumentsOf(tried).join("\n"),

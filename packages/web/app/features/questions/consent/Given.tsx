@@ -43,7 +43,7 @@ export function Given({
             <p>
               {question === undefined
                 ? "They have your consent. You can close this page."
-                : "Your consent is on the page of the question."}
+                : "Now go back to the question to get the answer."}
             </p>
           </Note>
           {question === undefined ? undefined : (

@@ -84,7 +84,7 @@ export function Pay({ record, view }: OwnQuestion): ReactNode {
                 </span>
               ),
             ],
-            ["Your wallet asks you", promptsInWords(account, missing, "ask")],
+            ["Your wallet asks you", promptsInWords(account, missing, "send the question")],
           ]}
         />
         {isShort ? (

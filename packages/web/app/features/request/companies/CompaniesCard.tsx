@@ -91,7 +91,7 @@ export function CompaniesCard({
               <p>Only {count(fitting.length, "company", "companies")} can run this right now. Others may join later.</p>
             )}
           </Note>
-        ) : missing > 0 ? (
+        ) : missing === seats ? undefined : missing > 0 ? (
           <p className="soft small">Choose {count(missing, "more company", "more companies")}.</p>
         ) : onChange === undefined ? undefined : (
           <Checkbox isSelected={remembered} onChange={(isOn) => void remember(isOn).catch(setFailure)}>

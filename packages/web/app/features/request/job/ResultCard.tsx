@@ -77,9 +77,8 @@ export function ResultCard({ record, view }: { readonly record: JobRecord; reado
           </Suspense>
           <Disclosure title="How you know it's the right one">
             <p>
-              This browser decrypted it and compared it with what the chain accepted: hash{" "}
-              <Hash value={state.result.resultHash} label="result hash" />. <AddressName address={state.result.from} />{" "}
-              delivered it.
+              <AddressName address={state.result.from} /> delivered it. This browser decrypted it, and its hash matches
+              the one the chain accepted: <Hash value={state.result.resultHash} label="result hash" />
             </p>
           </Disclosure>
         </div>
@@ -101,7 +100,7 @@ export function ResultCard({ record, view }: { readonly record: JobRecord; reado
 
 /** As its owner named the job. */
 function fileName({ label, jobId }: JobRecord): string {
-  const [name = ""] = label === undefined ? [] : safeFileNames([label.replace(/\.\w+$/, "")]);
+  const [name = ""] = label === undefined ? [] : safeFileNames([label.replace(/\.\w+$/, "").replaceAll(": ", " ")]);
   return name === "" ? `result-${jobId.slice(2, 10)}` : name;
 }
 
