@@ -65,6 +65,8 @@ async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
       "it's a workbook with a password, or of Excel before 2007; save it as .xlsx without a password",
     );
   if (text.startsWith("%PDF")) throw new TableProblem("it's a PDF; export the table as CSV or .xlsx");
+  if (/^(\x89PNG|\xff\xd8\xff|GIF8[79]a|RIFF.{0,4}WEBP|.?ftyp(heic|avif))/s.test(text))
+    throw new TableProblem("it's a picture; save the table itself as CSV or .xlsx");
   if (/^[^<]{0,4}\s*<(!doctype|html|table|\?xml)/i.test(text))
     throw new TableProblem(
       "it's a web page or XML, whatever its name says; open it in a spreadsheet and save it as .xlsx",

@@ -82,6 +82,11 @@ describe("a table", () => {
     assert.match(message, /opens in line 2 is not closed/);
   });
 
+  it("is never made of a picture", async () => {
+    for (const start of ["\x89PNG\r\n\x1a\n", "\xff\xd8\xff\xe0", "GIF89a", "RIFF\n\x01\0\0WEBP", "\0\0\0\x18ftypheic"])
+      assert.match((await assertCode(read(latin1(`${start}\na\nb\n`)), "TABLE_UNREADABLE")).message, /a picture/);
+  });
+
   it("that can't be read names line and cause, and no value", async () => {
     const error = await assertCode(read('id,name\n1,Ada "Addie" Low\n'), "TABLE_UNREADABLE");
     assert.match(error.message, /line 2 has a quote within a cell/);

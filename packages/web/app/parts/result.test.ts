@@ -25,6 +25,13 @@ describe("a result is shown as what its bytes are", () => {
     assert.equal(classifyResult(utf8("BMW and others")).kind, "text");
   });
 
+  it("a table also with 20,000 rows", () => {
+    const groups = Array.from({ length: 20_000 }, (_, n) => ({ group: `person ${n}`, lines: 1, total: `${n}.5` }));
+    const shown = classifyResult(utf8(JSON.stringify({ groups }, null, 2)));
+    assert.equal(shown.kind === "json" && shown.table?.rows.length, 20_000);
+    assert.equal(factsOf(Object.fromEntries(groups.map(({ group, total }) => [group, total]))), undefined);
+  });
+
   it("JSON, text, bytes, nothing", () => {
     assert.equal(classifyResult(utf8('{"a":1}')).kind, "json");
     assert.equal(classifyResult(utf8("{not json")).kind, "text");

@@ -37,7 +37,7 @@ const images: readonly (readonly [type: string, magic: readonly (number | undefi
 ];
 
 /** JSON above this size is shown as text: a tree of millions of values helps nobody, and to read it holds up the page. */
-const MOST_JSON_BYTES = 1024 * 1024;
+const MOST_JSON_BYTES = 8 * 1024 * 1024;
 
 /** Rows above this number are cut in the table. */
 export const MOST_ROWS = 500;
@@ -181,12 +181,14 @@ export function isNumeric(value: Json | undefined): boolean {
  * Names and values of a JSON object that holds nothing else.
  *
  * @param value - The result.
- * @returns Undefined when it holds lists or objects.
+ * @returns Undefined when it holds lists or objects, or more values than a table shows.
  */
 export function factsOf(value: Json): readonly (readonly [name: string, value: Json])[] | undefined {
   if (!isRecord(value)) return undefined;
   const entries = Object.entries(value);
-  return entries.length > 0 && entries.every(([, part]) => typeof part !== "object" || part === null)
+  return entries.length > 0 &&
+    entries.length <= MOST_ROWS &&
+    entries.every(([, part]) => typeof part !== "object" || part === null)
     ? entries
     : undefined;
 }

@@ -43,10 +43,14 @@ function ChainNotice(): ReactNode {
         <strong>Can't reach the chain</strong> since <Moment at={Math.floor(problem.since / 1000)} />. What you see may
         be out of date. The app keeps trying.
       </p>
-      <p className="soft small">
-        {network.rpc.join(", ")}: {problem.message} <code>{problem.code}</code>{" "}
-        <a href={routes.settings}>Use another node</a>
-      </p>
+      {navigator.onLine ? (
+        <p className="soft small">
+          {network.rpc.join(", ")}: {problem.message} <code>{problem.code}</code>{" "}
+          <a href={routes.settings}>Use another node</a>
+        </p>
+      ) : (
+        <p>You're offline. Check your connection.</p>
+      )}
     </Note>
   );
 }

@@ -1,4 +1,4 @@
-import { fromLinkPart } from "@quorate/core";
+import { FatalError, fromLinkPart } from "@quorate/core";
 import { describeStatement } from "@quorate/proofs";
 import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
 import { type ReactNode, useMemo } from "react";
@@ -33,7 +33,12 @@ export default function ProvePage(): ReactNode {
         <NoQueryMarket />
       ) : back === undefined || read === undefined ? (
         <ErrorNote
-          error={new Error(problem ?? "The link doesn't say where you return to. Ask the site for another one.")}
+          error={
+            new FatalError(
+              "LINK_INVALID",
+              problem ?? "The link doesn't say where you return to. Ask the site for another one.",
+            )
+          }
         />
       ) : read.wish === undefined ? (
         <ErrorNote error={read.error}>

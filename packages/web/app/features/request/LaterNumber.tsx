@@ -1,4 +1,4 @@
-import { isQuorateError } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import { readDrawSource } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
 import { fixDraw, fixedDrawOf, readDraw } from "@quorate/sdk";
@@ -35,7 +35,8 @@ export function LaterNumber({
       const { signal } = stopper.current;
       const parts = buildParts({ ...stored.draft, later: undefined }, given, engines);
       const [fixed] = given.data;
-      if (parts.problems !== undefined || fixed === undefined) throw new Error("Finish the settings above first.");
+      if (parts.problems !== undefined || fixed === undefined)
+        throw new FatalError("FORM_INCOMPLETE", "Finish the settings above first.");
       const draw = fixedDrawOf(parts, [nameOf("number"), nameOf("source")]);
       const { note } = await fixDraw(jobs, { draw, signal, ...options });
       const { number, source } = await readDraw(jobs, { note, signal, confirmations: network.confirmations });

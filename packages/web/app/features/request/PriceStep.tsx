@@ -8,7 +8,7 @@ import { Card, Disclosure, Note, TextField } from "../../ui/index.ts";
 import { Advanced } from "./Advanced.tsx";
 import { CompaniesCard } from "./companies/CompaniesCard.tsx";
 import { useCompanies } from "./companies/useCompanies.ts";
-import { nameOfJob, type Plan, type RequestDraft } from "./draft.ts";
+import { LONGEST_NAME, nameOfJob, type Plan, type RequestDraft } from "./draft.ts";
 import { KeysChoice } from "./KeysChoice.tsx";
 import styles from "./request.module.css";
 import { needsPurse } from "./tasks/paying.ts";
@@ -86,7 +86,7 @@ export function PriceStep({
             hint="Only you see it."
             placeholder={nameOfJob(stored)}
             value={draft.label}
-            onChange={(label) => change({ label })}
+            onChange={(label) => change({ label: label.slice(0, LONGEST_NAME) })}
           />
           <Disclosure title="Who sees what">
             <ul className="stack-tight">

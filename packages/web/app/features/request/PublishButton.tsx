@@ -1,3 +1,4 @@
+import { FatalError } from "@quorate/core";
 import type { JobRecord } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
@@ -62,7 +63,9 @@ export function PublishButton({
   const send = async (): Promise<void> => {
     setFailure(undefined);
     if (draft.source === "ready" && !(ready && hasOwnNumber(ready.program, draft.later, parts))) {
-      setFailure(new Error("Go back and lock this list first, so nobody can choose the winners."));
+      setFailure(
+        new FatalError("FORM_INCOMPLETE", "Go back and lock this list first, so nobody can choose the winners."),
+      );
       return;
     }
     setStep("packing");

@@ -178,6 +178,7 @@ export function RequestForm({
                 ) : undefined}
               </Note>
             ) : undefined}
+            {isGoingOn && mustWait ? <Wait>The price comes once the program has run here</Wait> : undefined}
             <div className={styles.nav}>
               <span className="row">
                 <ClearButton stored={stored} />

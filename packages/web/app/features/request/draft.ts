@@ -28,6 +28,9 @@ export function isTable({ name }: DraftFile): boolean {
   return /\.(csv|tsv|txt|xlsx|xlsm|ods)$/i.test(name);
 }
 
+/** Characters of a job's name that are kept. */
+export const LONGEST_NAME = 200;
+
 /** Where the program comes from. */
 export type ProgramSource = "example" | "ready" | "file" | "editor";
 

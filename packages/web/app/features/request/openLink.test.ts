@@ -15,3 +15,10 @@ it("a link to an own program opens it in the editor with its arguments, and one 
   assert.deepEqual([form?.draft.source, form?.draft.args, form?.files], ["editor", "a\nb", { program, data: [] }]);
   await assert.rejects(formOfLink(new URLSearchParams({ code: toDenseLinkPart({ name: "a.js" }) })), /no program/);
 });
+
+it("a link that is cut off or names no program says so", async () => {
+  const whole = toDenseLinkPart({ name: "a.js", text: "export default () => 1;", args: "" });
+  for (const code of [whole.slice(0, -9), "abc", ""])
+    await assert.rejects(formOfLink(new URLSearchParams({ code })), { code: "SHARED_TEXT_INVALID" });
+  await assert.rejects(formOfLink(new URLSearchParams({ program: "tota" })), { code: "LINK_INVALID" });
+});

@@ -1,6 +1,7 @@
-import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core";
+import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
+import { readShared } from "../../lib/share.ts";
 import { story, storyTable } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, limitsFor, noFiles, once, type RequestDraft } from "./draft.ts";
 import { settingsOfExample } from "./fixedList.ts";
@@ -12,7 +13,7 @@ import type { Draft, StoredDraft } from "./useDraft.ts";
  * @param stored - The form.
  * @param name - Of one of Quorate's.
  * @param published - Signed file of one that somebody else published.
- * @throws Error when there is none of this name.
+ * @throws FatalError `LINK_INVALID` when there is none of this name.
  */
 export async function chooseProgram(
   { latest, change, changeFiles }: StoredDraft,
@@ -32,7 +33,8 @@ async function readyForm(
 ): Promise<Draft & { readonly program: Program }> {
   const { findProgram } = await import("@quorate/programs");
   const program = published === undefined ? findProgram(name ?? "") : await readProgram(published);
-  if (program === undefined) throw new Error(`There is no program called ${name}. Choose one below.`);
+  if (program === undefined)
+    throw new FatalError("LINK_INVALID", `There is no program called ${name}. Choose one below.`);
   const file: DraftFile = { name: `${program.name}.js`, bytes: utf8(await program.source()) };
   return {
     program,
@@ -84,9 +86,9 @@ export function linkOf(
 export async function formOfLink(query: URLSearchParams): Promise<Draft | undefined> {
   const [name, code] = [query.get("program"), query.get("code")];
   if (code !== null) {
-    const { name: file, text, args } = fromLinkPart(code) as SharedProgram;
+    const { name: file, text, args } = (readShared(code, "a link to a program") ?? {}) as SharedProgram;
     if (![file, text, args].every((part) => typeof part === "string"))
-      throw new Error("This link has no program in it.");
+      throw new FatalError("LINK_INVALID", "This link has no program in it.");
     return {
       draft: { ...emptyDraft, source: "editor", args, limits: limitsFor(file), label: "" },
       files: { ...noFiles, program: { name: file, bytes: utf8(text) } },

@@ -3,6 +3,7 @@ import { deriveJobKeys, type JobRecord, type JobWishes, type PublishVia, type Re
 import { bytesToBigInt, hexToBytes } from "viem";
 import { jobStore } from "../../data/stores.ts";
 import { pack } from "../../workers/pack.ts";
+import { LONGEST_NAME } from "./draft.ts";
 
 /** What is packed. */
 export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<string, Uint8Array> };
@@ -50,7 +51,7 @@ export async function publish(input: {
     wishes: input.wishes,
     nonce,
     via,
-    ...(input.label === "" ? {} : { label: input.label.slice(0, 200) }),
+    ...(input.label === "" ? {} : { label: input.label.slice(0, LONGEST_NAME) }),
   });
   return jobId;
 }

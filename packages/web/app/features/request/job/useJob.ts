@@ -5,6 +5,7 @@ import type { Hex } from "viem";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { exclusively, onChange } from "../../../data/db.ts";
 import { jobStore } from "../../../data/stores.ts";
+import { keepTrying } from "../../../lib/keepTrying.ts";
 import { type MarketJob, useChainTime, useMarket } from "../../../market/index.ts";
 import { type ChainPhase, type JobStage, stageOf } from "./stage.ts";
 
@@ -138,9 +139,7 @@ function useWatch(
       }
     };
     // Two tabs that help would send everything twice: one of them watches, the other sees the chain.
-    exclusively(`watch/${jobId}`, async () => {
-      if (!signal.aborted) await watch();
-    }).catch((thrown: unknown) => {
+    exclusively(`watch/${jobId}`, () => keepTrying(watch, setError, signal)).catch((thrown: unknown) => {
       if (!signal.aborted) setError(thrown);
     });
     return () => controller.abort();

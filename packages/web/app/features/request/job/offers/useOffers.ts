@@ -1,6 +1,7 @@
 import type { JobRecord, ReceivedOffer } from "@quorate/sdk";
 import { useEffect, useRef, useState } from "react";
 import { useRequester, useSession } from "../../../../connection/index.ts";
+import { keepTrying } from "../../../../lib/keepTrying.ts";
 import { addOffer } from "./offers.ts";
 
 /** Collects as long as the page shows offers. A changed trust policy judges again, and asks nobody again. */
@@ -28,13 +29,9 @@ export function useOffers(record: JobRecord): {
         setReceived((before) => addOffer(before, offer));
       }
     };
-    collect()
-      .catch((thrown: unknown) => {
-        if (!signal.aborted) setError(thrown);
-      })
-      .finally(() => {
-        if (!signal.aborted) setListening(false);
-      });
+    void keepTrying(collect, setError, signal).finally(() => {
+      if (!signal.aborted) setListening(false);
+    });
     return () => controller.abort();
   }, [jobId, relays, publicClient]);
   return { received, error, isListening };

@@ -1,0 +1,33 @@
+import { pause, RetryableError } from "@quorate/core";
+
+/**
+ * Follows something for as long as a page shows it: after a lost connection, it starts over by itself.
+ *
+ * @param follow - Must be safe to start again.
+ * @param onProblem - Gets each failure, and undefined once a new start has held for a while.
+ * @param signal - Ends it without a word.
+ * @param pauseMs - Between a failure and the next start.
+ */
+export async function keepTrying(
+  follow: () => Promise<void>,
+  onProblem: (error: unknown) => void,
+  signal: AbortSignal,
+  pauseMs = 3_000,
+): Promise<void> {
+  const tell = (error?: unknown): void => {
+    if (!signal.aborted) onProblem(error);
+  };
+  while (!signal.aborted) {
+    const holds = setTimeout(tell, pauseMs);
+    try {
+      await follow();
+      return tell();
+    } catch (error) {
+      tell(error);
+      if (!(error instanceof RetryableError)) return;
+    } finally {
+      clearTimeout(holds);
+    }
+    await pause(pauseMs, signal).catch(() => {});
+  }
+}
