@@ -17,12 +17,13 @@ export function forecast(
   takers: readonly Pick<TermsAnswer, "price">[],
   token: Pick<Token, "format">,
 ): string {
-  const { seats = 1, shadows = 0, priceCeiling, carrierFee = priceCeiling / 20n } = wishes;
+  const { seats = 1, shadows = 0, spares = 0, standbyBps = 0, priceCeiling, carrierFee = priceCeiling / 20n } = wishes;
   const most = token.format(boundOf(wishes) * BigInt(jobs));
   // The cheapest come first, and few jobs don't reach the others.
   const prices = takers.flatMap(({ price }) => price ?? []).slice(0, jobs * seats);
   const average = prices.reduce((sum, price) => sum + price, 0n) / BigInt(prices.length || 1);
-  const likely = token.format((average * BigInt(seats + shadows) + carrierFee) * BigInt(jobs));
+  const standby = (average * BigInt(spares * standbyBps)) / 10_000n;
+  const likely = token.format((average * BigInt(seats + shadows) + standby + carrierFee) * BigInt(jobs));
   const price = `You pay ${prices.length < seats ? "" : `about ${likely}, and `}at most ${most}. What isn't used returns to you`;
   if (seconds === undefined) return price;
   const turns = Math.ceil((jobs * seats) / Math.max(seats, takers.length));

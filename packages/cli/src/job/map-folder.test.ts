@@ -36,5 +36,7 @@ test("price and time of all jobs are told beforehand", () => {
   const takers = [80n, 90n, 100n, 110n, 120n].map((price) => ({ price }));
   const told = forecast({ jobs: 10, seconds: 7 }, wishes, takers, { format: String });
   assert.match(told, /about 42 ?s, .* You pay about 3100, and at most 6100\./);
+  const withSpare = { ...wishes, spares: 1, standbyBps: 500 };
+  assert.match(forecast({ jobs: 10 }, withSpare, takers, { format: String }), /^You pay about 3150,/);
   assert.match(forecast({ jobs: 10 }, wishes, [], { format: String }), /^You pay at most 6100\./);
 });

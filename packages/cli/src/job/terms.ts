@@ -195,8 +195,10 @@ export async function costLine(context: Context, pkg: Package): Promise<string |
       const problem = termsProblem(comparison, token);
       return problem && `too few providers would take it as a job: ${problem}`;
     }
-    const sum = prices.reduce((all, price) => all + price, highest / 20n);
-    const option = optionFor(token)({ figure: "priceCeiling", to: roundPrice(spare) });
+    const ceiling = roundPrice(spare);
+    // By default, 5 % of the ceiling go to whoever settles, and a spare that only waits gets 5 % of its price.
+    const sum = prices.reduce((all, price) => all + price, ceiling / 20n + (all.length > SEATS ? spare / 20n : 0n));
+    const option = optionFor(token)({ figure: "priceCeiling", to: ceiling });
     return `a job with ${SEATS} providers would cost about ${token.format(sum)}. Ask for it with ${option}`;
   } catch {
     // Nobody needs a network to run a program here.
