@@ -2,6 +2,7 @@ import { isQuorateError, RetryableError } from "@quorate/core";
 import type { Command } from "commander";
 import type { Context, GlobalOptions } from "./context.ts";
 import { Interrupted } from "./exit-codes.ts";
+import { hangUp } from "./hang-up.ts";
 import { createOutput, type Output } from "./output.ts";
 import { checkTypedNumbers } from "./typed-options.ts";
 
@@ -75,6 +76,7 @@ export function action<Arguments extends readonly unknown[]>(
       if (context === undefined || !isQuorateError(error) || !error.code.includes("BALANCE")) throw error;
       throw await (await import("./token.ts")).inTokens(context, error, options.token);
     } finally {
+      hangUp(controller.signal);
       process.removeListener("SIGINT", stop);
       process.removeListener("SIGTERM", stop);
       process.stdout.removeListener("error", onClosed);

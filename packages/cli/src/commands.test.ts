@@ -263,6 +263,20 @@ test("the status of a provider is what this machine knows while no node answers"
     code: 0,
     value: { provider: testAddress(5), agent: testAddress(7), jobs: [], waiting: [] },
   });
+
+  mkdirSync(join(state, "provider", "data"));
+  const problemWith = async (more: object): Promise<string> => {
+    const link = {
+      url: `postgres://data:secret@localhost/data?host=${state}`,
+      id: crypto.randomUUID(),
+      failoverSeconds: 10,
+      ...more,
+    };
+    writeFileSync(join(state, "provider", "data", "database.json"), JSON.stringify(link));
+    return String((await call(["provider", "status"], state)).value.databaseProblem);
+  };
+  assert.match(await problemWith({}), /^Can't use PostgreSQL at .* Check that it's running/);
+  assert.match(await problemWith({ moving: "there" }), /half moved\. Run quorate migrate --to postgres/);
 });
 
 test("a folder that cannot be written is refused by name", async () => {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { nodeTransport, chainOf as profileOf } from "@quorate/chain";
+import { chainOf as profileOf } from "@quorate/chain";
 import { type Address, FatalError, isQuorateError, type Logger, RetryableError, systemClock } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
 import {
@@ -18,6 +18,7 @@ import { exclusively } from "./exclusive.ts";
 import { keyAddress, keyFile, keyFolder, keyNames, newKeyFile } from "./key-files.ts";
 import type { Output } from "./output.ts";
 import { type PassphraseSources, readPassphrase, releasedPassphrase } from "./passphrase.ts";
+import { type Caller, NodeResting, patientTransport } from "./patient-transport.ts";
 import { shellWord } from "./shell-word.ts";
 import { tellWarnings } from "./tell-warnings.ts";
 
@@ -100,7 +101,7 @@ export function createContext(
     options,
     network: () => draft ?? chooseNetwork(config, options.network),
     publicClient() {
-      publicClient ??= connect(context.network().network, output);
+      publicClient ??= connect(context.network().network, context);
       return publicClient;
     },
     next: (words) => `quorate ${words}${repeated(options)}`,
@@ -117,7 +118,7 @@ export function createContext(
     async signer(name) {
       const { network } = context.network();
       const account = await context.account(name);
-      const wallet = createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, output) });
+      const wallet = createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, context) });
       const { maxFeeGwei } = network;
       const limit = maxFeeGwei === undefined ? {} : { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) };
       const sending = fileSendingStore(join(home, "sending"));
@@ -279,22 +280,9 @@ function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
 /** What a client of the chain is made from. */
 type Nodes = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
 
-/** So long a node may take before a person is told whom everybody waits for, milliseconds. */
-const SILENCE_MS = 3_000;
-
-function transportOf({ rpc, rpcLimits: limits }: Nodes, output: Output): ReturnType<typeof fallback> {
-  const patiently =
-    (url: string): typeof fetch =>
-    async (...request) => {
-      const timer = setTimeout(() => output.progress(`waiting for ${endpointName(url)} to answer`), SILENCE_MS);
-      try {
-        return await fetch(...request);
-      } finally {
-        clearTimeout(timer);
-      }
-    };
+function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnType<typeof fallback> {
   return fallback(
-    rpc.map((url) => nodeTransport(url, { limits, timeout: 15_000, retryCount: 2, fetchFn: patiently(url) })),
+    rpc.map((url, index) => patientTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 })),
   );
 }
 
@@ -310,13 +298,13 @@ function repeated({ home, network, account, passphraseFile }: GlobalOptions): st
  * A node client whose chain is the one that was configured.
  *
  * @param network - Endpoints and chain id.
- * @param output - Told when a node takes long.
+ * @param caller - Told when a node takes long, and can stop the wait.
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
-export async function connect(network: Nodes, output: Output): Promise<PublicClient> {
+export async function connect(network: Nodes, caller: Caller): Promise<PublicClient> {
   const client = createPublicClient({
     chain: chainOf(network),
-    transport: transportOf(network, output),
+    transport: transportOf(network, caller),
     pollingInterval: 1_000,
   }) as PublicClient;
   let chainId: number;
@@ -325,7 +313,7 @@ export async function connect(network: Nodes, output: Output): Promise<PublicCli
   } catch (error) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `No node of ${network.rpc.map(endpointName).join(", ")} answers. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
+      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
       { cause: error },
     );
   }
@@ -345,6 +333,7 @@ export async function connect(network: Nodes, output: Output): Promise<PublicCli
  */
 export function keyProblem(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
+  if (error instanceof NodeResting) return "The node says it gets too many calls. Try again later, or use another one.";
   const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
   const isRefused =
     status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));

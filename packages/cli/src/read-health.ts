@@ -10,8 +10,8 @@ export async function readHealth(url: string): Promise<string> {
     const { checks } = (await response.json()) as { checks: Record<string, { ok: boolean; detail?: string }> };
     const failed = Object.entries(checks).filter(([, { ok }]) => !ok);
     return `not ready${failed.map(([name, { detail }]) => `\n          ${name}: ${detail ?? "failed"}`).join("")}`;
-  } catch (error) {
-    return `its health server does not answer (${error instanceof Error ? error.message : String(error)})`;
+  } catch {
+    return "its health server doesn't answer. Its log says why";
   }
 }
 

@@ -59,7 +59,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     options.offline === true
       ? { value: await proofs.verifyReceipt(receipt, accepted), sure: false }
       : await askNodes(
-          await connect(network, output),
+          await connect(network, context),
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },
         );

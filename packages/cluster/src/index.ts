@@ -8,4 +8,4 @@ export { openFolder, type StateFolder, whileLeading } from "./state/lead.ts";
 export { type Bucket, type Link, readLink } from "./state/link.ts";
 export { type Destination, type Holdings, type Moved, moveToPostgres, moveToSqlite } from "./state/move.ts";
 export { type SharedDatabase, shareDatabase } from "./state/share.ts";
-export { databaseName, postgresSetting } from "./url.ts";
+export { databaseError, databaseName, postgresSetting } from "./url.ts";

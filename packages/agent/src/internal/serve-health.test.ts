@@ -81,7 +81,7 @@ test("an agent that can't run programs is not ready, and says why", async () => 
 test("an agent is not ready, and says why, without final blocks, after the clock was set back, or with jobs of another copy", async () => {
   const cases: [name: string, changes: Partial<AgentStatus>, detail: RegExp][] = [
     ["finality", { standstill: "fewer than 2 endpoints" }, /^fewer than 2 endpoints$/],
-    ["chain", { lastBlockAt: 3_600_000 }, /3598 s ago/],
+    ["chain", { lastBlockAt: 3_600_000 }, /3598 s ago\. Check your nodes/],
     ["folder", { foreignJobs: 2 }, /^2 of the last hour's jobs .* stop one\.$/],
   ];
   for (const [name, changes, detail] of cases) {

@@ -13,6 +13,8 @@ import type { ReadConfig } from "./read-config.ts";
 
 /** Longest time without a new block before the agent says that it is not ready, milliseconds. Without work it looks every 3 minutes. */
 const STALE_MS = 300_000;
+/** An agent that has read no block for so long is told where to look, milliseconds. */
+const QUIET_MS = 120_000;
 
 /**
  * Serves health, readiness and metrics of an agent until aborted.
@@ -66,11 +68,12 @@ export async function serveHealth(
         const { caughtUp, lastBlockAt, head } = agent.status();
         // Either way: the clock may have been set back since.
         const age = lastBlockAt === undefined ? undefined : Math.abs(clock.now() - lastBlockAt);
-        const detail =
-          age === undefined ? "no block yet" : `block ${head?.number ?? 0}, ${Math.round(age / 1000)} s ago`;
+        const block = head === undefined ? "last block" : `block ${head.number}`;
+        const detail = age === undefined ? "no block yet" : `${block}, ${Math.round(age / 1000)} s ago`;
+        const advice = age !== undefined && age >= QUIET_MS ? ". Check your nodes: the log says which one fails" : "";
         return {
           ok: caughtUp && age !== undefined && age < STALE_MS,
-          detail: caughtUp ? detail : `catching up: ${detail}`,
+          detail: `${caughtUp ? "" : "catching up: "}${detail}${advice}`,
         };
       },
       relays: async () => {

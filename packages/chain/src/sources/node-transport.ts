@@ -8,11 +8,16 @@ import { paceOf } from "./pace.ts";
  * transactions go first.
  *
  * @param url URL of a node.
- * @param config As for `http`, and what is known of the node's limits.
+ * @param config As for `http`, what is known of the node's limits, and a signal that ends all calls.
  */
 export function nodeTransport(
   url: string,
-  { limits, retryCount = 3, ...config }: HttpTransportConfig & { readonly limits?: NodeLimits | undefined } = {},
+  {
+    limits,
+    signal: ofAll,
+    retryCount = 3,
+    ...config
+  }: HttpTransportConfig & { readonly limits?: NodeLimits | undefined; readonly signal?: AbortSignal } = {},
 ): HttpTransport {
   const pace = paceOf(url, limits);
   const weightOf = weightsOf(url);
@@ -26,13 +31,16 @@ export function nodeTransport(
         ...(retryDelay === undefined ? {} : { retryDelay }),
         ...(timeout === undefined ? {} : { timeout }),
         ...(methods === undefined ? {} : { methods }),
-        request: ({ method, params }, options) =>
-          pace.take(() => inner.request({ method, params } as never, options), {
-            signal: options?.signal ?? undefined,
+        request: ({ method, params }, options) => {
+          const own = options?.signal ?? undefined;
+          const signal = own && ofAll ? AbortSignal.any([own, ofAll]) : (own ?? ofAll);
+          return pace.take(() => inner.request({ method, params } as never, { ...options, signal }), {
+            signal,
             weight: weightOf(method),
             isSearch: method === "eth_getLogs",
             isUrgent: !method.startsWith("eth_getBlock") && method !== "eth_getLogs",
-          }) as never,
+          }) as never;
+        },
       },
       { ...inner.value, logRange: { limit: limits?.logRange, usual: presetOf(url).logRange } },
     ) as ReturnType<HttpTransport>;

@@ -1,5 +1,5 @@
 import { addresses } from "@quorate/abi";
-import { chainOf, isLocalChain, keepsUp, nodeTransport, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
+import { chainOf, isLocalChain, keepsUp, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import { createPublicClient, isAddressEqual } from "viem";
@@ -8,6 +8,7 @@ import { NETWORK_NAME, type Network, networkSchema, writeConfig } from "../confi
 import { type Context, keyProblem } from "../context.ts";
 import { given } from "../given.ts";
 import { readJsonFile } from "../json-file.ts";
+import { type Caller, patientTransport } from "../patient-transport.ts";
 import { loadQueries } from "../queries.ts";
 import { parseToken, tokensOfNetwork } from "../token.ts";
 import { parseAddress } from "../units.ts";
@@ -91,7 +92,7 @@ export function saveNetwork({ config, home }: Pick<Context, "config" | "home">, 
  * @param options - Of `network add`.
  */
 export async function describeNetwork(
-  { config, signal }: Pick<Context, "config" | "signal">,
+  { config, output, signal }: Pick<Context, "config" | "output" | "signal">,
   name: string,
   options: NetworkOptions,
 ): Promise<Network> {
@@ -107,7 +108,7 @@ export async function describeNetwork(
   const rpcLimits = limitsOf(options, known?.rpcLimits);
   const chainId =
     options.chainId === undefined
-      ? (known?.chainId ?? (await askChainId(first, rpcLimits, signal)))
+      ? (known?.chainId ?? (await askChainId(first, rpcLimits, { output, signal })))
       : (wholeOf(options.chainId, "--chain-id") as number);
   if (named !== undefined && chainId !== named.chainId && saved === undefined) {
     throw new FatalError(
@@ -137,7 +138,9 @@ export async function describeNetwork(
       wholeOf(options.fromBlock, "--from-block") ??
       known?.fromBlock ??
       deployed?.deployedAtBlock ??
-      (profile === undefined || market === undefined ? undefined : await findDeployment(first, rpcLimits, market)),
+      (profile === undefined || market === undefined
+        ? undefined
+        : await findDeployment(first, rpcLimits, market, { output, signal })),
     confirmations: wholeOf(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
     agreement: wholeOf(options.agreement, "--agreement"),
     rpcLimits,
@@ -214,8 +217,9 @@ async function findDeployment(
   url: string,
   limits: NodeLimits | undefined,
   market: Address,
+  caller: Caller,
 ): Promise<number | undefined> {
-  const client = createPublicClient({ transport: nodeTransport(url, { limits }) });
+  const client = createPublicClient({ transport: patientTransport(url, caller, { limits, retryCount: 3 }) });
   const isThere = async (block: number): Promise<boolean> => {
     const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
     return code !== undefined && code !== "0x";
@@ -270,13 +274,15 @@ function numberOf(text: string | undefined, what: string, unit: string): number 
   throw new FatalError("USAGE_NETWORK", `${what} can't be taken as a number: "${text}" ${problem}`);
 }
 
-async function askChainId(url: string, limits: NodeLimits | undefined, signal: AbortSignal): Promise<number> {
+async function askChainId(url: string, limits: NodeLimits | undefined, caller: Caller): Promise<number> {
   if (!/^https?:/i.test(url))
     throw new FatalError("USAGE_NETWORK", `--rpc "${url}" isn't a node's address. It starts with http:// or https://.`);
   try {
-    return await viemBlockSource(url, { limits }).chainId(signal);
+    return await createPublicClient({
+      transport: patientTransport(url, caller, { limits, retryCount: 0 }),
+    }).getChainId();
   } catch (error) {
-    signal.throwIfAborted();
+    caller.signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
       `${endpointName(url)} does not say which chain it serves. ${keyProblem(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,

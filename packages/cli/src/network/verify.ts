@@ -44,7 +44,7 @@ export async function verifyBytecode(
   network: Network,
 ): Promise<readonly Finding[]> {
   output.progress("checking the contracts");
-  const nodes = await nodesOf(network, output);
+  const nodes = await nodesOf(network, { output, signal });
   const findings: Finding[] = [];
   for (const { contract, address, judge } of checksOf(network)) {
     const ask = async ([name, node]: [string, PublicClient]): Promise<"confirmed" | "missing" | "unknown"> => {
@@ -100,15 +100,18 @@ export function doubtOf({ deployments }: Network, findings: readonly Finding[]):
 }
 
 /** Those that answer, by URL. */
-async function nodesOf(network: Network, output: Context["output"]): Promise<ReadonlyMap<string, PublicClient>> {
+async function nodesOf(
+  network: Network,
+  context: Pick<Context, "output" | "signal">,
+): Promise<ReadonlyMap<string, PublicClient>> {
   const nodes = new Map<string, PublicClient>();
   for (const [index, url] of network.rpc.entries()) {
     try {
-      nodes.set(url, await connect({ ...network, rpc: [url] }, output));
+      nodes.set(url, await connect({ ...network, rpc: [url] }, context));
     } catch (error) {
       const isLastHope = nodes.size === 0 && index === network.rpc.length - 1;
       if (isLastHope || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
-      output.warn(`${endpointName(url)} doesn't answer.`);
+      context.output.warn(`${endpointName(url)} doesn't answer.`);
     }
   }
   return nodes;

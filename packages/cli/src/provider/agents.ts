@@ -65,7 +65,7 @@ export function agentCommand(): Command {
               `You have ${token.format(free)} available and keep ${token.format(kept)} in reserve: nothing is left for bonds. Deposit more, or lower --reserve.`,
             );
           context.output.result({ hash, agent: address, validUntil, reserve: kept }, [
-            `Agent ${address} may lock at most ${token.format(maxBondPerSeat)} per place until ${new Date(validUntil * 1_000).toISOString()}.`,
+            `Agent ${address} may lock at most ${token.format(maxBondPerSeat)} of bond per job until ${new Date(validUntil * 1_000).toISOString()}.`,
             kept === 0n
               ? "It may lock your whole available balance, one job after another. Set a limit with --reserve."
               : `It never touches ${token.format(kept)} of your available balance.`,
@@ -121,7 +121,7 @@ async function list(context: Context): Promise<void> {
         const token = await readToken(context, found.token);
         const until = new Date(found.validUntil * 1_000).toISOString();
         agents.push(found);
-        lines.push(`${found.agent}  at most ${token.format(found.maxBondPerSeat)} per place until ${until}`);
+        lines.push(`${found.agent}  at most ${token.format(found.maxBondPerSeat)} of bond per job until ${until}`);
       },
       onProgress(share) {
         for (const line of lines.slice(told)) output.step(`found ${line}`);

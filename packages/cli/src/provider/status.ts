@@ -76,15 +76,32 @@ export async function status(context: Context, options: { token?: string }): Pro
 
 /** Where the data is and who computes, unless both is this machine. */
 async function readMachines(home: string, isWaiting: boolean) {
-  const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster");
+  const { connectPostgres, databaseError, databaseName, describeWorkers, listWorkers, readLink } = await import(
+    "@quorate/cluster"
+  );
   const [link, queue] = [readLink(dataFolder(home)), readWorkers(home)];
   const database = link && databaseName(link.url);
-  const workers = queue === undefined ? undefined : await answerOf(listWorkers(queue));
+  const reach = async (url: string): Promise<string | undefined> => {
+    try {
+      await (await connectPostgres(url, { connectionTimeoutMillis: PATIENCE_MS })).end();
+      return undefined;
+    } catch (error) {
+      return databaseError(url, error).message;
+    }
+  };
+  const [databaseProblem, workers] = await Promise.all([
+    link?.moving === undefined
+      ? link && reach(link.url)
+      : `It's only half moved. Run quorate migrate --to ${link.moving === "there" ? "postgres://…" : "sqlite"} again.`,
+    queue === undefined ? undefined : answerOf(listWorkers(queue)),
+  ]);
   const lines = [
-    database && `Data      in PostgreSQL at ${database}${isWaiting ? ". This agent stands by" : ""}`,
+    database &&
+      `Data      in PostgreSQL at ${database}${isWaiting && databaseProblem === undefined ? ". This agent stands by" : ""}`,
+    databaseProblem && `          The agent can't work. ${databaseProblem}`,
     queue && `Workers   ${workers === undefined ? `no answer from ${databaseName(queue)}` : describeWorkers(workers)}`,
   ];
-  return { database, workers, lines: lines.filter((line) => line !== undefined) };
+  return { database, databaseProblem, workers, lines: lines.filter((line) => line !== undefined) };
 }
 
 /** A transaction that isn't through yet, and what can be done about it. */

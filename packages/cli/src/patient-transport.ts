@@ -1,0 +1,60 @@
+import { nodeTransport, refusalOf } from "@quorate/chain";
+import type { NodeLimits } from "@quorate/core";
+import { endpointName } from "@quorate/service";
+import type { HttpTransport } from "viem";
+import { untilHungUp } from "./hang-up.ts";
+import type { Output } from "./output.ts";
+import { formatDuration } from "./units.ts";
+
+/** So long a node may take before a person is told whom everybody waits for, milliseconds. */
+const SILENCE_MS = 3_000;
+/** Longest wait for a node that refuses every call, milliseconds. It's shorter if another can be asked. */
+const PATIENCE_MS = { last: 60_000, other: 10_000 } as const;
+
+/** A node wants to be left alone for longer than a command waits. */
+export class NodeResting extends Error {}
+
+/** Who waits for a node. */
+export type Caller = { readonly output: Pick<Output, "progress">; readonly signal: AbortSignal };
+
+/**
+ * A node as a person asks it: they're told why it takes long, can stop it, and never wait for hours.
+ *
+ * @param url - URL of the node.
+ * @param caller - The command.
+ * @param options - What is known of its limits, how often a failed call is repeated, and whether another node comes after it.
+ */
+export function patientTransport(
+  url: string,
+  { output, signal }: Caller,
+  { limits, retryCount, hasNext }: { limits: NodeLimits | undefined; retryCount: number; hasNext?: boolean },
+): HttpTransport {
+  const name = endpointName(url);
+  let refusedSince: number | undefined;
+  let restsUntil = 0;
+  const resting = (): Error => new NodeResting(`${name} says it gets too many calls.`);
+  const fetchFn: typeof fetch = async (...request) => {
+    if (performance.now() < restsUntil) throw resting();
+    const timer = setTimeout(() => output.progress(`waiting for ${name} to answer`), SILENCE_MS);
+    const response = await fetch(...request).finally(() => clearTimeout(timer));
+    if (response.status !== 429) {
+      refusedSince = undefined;
+      return response;
+    }
+    const now = performance.now();
+    const { waitMs = 0 } = refusalOf({ status: response.status, headers: response.headers }) ?? {};
+    refusedSince ??= now;
+    const totalMs = now - refusedSince + waitMs;
+    if (totalMs > PATIENCE_MS[hasNext ? "other" : "last"]) {
+      restsUntil = now + Math.max(waitMs, SILENCE_MS);
+      await response.body?.cancel();
+      throw resting();
+    }
+    if (totalMs > SILENCE_MS) {
+      const time = waitMs === 0 ? "" : ` ${formatDuration(Math.ceil(waitMs / 1_000))}`;
+      output.progress(`waiting${time}: ${name} says it gets too many calls`);
+    }
+    return response;
+  };
+  return nodeTransport(url, { limits, timeout: 15_000, retryCount, fetchFn, signal: untilHungUp(signal) });
+}
