@@ -644,7 +644,7 @@ test("jobs that are unknown, ambiguous or of a damaged file are told apart", asy
   const both = await fails(["job", "result", firstJob.slice(0, 20)], { code: "JOB_AMBIGUOUS", exit: 4 }, user);
   assert.match(both.message, new RegExp(firstJob));
   const listed = (await ok(["job", "list"], user)) as { jobs: unknown[]; damaged: { jobId: string }[] };
-  assert.equal(listed.jobs.length, 6);
+  assert.equal(listed.jobs.length, 7);
   assert.deepEqual(
     listed.damaged.map(({ jobId }) => jobId),
     [twin],

@@ -46,9 +46,15 @@ export async function chainBytes(client: PublicClient, fromBlock: number): Promi
 export function folderBytes(folder: string): readonly PublicBytes[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => {
+    .flatMap((entry) => {
       const path = join(entry.parentPath, entry.name);
-      return { where: path, bytes: new Uint8Array(readFileSync(path)) };
+      try {
+        return { where: path, bytes: new Uint8Array(readFileSync(path)) };
+      } catch (error) {
+        // A relay that is running renames an upload once it's complete.
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+        throw error;
+      }
     });
 }
 
