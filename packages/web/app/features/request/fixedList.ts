@@ -1,6 +1,6 @@
+import type { Package } from "@quorate/core";
 import type { ProgramDescription } from "@quorate/programs";
 import { type Hex, sha256 } from "viem";
-import type { Parts } from "./publish.ts";
 
 /** Settings that nobody may know before a list is fixed, and the list they count for. */
 export type LaterSettings = {
@@ -90,7 +90,7 @@ export function settingsOfExample(
 export function hasOwnNumber(
   program: Pick<ProgramDescription, "options">,
   later: LaterSettings | undefined,
-  { manifest, files }: Parts,
+  { manifest, files }: Package,
 ): boolean {
   const [list] = [...files].flatMap(([name, bytes]) => (name === manifest.program ? [] : [bytes]));
   const settings = settingsForList(later, list, manifest.args);
