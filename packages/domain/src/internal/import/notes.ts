@@ -43,13 +43,12 @@ export function createNotes(
         `These values count from "${validFrom.column}" on, and your dataset answers about the past. If somebody had a raise since, those answers are wrong. Set "validFrom" in the mapping to the day that the values are from.`,
       );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
-  const { values } = columnsOf(mapping);
+  const { needed, values } = columnsOf(mapping);
   /** Characters of the shortest value so far in the last column. */
   let shortest: number | undefined;
   /** Lines whose value and next cell look like one number, and whether that cell is a number in all lines. */
   const split = { lines: [] as number[], isUsual: true };
   const sums = new Map<string, number>();
-  const { needed } = columnsOf(mapping);
   /** By column, the lines with a last day that the mapping doesn't read; undefined for columns about something else. */
   const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
