@@ -56,13 +56,32 @@ export type Interpreter = {
 
 const compiled = new Map<boolean, Promise<WebAssembly.Module>>();
 
-async function compileModule(isEarlier: boolean): Promise<WebAssembly.Module> {
-  const text = isEarlier
-    ? (await import("../../generated/quickjs-module-earlier.ts")).QUICKJS_MODULE
-    : (await import("../../generated/quickjs-module.ts")).QUICKJS_MODULE;
-  const compressed = Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
-  const stream = new Blob([compressed]).stream().pipeThrough(new DecompressionStream("deflate"));
-  return WebAssembly.compile(await new Response(stream).arrayBuffer());
+/** Makes bytes of a text in base64 and zlib's format. */
+type Unpack = (text: string) => Uint8Array | Promise<ArrayBuffer>;
+
+function unpackAnywhere(text: string): Promise<ArrayBuffer> {
+  const letters = atob(text);
+  const packed = new Uint8Array(letters.length);
+  for (let at = 0; at < packed.length; at += 1) packed[at] = letters.charCodeAt(at);
+  return new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("deflate"))).arrayBuffer();
+}
+
+/**
+ * Compiles the interpreter, once in a process.
+ *
+ * @param isEarlier Whether it counts fuel as earlier versions do.
+ * @param unpack A faster way than the one that browsers have too: for that one, Node loads its whole HTTP client.
+ */
+export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackAnywhere): Promise<WebAssembly.Module> {
+  const compile = async (): Promise<WebAssembly.Module> => {
+    const text = isEarlier
+      ? (await import("../../generated/quickjs-module-earlier.ts")).QUICKJS_MODULE
+      : (await import("../../generated/quickjs-module.ts")).QUICKJS_MODULE;
+    return WebAssembly.compile((await unpack(text)) as BufferSource);
+  };
+  const compiling = compiled.get(isEarlier) ?? compile();
+  compiled.set(isEarlier, compiling);
+  return compiling;
 }
 
 // The package's types describe its CommonJS form, in which the default export is one level deeper.
@@ -91,9 +110,7 @@ type Loader = (options: {
 export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolean): Promise<Interpreter> {
   const maximum = Math.min(Math.floor(maxMemoryBytes / PAGE_BYTES), QUICKJS_MAX_PAGES);
   const memory = new WebAssembly.Memory({ initial: QUICKJS_INITIAL_PAGES, maximum });
-  const compiling = compiled.get(isEarlier) ?? compileModule(isEarlier);
-  compiled.set(isEarlier, compiling);
-  const module = await compiling;
+  const module = await compileInterpreter(isEarlier);
   let growthRefused = false;
   let calls: HostCalls | undefined;
   const served = (): HostCalls => {

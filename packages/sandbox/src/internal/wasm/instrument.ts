@@ -434,7 +434,7 @@ class Instrumenter {
     if (count !== this.#functionTypes.length - this.#imports.length) {
       throw new ModuleRefused("functions and code do not match");
     }
-    out.reserve(2 * (section.end - section.pos));
+    out.reserve(3 * (section.end - section.pos));
     out.u32(count);
     this.#codeSeen = true;
     const functions = new FunctionRewriter({

@@ -38,30 +38,34 @@ export function nanOfVector(op: number): CanonicalNan | undefined {
   return isDouble ? OF_F64X2 : undefined;
 }
 
-/** A number that may be a NaN of any bits. */
-type Result = {
-  /** Where its instruction ends. */
-  readonly end: number;
-  readonly canonical: CanonicalNan;
-  isSeen: boolean;
-};
+/** On the stack in place of a value that isn't a result of arithmetic. */
+const OTHER = -1;
+/** In place of a result that nobody can see. */
+const UNSEEN = 0;
 
 /**
  * Follows the results of arithmetic through a straight run of code. Those that only go into further arithmetic or comparisons may keep
  * their bits: any NaN gives the same there.
  */
 export class ArithmeticResults {
-  #results: Result[] = [];
-  /** What was pushed since the first of them. */
-  #stack: (Result | undefined)[] = [];
+  /**
+   * Where each one's instruction ends, negative for 32 bits. One function can have millions of them: objects would take twenty times the
+   * size of its code.
+   */
+  #results: number[] = [];
+  /** What was pushed since the first of them, as indexes of results. */
+  #stack: number[] = [];
 
-  /** Ends the run. Returns the results whose bits can be seen. */
-  takeSeen(): readonly Result[] {
-    if (this.#results.length === 0) return this.#results;
-    const seen = this.#results.filter(({ isSeen }) => isSeen);
+  /**
+   * Ends the run.
+   *
+   * @param see Gets each result whose bits can be seen, with the end of its instruction.
+   */
+  takeSeen(see: (end: number, canonical: CanonicalNan) => void): void {
+    if (this.#results.length === 0) return;
+    for (const result of this.#results) if (result !== UNSEEN) see(Math.abs(result), result < 0 ? OF_F32 : OF_F64);
     this.#results = [];
     this.#stack = [];
-    return seen;
   }
 
   /**
@@ -87,12 +91,10 @@ export class ArithmeticResults {
     }
     const seesBits = op < 0x45 || REINTERPRET.includes(op);
     for (let operand = 0; operand < operands; operand += 1) {
-      const result = stack.pop();
-      if (result !== undefined && !seesBits) result.isSeen = false;
+      const result = stack.pop() ?? OTHER;
+      if (result !== OTHER && !seesBits) this.#results[result] = UNSEEN;
     }
-    const result = canonical && { end, canonical, isSeen: true };
-    if (result !== undefined) this.#results.push(result);
-    stack.push(result);
+    stack.push(canonical === undefined ? OTHER : this.#results.push(canonical === OF_F32 ? -end : end) - 1);
   }
 }
 

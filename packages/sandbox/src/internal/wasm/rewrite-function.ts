@@ -56,7 +56,8 @@ type ModuleFacts = {
 /** Builds metering into functions, one after the other. */
 export class FunctionRewriter {
   readonly #module: ModuleFacts;
-  readonly #body = new ByteWriter(1 << 16);
+  /** Room that isn't written to takes no memory, but each smaller buffer that a growing one leaves behind does. */
+  readonly #body = new ByteWriter(moduleLimits.bodyBytes);
   /** End of the instructions that were written: those that stay as they are follow in one piece. */
   #written = 0;
   /** Instructions since the last charge. */
@@ -180,11 +181,11 @@ export class FunctionRewriter {
 
   /** Writes the instructions up to a place that are not written yet. */
   #writeTo(source: Uint8Array, end: number): void {
-    for (const result of this.#results.takeSeen()) {
-      this.#body.copy(source, this.#written, result.end);
-      this.#written = result.end;
-      this.#canonicalize(result.canonical);
-    }
+    this.#results.takeSeen((resultEnd, canonical) => {
+      this.#body.copy(source, this.#written, resultEnd);
+      this.#written = resultEnd;
+      this.#canonicalize(canonical);
+    });
     this.#body.copy(source, this.#written, end);
     this.#written = end;
   }
