@@ -1,6 +1,6 @@
 // Bundles programs for Node.
-import { readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { copyFileSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { type Plugin, rolldown } from "rolldown";
 import { root } from "./workspace.ts";
 
@@ -75,5 +75,9 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
         `${part.fileName} would start ${started}: give what they share a group of its own in ${import.meta.filename}.`,
       );
   }
-  return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+  const modules = output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+  // It looks for its WebAssembly beside itself.
+  const loader = modules.find((path) => /tiny-secp256k1.*wasm_loader/.test(path));
+  if (loader !== undefined) copyFileSync(join(loader, "..", "secp256k1.wasm"), join(folder, "secp256k1.wasm"));
+  return modules;
 }

@@ -32,6 +32,17 @@ const TAG_BYTES = 16;
 /** Bytes of a key wrap: encapsulated key, 32 bytes of key, tag. */
 export const KEY_WRAP_BYTES = 80;
 
+const PRIME = 2n ** 255n - 19n;
+
+/** Every point of the curve and its twist whose order divides 8. */
+const LOW_ORDER: ReadonlySet<bigint> = new Set([
+  0n,
+  1n,
+  PRIME - 1n,
+  0xb8495f16056286fdb1329ceb8d09da6ac49ff1fae35616aeb8413b7c7aebe0n,
+  0x57119fd0dd4e22d8868e1c58c45c44045bef839c55b1d0b1248c50a3bc959c5fn,
+]);
+
 const suite = new CipherSuite({
   kem: new DhkemX25519HkdfSha256(),
   kdf: new HkdfSha256(),
@@ -61,23 +72,14 @@ export function encryptionPublicKey(privateKey: Hex): Hex {
  * @see RFC 9180, section 7.1.4; RFC 7748, section 6.1
  */
 export function checkEncryptionKey(publicKey: Hex | Uint8Array): void {
-  const point = key32(publicKey, "The encryption key");
-  // X25519 scalars are multiples of the cofactor, so one scalar tells for all of them.
-  const probe = new Uint8Array(32).fill(1);
-  let shared: Uint8Array;
-  try {
-    shared = x25519.getSharedSecret(probe, point);
-  } catch (cause) {
-    throw zeroSharedSecret(cause);
-  }
-  if (shared.every((byte) => byte === 0)) throw zeroSharedSecret();
-}
-
-function zeroSharedSecret(cause?: unknown): FatalError {
-  return new FatalError(
+  const littleEndian = key32(publicKey, "The encryption key");
+  // X25519 ignores the top bit, and takes the rest modulo the prime.
+  const point = BigInt(hex(Uint8Array.from(littleEndian).reverse())) % 2n ** 255n;
+  if (!LOW_ORDER.has(point % PRIME)) return;
+  throw new FatalError(
     "ZERO_SHARED_SECRET",
     "This X25519 key is weak (low order), so anyone could read what's encrypted for it. Don't work with its owner.",
-    { cause, docsPath: "protocol/keys.md" },
+    { docsPath: "protocol/keys.md" },
   );
 }
 

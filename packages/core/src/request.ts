@@ -19,6 +19,18 @@ export const MAX_CALLOUT_BPS = 5_000;
 /** Largest standby fee: the price. Ten thousandths. */
 export const MAX_STANDBY_BPS = 10_000;
 
+/** What a spare that only waits gets unless the requester says otherwise. Ten thousandths of its price. */
+export const DEFAULT_STANDBY_BPS = 500;
+
+/**
+ * What whoever settles a job gets unless the requester says otherwise: 5 % of the highest price.
+ *
+ * @param priceCeiling Base units.
+ */
+export function defaultCarrierFee(priceCeiling: bigint): bigint {
+  return priceCeiling / 20n;
+}
+
 /** All flags that exist. */
 const KNOWN_FLAGS: number = Flag.AcceptProbation | Flag.SetVotes;
 

@@ -6,9 +6,10 @@ import {
   type Hex,
   hashRequirements,
   type MarketDomain,
+  recoverSigner,
   typedDomain,
 } from "@quorate/core";
-import { hashTypedData, isAddressEqual, keccak256, recoverAddress, stringToBytes, type TypedDataDomain } from "viem";
+import { hashTypedData, isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
 import * as z from "zod";
 import { bodySchemas, type EnvelopeBodies, type EnvelopeKind } from "./bodies.ts";
 import { parseWire, relayError } from "./errors.ts";
@@ -237,12 +238,8 @@ export async function verifyEnvelope(envelope: Envelope, domain: MarketDomain): 
  * @param signer Expected account.
  */
 export async function isSignedBy(digest: Hex, signature: Hex, signer: Address): Promise<boolean> {
-  try {
-    return isAddressEqual(await recoverAddress({ hash: digest, signature }), signer);
-  } catch {
-    // viem throws for r, s or v out of range: not a signature
-    return false;
-  }
+  const found = await recoverSigner(digest, signature);
+  return found?.toLowerCase() === signer.toLowerCase();
 }
 
 /**

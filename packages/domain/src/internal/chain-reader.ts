@@ -1,9 +1,10 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { type RawLog, withTimeout } from "@quorate/chain";
 import type { Address, Hex, MarketDomain } from "@quorate/core";
+import { recoverSigner } from "@quorate/core";
 import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk";
 import { encodeState } from "@quorate/service";
-import { isAddressEqual, keccak256, type PublicClient, recoverAddress, zeroAddress } from "viem";
+import { isAddressEqual, keccak256, type PublicClient, zeroAddress } from "viem";
 
 /** A dataset as the chain knows it. */
 export type ChainDataset = {
@@ -146,8 +147,7 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return 2 * used < answers.length ? "free" : "unsure";
     },
     isSigned: async (account, digest, signature) => {
-      const signer =
-        signature.length === 132 ? await recoverAddress({ hash: digest, signature }).catch(() => undefined) : undefined;
+      const signer = await recoverSigner(digest, signature);
       if (signer !== undefined && isAddressEqual(signer, account)) return true;
       // A contract has the last word; a node is asked only then, so that strangers do not make the agent call it.
       const code = await ask((client) => client.getCode({ address: account }));

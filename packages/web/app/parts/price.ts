@@ -1,4 +1,5 @@
 import type { Address } from "@quorate/core";
+import { DEFAULT_STANDBY_BPS, defaultCarrierFee } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
 import type { ProfileRecord } from "@quorate/wire";
 import { isOnline } from "./online.ts";
@@ -76,7 +77,7 @@ export function likelyCost(
  */
 export function usualCost(asking: readonly bigint[]): bigint | undefined {
   const priceCeiling = suggestCeiling(asking, USUAL.seats + USUAL.spares) ?? 0n;
-  return likelyCost({ ...USUAL, carrierFee: priceCeiling / 20n }, asking);
+  return likelyCost({ ...USUAL, carrierFee: defaultCarrierFee(priceCeiling) }, asking);
 }
 
-const USUAL = { seats: 3, spares: 1, standbyBps: 500 } as const;
+const USUAL = { seats: 3, spares: 1, standbyBps: DEFAULT_STANDBY_BPS } as const;

@@ -45,11 +45,12 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   const { party, signal, timeoutMs } = exchange;
   signal?.throwIfAborted();
   const controller = new AbortController();
-  const timeout = new RetryableError(
-    party === "domain" ? "DOMAIN_TIMEOUT" : "RELAY_TIMEOUT",
-    `The ${nameOf(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
-  );
-  const timer = setTimeout(() => controller.abort(timeout), timeoutMs);
+  const timeout = (): RetryableError =>
+    new RetryableError(
+      party === "domain" ? "DOMAIN_TIMEOUT" : "RELAY_TIMEOUT",
+      `The ${nameOf(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
+    );
+  const timer = setTimeout(() => controller.abort(timeout()), timeoutMs);
   const onAbort = (): void => controller.abort(signal?.reason);
   signal?.addEventListener("abort", onAbort, { once: true });
   // a fetch that ignores its signal must not hold the caller: the race does not depend on its good will
@@ -60,6 +61,8 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   try {
     return await Promise.race([perform(fetch_, exchange, controller.signal, host), aborted]);
   } catch (error) {
+    // ends the connection of an answer that was not read to its end
+    controller.abort();
     if (signal?.aborted) throw signal.reason;
     if (isQuorateError(error)) throw error;
     throw new RetryableError(
@@ -70,8 +73,6 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", onAbort);
-    // ends the connection of an answer that was not read to its end
-    controller.abort();
   }
 }
 

@@ -1,5 +1,6 @@
 import {
   type Address,
+  defaultCarrierFee,
   escrowOf,
   FatalError,
   type Hex,
@@ -109,7 +110,8 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   }
   const bondText = terms.bond ?? (problems.priceCeiling === undefined ? plain(priceCeiling) : "");
   const bond = problems.priceCeiling !== undefined && bondText === "" ? 0n : amount("bond", bondText);
-  const carrierText = terms.carrierFee ?? (problems.priceCeiling === undefined ? plain(priceCeiling / 20n) : "");
+  const carrierText =
+    terms.carrierFee ?? (problems.priceCeiling === undefined ? plain(defaultCarrierFee(priceCeiling)) : "");
   const carrierFee = problems.priceCeiling !== undefined && carrierText === "" ? 0n : amount("carrierFee", carrierText);
 
   const percent = (field: keyof TermsFields, text: string, most: number): number => {
