@@ -17,6 +17,9 @@ import { agentOf, settledJob, subscribing } from "../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
 import type { AgentOutbox } from "./perform-ports.ts";
+import { replay } from "./reduce.ts";
+import { awaitsFinality } from "./resting.ts";
+import { factsOf } from "./state.ts";
 import { createAgentStore } from "./store.ts";
 
 const requirements = requirementsOf(buildManifest());
@@ -98,6 +101,20 @@ test("a job of another copy of the folder is told until an hour of the chain aft
   assert.equal(await foreignAt(3_800), 0);
   stop.abort(new Error("the test is over"));
   await running;
+});
+
+test("a job whose settlement is final makes the agent ask no more for finality, until it's time to rest", () => {
+  const world = new World({ own: 1 });
+  const state = replay(settledJob(world));
+  const [job] = state.jobs.values();
+  const settledIn = job?.chain.at(-1)?.block.number ?? 0;
+  const settledAt = (job && factsOf(job)?.settled?.settledAt) ?? 0;
+  const awaits = (finalNumber: number, ageS: number): boolean => {
+    const head = { number: settledIn + 9, timestamp: settledAt + ageS };
+    const horizons = { head, final: { number: finalNumber, timestamp: settledAt } };
+    return awaitsFinality({ ...state, horizons }, { ...world.settings, retentionSeconds: 7_200 });
+  };
+  assert.deepEqual([awaits(settledIn - 1, 9), awaits(settledIn, 3_599), awaits(settledIn, 3_600)], [true, false, true]);
 });
 
 test("an hour after its settlement a job leaves memory; it's back when its result is asked for again, or to be closed", async (t) => {

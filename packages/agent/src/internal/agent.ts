@@ -37,7 +37,7 @@ import type { Policy } from "./policy.ts";
 import { redeliveryPauseMs } from "./redelivery-pause.ts";
 import { applyMessage, type Message, replay } from "./reduce.ts";
 import { collectRequestFacts, isEnding } from "./request-facts.ts";
-import { jobsToRest, REST_AFTER_S } from "./resting.ts";
+import { awaitsFinality, jobsToRest, REST_AFTER_S } from "./resting.ts";
 import { createSemaphore } from "./semaphore.ts";
 import type { SharedBlocks } from "./shared-blocks.ts";
 import { type AgentState, factsOf, type JobState, placeOf, type ReducerSettings } from "./state.ts";
@@ -537,8 +537,8 @@ class ProviderAgent implements Agent {
     const idleMs = this.#ports.chain === undefined ? IDLE_FINALITY_POLL_MS : CALM_POLL_MS.dear;
     const idleRounds = Math.ceil(idleMs / pollIntervalMs);
     for (let round = 0; !signal.aborted; round += 1) {
-      const hasWork = this.#ports.chain === undefined ? this.#state.jobs.size > 0 : this.#hasWork();
-      const isPressing = hasWork || this.#horizons?.isLate() === true;
+      const hasWork = this.#ports.chain === undefined || this.#hasWork();
+      const isPressing = (hasWork && awaitsFinality(this.#state, this.#settings)) || this.#horizons?.isLate() === true;
       if (isPressing || round % idleRounds === 0) {
         const moved = await this.#horizons?.ask(source, signal).catch((error: unknown) => {
           logger.debug("finality_not_read", { source: source.name, error });

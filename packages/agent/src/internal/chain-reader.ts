@@ -31,6 +31,9 @@ export type ChainReader = {
 /** Limits that a provider set for an agent. */
 export type Authorization = { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number };
 
+/** How long an answer about an authorization is used again: every message of a job asks for one. A slow node would be as late. */
+const RECENT_MS = 500;
+
 /** `QuarantineState.Returnable` of `contracts/types/Standing.sol`. */
 const RETURNABLE = 2;
 
@@ -62,6 +65,18 @@ export function createChainReader(
   const transports = clients.map((client) => custom(client, { retryCount: 0 }));
   const agreed = createPublicClient({ transport: agreeing(transports, { agreement }) }) as PublicClient;
   const ask: typeof first = agreement === 1 ? first : (question) => question(agreed);
+  const readAuthorization: ChainReader["authorization"] = async (provider, agent, token, block) => {
+    const [maxBond, minCommitWindow, validUntil] = await ask((client) =>
+      client.readContract({
+        ...market,
+        functionName: "authorizationOf",
+        args: [provider, agent, token],
+        ...(block === undefined ? {} : { blockNumber: BigInt(block) }),
+      }),
+    );
+    return { maxBond, minCommitWindow, validUntil };
+  };
+  const recent = new Map<string, Promise<Authorization>>();
   return {
     free: async (token, owner) => {
       const [free] = await ask((client) =>
@@ -77,16 +92,15 @@ export function createChainReader(
     },
     tokenBalance: (token, owner) =>
       ask((client) => client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [owner] })),
-    authorization: async (provider, agent, token, block) => {
-      const [maxBond, minCommitWindow, validUntil] = await ask((client) =>
-        client.readContract({
-          ...market,
-          functionName: "authorizationOf",
-          args: [provider, agent, token],
-          ...(block === undefined ? {} : { blockNumber: BigInt(block) }),
-        }),
-      );
-      return { maxBond, minCommitWindow, validUntil };
+    authorization: (...asked) => {
+      const key = asked.join().toLowerCase();
+      const known = recent.get(key);
+      if (known !== undefined) return known;
+      const answer = readAuthorization(...asked);
+      recent.set(key, answer);
+      const forget = (): boolean => recent.delete(key);
+      answer.then(() => setTimeout(forget, RECENT_MS).unref(), forget);
+      return answer;
     },
     wasOpened: async (jobId) => {
       // Not by its time: the market forgets that when it settles.

@@ -8,6 +8,12 @@ import { setVoting } from "./set-voting.ts";
 import { type AgentState, factsOf, type Horizons, type JobState, placeOf, type ReducerSettings } from "./state.ts";
 import { transact, type View } from "./view.ts";
 
+/** A message changes one job. What the others want stays the same until the next block. */
+const wanted = new WeakMap<
+  JobState,
+  { readonly horizons: Horizons; readonly settings: ReducerSettings; readonly effects: readonly Effect[] }
+>();
+
 /**
  * Everything that a state wants done.
  *
@@ -18,10 +24,13 @@ import { transact, type View } from "./view.ts";
 export function wantedEffects(state: AgentState, settings: ReducerSettings): readonly Effect[] {
   const { horizons } = state;
   if (horizons === undefined) return [];
-  return [...state.jobs.values()].flatMap((job) => [
-    ...watchedTransactions(job),
-    ...jobEffects(job, horizons, settings),
-  ]);
+  return [...state.jobs.values()].flatMap((job) => {
+    const known = wanted.get(job);
+    if (known?.horizons === horizons && known.settings === settings) return known.effects;
+    const effects = [...watchedTransactions(job), ...jobEffects(job, horizons, settings)];
+    wanted.set(job, { horizons, settings, effects });
+    return effects;
+  });
 }
 
 function watchedTransactions(job: JobState): Effect[] {

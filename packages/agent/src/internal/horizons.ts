@@ -56,6 +56,8 @@ export function createHorizonKeeper(input: {
   const shown = new Map<BlockSource, { readonly number: number; readonly hash: Hex }>();
   /** Time of the block that each endpoint calls finalized. The follower may have left it out, or begun above it. */
   const finalizedAt = new Map<BlockSource, number>();
+  /** What each endpoint last answered, and under which head. */
+  const answers = new Map<BlockSource, { readonly head: Hex; readonly found: DeliveredBlock }>();
   /** Questions in a row that ended with finality behind. */
   let overdue = 0;
 
@@ -97,7 +99,11 @@ export function createHorizonKeeper(input: {
     // Where nothing is final yet, the oldest block shows whether the endpoint is on the follower's chain.
     const compared = delivered ?? (mode === "finalized" ? ring[0] : undefined);
     if (compared === undefined) return undefined;
-    const found = await source.header(compared.number, signal);
+    // A block's hash stands for all blocks below it: the same head can't give another answer.
+    const last = answers.get(source);
+    const isKnown = last?.head === newest.hash && last.found.hash === compared.hash;
+    const found = isKnown ? last.found : await source.header(compared.number, signal);
+    if (found !== undefined) answers.set(source, { head: newest.hash, found });
     if (found !== undefined && found.hash !== compared.hash && (await source.chainId(signal)) !== input.chainId)
       throw new ChainMismatchError(input.chainId, await source.chainId(signal), source.name);
     if (mode === "finalized" && found?.hash === compared.hash) finalizedAt.set(source, newest.timestamp);

@@ -7,10 +7,10 @@ import {
   hashTerms,
   type JobFacts,
   type MarketDomain,
+  recoverSigner,
   signedCommitmentDigest,
 } from "@quorate/core";
 import type { Envelope } from "@quorate/wire";
-import { recoverAddress } from "viem";
 import type { ChainReader } from "./chain-reader.ts";
 import type { Message } from "./reduce.ts";
 import { isShaped, votesBySet } from "./set-voting.ts";
@@ -49,7 +49,7 @@ export async function checkPeerMessage(
       const { place, commitment, signature } = envelope.body;
       const provider = facts.terms.places[place]?.provider;
       if (provider === undefined || facts.committed.includes(place)) return undefined;
-      const signer = await signerOf(
+      const signer = await recoverSigner(
         signedCommitmentDigest({ jobId, termsHash, provider, commitment }, ports.domain),
         signature,
       );
@@ -67,7 +67,10 @@ export async function checkPeerMessage(
       const { place, commitments, signature } = envelope.body;
       const provider = facts.terms.places[place]?.provider;
       if (provider === undefined || !votesBySet(facts) || !isShaped(facts.terms, commitments)) return undefined;
-      const signer = await signerOf(commitmentSetDigest({ jobId, termsHash, commitments }, ports.domain), signature);
+      const signer = await recoverSigner(
+        commitmentSetDigest({ jobId, termsHash, commitments }, ports.domain),
+        signature,
+      );
       if (signer === undefined) return undefined;
       // The market takes an agent that was in force after the opening, whatever came of it since. No reorganisation may change that.
       if (!(await mayAct(signer, provider, facts, facts.openedAt, ports))) return undefined;
@@ -98,14 +101,6 @@ export async function checkPeerMessage(
       return undefined;
     default:
       return envelope satisfies never;
-  }
-}
-
-async function signerOf(hash: Hex, signature: Hex): Promise<Address | undefined> {
-  try {
-    return await recoverAddress({ hash, signature });
-  } catch {
-    return undefined;
   }
 }
 

@@ -26,6 +26,20 @@ export function jobsToRest({ jobs, horizons }: AgentState, settings: ReducerSett
   return found;
 }
 
+/**
+ * Whether a job waits for blocks to become final. Once its settlement is, it doesn't until it's time to rest or to be closed.
+ *
+ * @param state The agent's state.
+ * @param settings How long results are kept.
+ */
+export function awaitsFinality({ jobs, horizons }: AgentState, { retentionSeconds }: ReducerSettings): boolean {
+  const { head, final } = horizons ?? {};
+  return [...jobs.values()].some((job) => {
+    const settledAt = final === undefined ? undefined : factsOf(job, final.number)?.settled?.settledAt;
+    return settledAt === undefined || (head?.timestamp ?? 0) >= settledAt + Math.min(REST_AFTER_S, retentionSeconds);
+  });
+}
+
 function isDone({ deliveredAt, keysDeletedAt, redeliveryAskedAt, transactions }: JobState): boolean {
   return (
     deliveredAt !== undefined &&

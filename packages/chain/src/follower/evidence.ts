@@ -351,9 +351,11 @@ export function createGatherer(options: GathererOptions): Gatherer {
   ): Promise<FollowedBlock[]> {
     const { from, to, deep } = request;
     if (options.sparse && deep) return await gatherSparse(entry, witnesses, request, signal);
-    const headers = await pool.ask(entry, `blocks ${from} to ${to}`, signal, (source, inner) =>
-      source.headers(from, to, inner),
-    );
+    // Most polls find one new block, and have its header already.
+    const headers =
+      from === to && entry.head?.number === to
+        ? [entry.head]
+        : await pool.ask(entry, `blocks ${from} to ${to}`, signal, (source, inner) => source.headers(from, to, inner));
     checkHeaders(entry, headers, request);
     const answers = new Map<PoolEntry, (readonly RawLog[])[]>();
     answers.set(entry, await logsOf(entry, headers, deep, signal));
