@@ -3,6 +3,7 @@ import {
   cidOfPackage,
   type Hex,
   jobIdOf,
+  Mutex,
   openingOf,
   openPackage,
   type PlacedCommitment,
@@ -53,15 +54,40 @@ export async function* serveRequests(
   }
 }
 
+/** As {@link serveRequests}, but every request gets its offers at once. Jobs that are never opened hold up nothing. */
+export async function serveSideBySide(
+  chain: Chain,
+  relays: RelayClient,
+  providers: readonly ScriptedProvider[],
+  signal: AbortSignal,
+): Promise<void> {
+  const sending = new Mutex();
+  const jobs: Promise<unknown>[] = [];
+  for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
+    if (envelope.kind !== "request") continue;
+    const { request } = envelope.body;
+    const work = (opened?: Opened) => opened && sending.run(() => compute(chain, relays, providers, request, opened));
+    jobs.push(offerFor(chain, providers, request, signal).then(work));
+  }
+  await Promise.all(jobs);
+}
+
 async function serve(
   chain: Chain,
   relays: RelayClient,
   providers: readonly ScriptedProvider[],
   request: Request,
 ): Promise<Hex> {
+  return compute(chain, relays, providers, request, (await offerFor(chain, providers, request)) as Opened);
+}
+
+type Opened = NonNullable<Awaited<ReturnType<typeof offerFor>>>;
+
+/** Offers, and waits until the job is open; undefined if the signal comes first. */
+async function offerFor(chain: Chain, providers: readonly ScriptedProvider[], request: Request, signal?: AbortSignal) {
   const jobId = jobIdOf(request, chain.domain);
   for (const provider of providers) await provider.offer({ jobId, request });
-  const opened = await until(
+  const { opened } = await until(
     async () => {
       const [log] = await chain.public.getLogs({
         address: chain.domain.market,
@@ -70,10 +96,21 @@ async function serve(
         fromBlock: 0n,
         strict: true,
       });
-      return log?.args;
+      return log === undefined && signal?.aborted !== true ? undefined : { opened: log?.args };
     },
     { timeoutMs: 60_000, everyMs: 100, what: "the job to be opened" },
   );
+  return opened;
+}
+
+async function compute(
+  chain: Chain,
+  relays: RelayClient,
+  providers: readonly ScriptedProvider[],
+  request: Request,
+  opened: Opened,
+): Promise<Hex> {
+  const { jobId } = opened;
   const terms = termsOf(request, opened.spares, opened.places);
   const seated: Seated[] = [];
   for (const [place, { provider: address }] of opened.places.entries()) {

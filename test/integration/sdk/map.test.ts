@@ -1,15 +1,23 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
 import type { Hex, TaskResult } from "@quorate/core";
-import type { MapParameters, Requester } from "@quorate/sdk";
+import {
+  type MapOptions,
+  type MapParameters,
+  memoryKeyStore,
+  type Requester,
+  type RequesterOptions,
+} from "@quorate/sdk";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
-import { type Chain, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { serveRequests } from "./honestProvider.ts";
-import { scriptedProviders } from "./scriptedProvider.ts";
+import { type Chain, PRICE, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
+import { serveSideBySide } from "./honestProvider.ts";
+import { scriptedProvider, scriptedProviders } from "./scriptedProvider.ts";
 
 describe("one program over many tasks", { timeout: 120_000 }, () => {
   let chain: Chain;
   let requester: Requester;
+  let requesterWith: (options: Partial<RequesterOptions>) => Requester;
   const stop = new AbortController();
   let serving: Promise<void>;
 
@@ -18,14 +26,10 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     const relays = memoryRelays(chain.domain);
     const providers = await scriptedProviders(chain, relays, [2, 3, 4]);
     await chain.mint(chain.account(1).address, 1_000_000_000n);
-    requester = requesterOf(
-      chain,
-      relays,
-      providers.map(({ address }) => address),
-    );
-    serving = (async () => {
-      for await (const _ of serveRequests(chain, relays, providers, stop.signal));
-    })();
+    const trusted = providers.map(({ address }) => address);
+    requesterWith = (options) => requesterOf(chain, relays, trusted, options);
+    requester = requesterWith({});
+    serving = serveSideBySide(chain, relays, providers, stop.signal);
   });
   after(async () => {
     stop.abort();
@@ -73,5 +77,80 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     for await (const { number } of requester.map({ ...parameters, done })) assert.fail(`job ${number} was done`);
     assert.equal(escrows, 2);
     assert.equal((await requester.listJobs()).length, 2);
+  });
+
+  /** Runs a job for each word. Gives each one's result, or the code of its error. */
+  async function echo(
+    own: Requester,
+    words: readonly string[],
+    jobs = new Map<number, Hex>(),
+    options: MapOptions = {},
+  ) {
+    const { manifest, files } = smallPackage("export default ({ args }) => args[0]").package;
+    const tasks = words.map((word) => ({ args: [word] }));
+    const parameters = { manifest, files, tasks, perJob: 1, wishes: wishes(chain), jobs: new Map(jobs) };
+    const found: unknown[] = [];
+    const onJob = (number: number, jobId: Hex): void => void jobs.set(number, jobId);
+    for await (const { number, results: [result] = [], error } of own.map(parameters, { ...options, onJob }))
+      found[number] =
+        result?.kind === "ok" ? new TextDecoder().decode(result.output) : (error as { code: string }).code;
+    return found;
+  }
+
+  /** The transaction of each job that an account has opened. */
+  async function openingsOf(account: number): Promise<readonly Hex[]> {
+    const market = { address: chain.domain.market, abi: jobMarketAbi, fromBlock: 0n, strict: true } as const;
+    const logs = await chain.public.getContractEvents({ ...market, eventName: "JobOpened" });
+    const own = logs.filter(({ args }) => args.request.requester === chain.account(account).address);
+    return own.map(({ transactionHash }) => transactionHash);
+  }
+
+  test("jobs that have their offers together are paid in and opened by one transaction", async () => {
+    await chain.mint(chain.account(5).address, 100n * PRICE);
+    assert.deepEqual(await echo(requesterWith({ client: chain.client(5) }), ["a", "b", "c"]), ["a", "b", "c"]);
+    const openings = await openingsOf(5);
+    assert.deepEqual([openings.length, new Set(openings).size], [3, 1]);
+  });
+
+  test("with money for one of two jobs, one runs, and the other says what's missing", async () => {
+    await chain.mint(chain.account(6).address, 4n * PRICE);
+    const found = await echo(requesterWith({ client: chain.client(6) }), ["a", "a"]);
+    assert.deepEqual(found.toSorted(), ["TOKEN_BALANCE_TOO_LOW", "a"]);
+    assert.equal((await openingsOf(6)).length, 1);
+  });
+
+  test("a provider whose balance covers one bond of two is replaced in the other job", async (t) => {
+    const relays = memoryRelays(chain.domain);
+    const poor = await scriptedProvider(chain, relays, 10, { deposit: PRICE });
+    // The cheapest is chosen for both jobs.
+    const cheap: typeof poor = { ...poor, offer: (job) => poor.offer(job, { price: PRICE / 2n }) };
+    const providers = [cheap, ...(await scriptedProviders(chain, relays, [0, 1, 11]))];
+    const end = new AbortController();
+    const served = serveSideBySide(chain, relays, providers, end.signal);
+    t.after(() => Promise.all([end.abort(), served]));
+    await chain.mint(chain.account(8).address, 100n * PRICE);
+    const trusted = providers.map(({ address }) => address);
+    const own = requesterOf(chain, relays, trusted, { client: chain.client(8) });
+    assert.deepEqual(await echo(own, ["a", "b"]), ["a", "b"]);
+    assert.equal(new Set(await openingsOf(8)).size, 2);
+  });
+
+  test("a crash when only one record has the transaction for both jobs costs neither twice", async () => {
+    await chain.mint(chain.account(7).address, 100n * PRICE);
+    const [keyStore, crash, jobs] = [memoryKeyStore(), new AbortController(), new Map<number, Hex>()];
+    let noted = 0;
+    const put: typeof keyStore.put = async (record) => {
+      noted += record.transactions.length;
+      if (noted > 1) crash.abort(new Error("crash"));
+      crash.signal.throwIfAborted();
+      await keyStore.put(record);
+    };
+    const dying = requesterWith({ client: chain.client(7), keyStore: { ...keyStore, put } });
+    await assert.rejects(echo(dying, ["a", "b"], jobs, { signal: crash.signal }), /crash/);
+    assert.deepEqual((await keyStore.list()).map(({ transactions }) => transactions.length).toSorted(), [0, 1]);
+    assert.deepEqual(await openingsOf(7), []);
+
+    assert.deepEqual(await echo(requesterWith({ client: chain.client(7), keyStore }), ["a", "b"], jobs), ["a", "b"]);
+    assert.deepEqual([(await openingsOf(7)).length, (await keyStore.list()).length], [2, 2]);
   });
 });

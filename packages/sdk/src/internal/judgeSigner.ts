@@ -1,5 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { SureReading } from "@quorate/chain";
+import { recoverSigner } from "@quorate/core";
 import { type Profile, verifyProfile } from "@quorate/wire";
 import {
   type Address,
@@ -71,7 +72,7 @@ export async function judgeSigner(
   word?: SureReading<boolean>,
 ): Promise<ProviderSigner> {
   const { provider, digest, signature } = given;
-  const address = await recoverAddress({ hash: digest, signature }).catch(() => undefined);
+  const address = await recoverSigner(digest, signature);
   if (address !== undefined && isAddressEqual(address, provider)) return { address, standing: "own" };
   const { value: accepted, sure } = word ?? (await readSurely(client, (reader) => isAccepted(reader, given, address)));
   if (!accepted) return { address, standing: "none" };

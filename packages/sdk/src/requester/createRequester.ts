@@ -37,6 +37,7 @@ import type { JobRecord } from "./record.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./requestJob.ts";
 import { type ResumedJob, resumeJob } from "./resumeJob.ts";
 import { selectPanel } from "./selectPanel.ts";
+import { shareHead } from "./shareHead.ts";
 import { type WatchJobOptions, watchJob } from "./watchJob.ts";
 
 /** Ports and settings of {@link createRequester}. */
@@ -139,7 +140,8 @@ export type Requester = {
  * @param options Ports and settings.
  */
 export function createRequester(options: RequesterOptions): Requester {
-  const { client } = options;
+  const { client, pollIntervalMs = 1_000 } = options;
+  const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
   const account = client.wallet?.account;
   const wallet = client.wallet;
   const walletSigner: EnvelopeSigner | undefined =
@@ -161,10 +163,10 @@ export function createRequester(options: RequesterOptions): Requester {
     logger: options.logger ?? silentLogger,
     signer: options.signer ?? walletSigner,
     leastRelays: options.leastRelays ?? 1,
-    sources: options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])],
+    sources: sources.map((source) => shareHead(source, pollIntervalMs / 2)),
     fromBlock: options.fromBlock ?? addresses[client.chainId]?.deployedAtBlock ?? 0,
     confirmations: options.confirmations ?? 1,
-    pollIntervalMs: options.pollIntervalMs ?? 1_000,
+    pollIntervalMs,
     selfHelp: options.selfHelp ?? "late",
     makePackage: options.makePackage ?? makePackage,
     openResult: options.openResult ?? openResult,

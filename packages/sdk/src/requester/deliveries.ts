@@ -1,6 +1,6 @@
-import { FatalError, MAX_BLOCK_BYTES, offerDigest, sealAad } from "@quorate/core";
+import { FatalError, MAX_BLOCK_BYTES, offerDigest, recoverSigner, sealAad } from "@quorate/core";
 import type { DeliveryBody, Envelope } from "@quorate/wire";
-import { type Address, type Hex, isAddressEqual, recoverAddress } from "viem";
+import { type Address, type Hex, isAddressEqual } from "viem";
 import { explain, type RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 
@@ -123,16 +123,9 @@ export async function readSpeakers(
 ): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
   const speakers = (selection?.offers ?? []).map(async (offer) => {
     const provider = offer.provider.toLowerCase();
-    try {
-      const signer = await recoverAddress({
-        hash: offerDigest({ jobId, ...offer }, domain),
-        signature: offer.signature,
-      });
-      return [provider, new Set([provider, signer.toLowerCase()])] as const;
-    } catch {
-      // An account with code signs in its own way; its agents are not known from here.
-      return [provider, new Set([provider])] as const;
-    }
+    const signer = await recoverSigner(offerDigest({ jobId, ...offer }, domain), offer.signature);
+    // An account with code signs in its own way; its agents are not known from here.
+    return [provider, new Set([provider, signer?.toLowerCase() ?? provider])] as const;
   });
   return new Map(await Promise.all(speakers));
 }

@@ -1,4 +1,10 @@
-import { type EncryptionKeyPair, encryptionPublicKey, FatalError, type MarketDomain } from "@quorate/core";
+import {
+  type EncryptionKeyPair,
+  encryptionPublicKey,
+  FatalError,
+  type MarketDomain,
+  recoverSigner,
+} from "@quorate/core";
 import {
   type Address,
   bytesToHex,
@@ -11,7 +17,6 @@ import {
   keccak256,
   numberToBytes,
   numberToHex,
-  recoverAddress,
   serializeCompactSignature,
   slice,
   stringToBytes,
@@ -112,7 +117,7 @@ async function spellingsOf(signature: Hex, hash: Hex, signer: Address): Promise<
   for (const yParity of [0, 1]) {
     // Which of the two it is, the signer's address tells, whatever the last byte says.
     const usual = concatHex([r, s, numberToHex(27 + yParity)]);
-    const found = await recoverAddress({ hash, signature: usual }).catch(() => undefined);
+    const found = await recoverSigner(hash, usual);
     if (found === undefined || !isAddressEqual(found, signer)) continue;
     const compact = serializeCompactSignature({ r, yParityAndS: yParity === 0 ? s : withTopBit(sBytes) });
     return [...new Set([usual, given, concatHex([r, s, numberToHex(yParity, { size: 1 })]), compact])] as [Hex];

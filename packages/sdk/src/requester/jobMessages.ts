@@ -4,10 +4,11 @@ import {
   hashTerms,
   type JobFacts,
   type MarketDomain,
+  recoverSigner,
   signedCommitmentDigest,
 } from "@quorate/core";
 import type { CommitmentBody, DeliveryBody, Envelope, OpeningBody } from "@quorate/wire";
-import { type Address, isAddressEqual, recoverAddress } from "viem";
+import { type Address, isAddressEqual } from "viem";
 import type { MessageView } from "./jobView.ts";
 
 /** Most messages of one kind that are kept for a place: anybody can post, and only a few can be real. */
@@ -150,7 +151,7 @@ export async function carriableCommitments(
       if (!isProviderOf(facts, place, body.provider)) continue;
       const { provider, commitment, signature } = body;
       const hash = signedCommitmentDigest({ jobId: facts.jobId, termsHash, provider, commitment }, domain);
-      const signer = await recoverAddress({ hash, signature }).catch(() => undefined);
+      const signer = await recoverSigner(hash, signature);
       if (signer === undefined) continue;
       if (isAddressEqual(signer, provider) || (await mayAct(provider, signer))) {
         found.push(body);

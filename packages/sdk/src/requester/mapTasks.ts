@@ -1,4 +1,4 @@
-import { type Hex, Mutex, readTaskResults, type TaskResult } from "@quorate/core";
+import { type Hex, isQuorateError, Mutex, readTaskResults, type TaskResult } from "@quorate/core";
 import { getBlockHead } from "../internal/head.ts";
 import { type MapTask, packageOfTasks } from "../tasks/packageOfTasks.ts";
 import { isOver, MOST_PER_JOB } from "../tasks/trial.ts";
@@ -8,10 +8,12 @@ import { collectOffers } from "./collectOffers.ts";
 import type { RequesterContext } from "./context.ts";
 import type { ReceivedOffer } from "./examineOffer.ts";
 import { fetchResult } from "./fetchResult.ts";
+import { Gathering } from "./gathering.ts";
 import type { MakePackageParameters, PreparedPackage } from "./makePackage.ts";
-import { openSelectedJob } from "./openSelectedJob.ts";
+import { type OpenedJob, openSelectedJob } from "./openSelectedJob.ts";
+import { openTogether, type SelectedJob } from "./openTogether.ts";
 import { requestJob } from "./requestJob.ts";
-import { type ResumedJob, resumeJob } from "./resumeJob.ts";
+import { resumeJob } from "./resumeJob.ts";
 import { selectPanel } from "./selectPanel.ts";
 import { watchJob } from "./watchJob.ts";
 
@@ -22,7 +24,7 @@ export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {
   readonly perJob?: number;
   /** For each job. */
   readonly wishes: JobWishes;
-  /** For people; stays in the key store. */
+  /** For people; stays in the key store. Each of several jobs gets its number added. */
   readonly label?: string;
   /** Lets everybody read program, data and results, as `requestJob` says. Default false. */
   readonly public?: boolean;
@@ -79,8 +81,13 @@ type Options = MapOptions & { readonly secret?: Uint8Array | undefined };
 
 const LEFT_OUT: TaskResult = { kind: "failed", cause: "Trap", exitCode: 0 };
 
+/** As the key store takes it. */
+const MAX_LABEL = 200;
+
 /** Offers that come together with the one that fills the panel, milliseconds. */
 const LINGER_MS = 2_000;
+/** How long jobs that have their offers wait for the next one, to be opened with it. Milliseconds. */
+const GATHER_MS = 6_000;
 
 /**
  * Runs a program once for each of many tasks: cuts them into jobs, spreads these over the providers that are trusted, and gives each job's
@@ -103,6 +110,10 @@ export async function* mapTasks(
   const opening = new Mutex();
   /** Jobs under way, by provider. */
   const busy = new Map<string, number>();
+  const offered = new Gathering<OfferedJob>(
+    (group) => opening.run(() => openGroup(context, group, busy, options), signal),
+    GATHER_MS,
+  );
   const running = new Map<number, Promise<MappedJob>>();
   const start = (number: number): void => {
     const first = number * perJob;
@@ -110,6 +121,7 @@ export async function* mapTasks(
       number,
       jobId: jobs.get(number),
       asking: asking[number % asking.length] as Mutex,
+      offered,
       opening,
       busy,
     });
@@ -133,10 +145,19 @@ export async function* mapTasks(
 type Place = {
   readonly number: number;
   readonly jobId: Hex | undefined;
-  /** Providers make a requester few offers at a time: those of one job are taken before the next one asks. */
+  /** Providers make a requester few offers at a time: jobs that all ask at once might each get too few. */
   readonly asking: Mutex;
+  readonly offered: Gathering<OfferedJob>;
   readonly opening: Mutex;
   readonly busy: Map<string, number>;
+};
+
+/** A job that has its offers. */
+type OfferedJob = {
+  readonly jobId: Hex;
+  readonly received: readonly ReceivedOffer[];
+  /** Gets the panel. Its providers count as busy from then on. */
+  readonly onSelected: (selection: Selection) => void;
 };
 
 async function runJob(
@@ -152,64 +173,113 @@ async function runJob(
 > {
   const own = tasksOfJob(parameters, place.number);
   if (own.every((task) => task === undefined)) return { cost: 0n, results: own.map(() => LEFT_OUT) };
-  const { signal, sending = (send) => send() } = options;
-  const { jobId: earlier, opening, busy } = place;
+  const { signal } = options;
   const call = signal === undefined ? {} : { signal };
-  const resumed = earlier === undefined ? undefined : await resumeJob(context, earlier, signal);
-  let jobId = earlier;
-  let taken: readonly string[] = [];
-  if (jobId === undefined || resumed?.stage === "drafted" || resumed?.stage === "published") {
-    ({ jobId, taken } = await place.asking.run(() => openNext(context, parameters, options, place, resumed), signal));
-  } else if (resumed?.stage === "opening") {
-    const sent = jobId;
-    await opening.run(() => sending(() => openSelectedJob(context, sent, undefined, call)), signal);
-  }
-  for (const provider of taken) busy.set(provider, (busy.get(provider) ?? 0) + 1);
-  let cost = 0n;
+  const taken: string[] = [];
   try {
-    for await (const { money } of watchJob(context, jobId, call)) cost = money.escrow - (money.refunded ?? 0n);
-    signal?.throwIfAborted();
-    const results = readTaskResults((await fetchResult(context, jobId, call)).bytes);
-    for (const [at, task] of own.entries()) if (task === undefined) results.splice(at, 0, LEFT_OUT);
-    return { jobId, cost, results };
-  } catch (error) {
-    if (isOver(error)) return { jobId, cost, error };
-    throw error;
+    const jobId = await ensureOpen(context, parameters, options, place, taken);
+    let cost = 0n;
+    try {
+      for await (const { money } of watchJob(context, jobId, call)) cost = money.escrow - (money.refunded ?? 0n);
+      signal?.throwIfAborted();
+      const results = readTaskResults((await fetchResult(context, jobId, call)).bytes);
+      for (const [at, task] of own.entries()) if (task === undefined) results.splice(at, 0, LEFT_OUT);
+      return { jobId, cost, results };
+    } catch (error) {
+      if (isOver(error)) return { jobId, cost, error };
+      throw error;
+    }
   } finally {
-    for (const provider of taken) busy.set(provider, (busy.get(provider) ?? 1) - 1);
+    for (const provider of taken) place.busy.set(provider, (place.busy.get(provider) ?? 1) - 1);
   }
+}
+
+/** Brings a job from wherever it stands to being open. Providers that it makes busy are added to `taken`. */
+async function ensureOpen(
+  context: RequesterContext,
+  parameters: MapParameters,
+  options: Options,
+  { number, jobId: earlier, asking, offered, opening }: Place,
+  taken: string[],
+): Promise<Hex> {
+  const { signal, sending = (send) => send() } = options;
+  const open = (jobId: Hex, selection?: Selection): Promise<OpenedJob> =>
+    opening.run(() => sending(() => openSelectedJob(context, jobId, selection, signal && { signal })), signal);
+  const tell = ({ jobId, escrow }: OpenedJob): Hex => {
+    options.onOpened?.(number, escrow);
+    return jobId;
+  };
+  const resumed = earlier === undefined ? undefined : await resumeJob(context, earlier, signal);
+  if (resumed?.stage === "open" || resumed?.stage === "settled") return resumed.record.jobId;
+  const record = resumed?.stage === "drafted" ? undefined : resumed?.record;
+  const leftS = record === undefined ? 0 : record.request.expiry - (await getBlockHead(context.client)).timestamp;
+  // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the market takes it.
+  if (record?.selection !== undefined && (leftS > 0 || resumed?.stage === "opening")) {
+    const opened = await open(record.jobId).catch(unlessRefused);
+    if (opened !== undefined) return tell(opened);
+  }
+  let requested = leftS >= LEAST_LEFT_S ? record?.jobId : undefined;
+  let panel: Selection | undefined;
+  const onSelected = (selection: Selection): void => {
+    panel = selection;
+    taken.push(...selection.chosen.map(({ offer }) => offer.provider));
+  };
+  const ask = async (): Promise<OfferedJob> => {
+    requested ??= await requestNext(context, parameters, options, number);
+    return { jobId: requested, received: await offersFor(context, requested, options), onSelected };
+  };
+  for (let attempt = 1; ; attempt += 1) {
+    const { jobId } = await offered.add(() => asking.run(ask, signal));
+    const opened = await (attempt < MOST_PANELS ? open(jobId, panel).catch(unlessRefused) : open(jobId, panel));
+    if (opened !== undefined) return tell(opened);
+  }
+}
+
+/** Panels that are tried for one job: a provider's balance may cover the bond of each job, but not of all. */
+const MOST_PANELS = 3;
+
+/** After these, nothing is under way for the job, and other offers or a new request may do. */
+const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS", "REQUEST_EXPIRED"];
+
+function unlessRefused(error: unknown): undefined {
+  if (!REFUSALS.some((code) => isQuorateError(error, code))) throw error;
+}
+
+/** Selects the panels of jobs, and opens those together that can be. */
+async function openGroup(
+  context: RequesterContext,
+  group: readonly OfferedJob[],
+  busy: Map<string, number>,
+  { signal, sending = (send) => send() }: Options,
+): Promise<void> {
+  const selected: SelectedJob[] = [];
+  for (const { jobId, received, onSelected } of group) {
+    const selection = await selectIdle(context, jobId, received, busy);
+    for (const { offer } of selection.chosen) busy.set(offer.provider, (busy.get(offer.provider) ?? 0) + 1);
+    onSelected(selection);
+    selected.push({ jobId, selection });
+  }
+  if (selected.length > 1) await sending(() => openTogether(context, selected, signal));
 }
 
 /** Time that a request has to have left to be gone on with, seconds. */
 const LEAST_LEFT_S = 300;
 
-/** Requests a job, or goes on with a request of earlier, and opens it. */
-async function openNext(
+async function requestNext(
   context: RequesterContext,
   parameters: MapParameters,
-  options: Options,
-  { number, opening, busy }: Place,
-  resumed: ResumedJob | undefined,
-): Promise<{ readonly jobId: Hex; readonly taken: readonly string[] }> {
-  const { signal, secret, sending = (send) => send() } = options;
-  const call = signal === undefined ? {} : { signal };
-  let jobId = resumed?.record.jobId;
-  const left = (resumed?.record.request.expiry ?? 0) - (await getBlockHead(context.client)).timestamp;
-  if (jobId === undefined || resumed?.stage !== "published" || left < LEAST_LEFT_S) {
-    const { wishes, label, public: isPublic = false } = parameters;
-    const prepared = await prepare(context, parameters, number);
-    const parts = { prepared, wishes, public: isPublic, ...(label === undefined ? {} : { label }) };
-    ({ jobId } = await requestJob(context, parts, { ...call, secret }));
-    await options.onJob?.(number, jobId);
-  }
-  const id = jobId;
-  const received = await offersFor(context, id, options);
-  return opening.run(async () => {
-    const selection = await selectIdle(context, id, received, busy);
-    const { escrow } = await sending(() => openSelectedJob(context, id, selection, call));
-    options.onOpened?.(number, escrow);
-    return { jobId: id, taken: selection.chosen.map(({ offer }) => offer.provider) };
-  }, signal);
+  { signal, secret, onJob }: Options,
+  number: number,
+): Promise<Hex> {
+  const { wishes, tasks, perJob = MOST_PER_JOB, public: isPublic = false } = parameters;
+  const count = Math.ceil(tasks.length / perJob);
+  const part = count === 1 ? "" : ` (${number + 1}/${count})`;
+  const label = parameters.label?.slice(0, MAX_LABEL - part.length).concat(part);
+  const prepared = await prepare(context, parameters, number);
+  const parts = { prepared, wishes, public: isPublic, ...(label === undefined ? {} : { label }) };
+  const { jobId } = await requestJob(context, parts, { ...(signal && { signal }), secret });
+  await onJob?.(number, jobId);
+  return jobId;
 }
 
 /** Undefined for those that are left out. */

@@ -15,7 +15,7 @@ import { encodeOpenJob } from "../actions/openJob.ts";
 import { replacedInWallet } from "../internal/awaitWallet.ts";
 import { findReceipt } from "../internal/findReceipt.ts";
 import { finishSent } from "../internal/finishSent.ts";
-import { type Funding, payAndSend } from "../internal/payAndSend.ts";
+import { type Funding, type PayIn, payAndSend } from "../internal/payAndSend.ts";
 import { revertOf } from "../internal/revertOf.ts";
 import { type JournaledSender, withProgress } from "../internal/sendJournal.ts";
 import { doubtAbout, offerFaultReason } from "../trust/judgeOffer.ts";
@@ -106,23 +106,43 @@ async function openAnew(
   selection: Selection | undefined,
   options: OpenSelectedJobOptions,
 ): Promise<OpenedJob> {
+  const { jobId } = before;
+  const payment = await prepareOpening(context, before, selection, options.signal);
+  const { hash } = await payAndSend(senderOf(context, [jobId], options), "open", {
+    ...payment,
+    funding: options.funding,
+  });
+  return { jobId, hash, escrow: payment.needed, resumed: false };
+}
+
+/**
+ * Checks and stores the panel of a job, and makes the call that opens it.
+ *
+ * @param context The requester's context.
+ * @param before Record of the job.
+ * @param selection The panel; the stored one when absent.
+ * @param signal Stops between steps.
+ */
+export async function prepareOpening(
+  context: RequesterContext,
+  before: JobRecord,
+  selection: Selection | undefined,
+  signal: AbortSignal | undefined,
+): Promise<PayIn> {
   const offers = selection?.chosen.map(({ offer }) => offer) ?? before.selection?.offers ?? [];
   await requireBacking(context, before, offers);
   const record = await storeSelection(context, before, selection);
   const panel = record.selection as StoredSelection;
-  await requirePackage(context, record, options.signal);
+  await requirePackage(context, record, signal);
   await requireGoodOffers(context, record, panel);
-  options.signal?.throwIfAborted();
+  signal?.throwIfAborted();
 
-  const { jobId, request } = record;
-  const escrow = escrowOf(termsOf(request, panel.spares, panel.offers));
-  const { hash } = await payAndSend(senderOf(context, jobId, options), "open", {
+  const { request } = record;
+  return {
     token: request.token,
-    needed: escrow,
-    funding: options.funding,
+    needed: storedEscrow(record),
     call: encodeOpenJob({ market: context.client.market, request, spares: panel.spares, offers: panel.offers }),
-  });
-  return { jobId, hash, escrow, resumed: false };
+  };
 }
 
 /** Why what was sent for a job did not open it. */
@@ -152,22 +172,31 @@ async function finishEarlier(
   const sent = record.transactions.findLast(({ purpose }) => purpose === "open");
   if ((await getJob(client, { jobId })).phase !== "none") return opened(sent?.hash);
 
-  const found = await finishSent(senderOf(context, jobId, options), "open");
+  const found = await finishSent(senderOf(context, [jobId], options), "open");
   return found === undefined ? undefined : opened(found.hash);
 }
 
-/** Sends for a job: its record keeps what was sent. */
-function senderOf(
+/**
+ * Sends for jobs: the record of each keeps what was sent.
+ *
+ * @param context The requester's context.
+ * @param jobIds Jobs. If there are several, their records know of the same transactions.
+ * @param options Signal, time limit.
+ */
+export function senderOf(
   context: RequesterContext,
-  jobId: Hex,
+  jobIds: readonly [Hex, ...Hex[]],
   options: OpenSelectedJobOptions,
 ): JournaledSender<SentTransaction["purpose"]> {
+  const [jobId] = jobIds;
   return {
     ...context,
     ...options,
     about: { jobId },
     load: () => requireRecord(context, jobId),
-    save: async (progress) => context.keyStore.put(withProgress(await requireRecord(context, jobId), progress)),
+    save: async (progress) => {
+      for (const each of jobIds) await context.keyStore.put(withProgress(await requireRecord(context, each), progress));
+    },
   };
 }
 

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as tick } from "node:timers/promises";
+import { Gathering } from "./gathering.ts";
+
+test("items wait for those on their way, but not for one that's stuck or fails", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const groups: string[] = [];
+  const gathering = new Gathering<string>(async (items) => void groups.push(items.join("")), 1_000);
+  const [stuck, failing] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
+  const early = ["a", "b"].map((item) => gathering.add(async () => item));
+  const late = gathering.add(() => stuck.promise);
+  const failed = assert.rejects(
+    gathering.add(() => failing.promise),
+    /no offers/,
+  );
+  await tick();
+  t.mock.timers.tick(999);
+  assert.deepEqual(groups, []);
+  t.mock.timers.tick(1);
+  assert.deepEqual(await Promise.all(early), ["a", "b"]);
+
+  stuck.resolve("c");
+  await tick();
+  failing.reject(new Error("no offers"));
+  await Promise.all([late, failed]);
+  assert.deepEqual(groups, ["ab", "c"]);
+});
+
+test("every item of a group hears of its failure, and the next group doesn't", async () => {
+  const gathering = new Gathering<number>(async (items) => assert.equal(items.length, 1, "too many"), 1_000);
+  await Promise.all(
+    [1, 2].map((item) =>
+      assert.rejects(
+        gathering.add(async () => item),
+        /too many/,
+      ),
+    ),
+  );
+  assert.equal(await gathering.add(async () => 3), 3);
+});

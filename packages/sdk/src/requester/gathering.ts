@@ -1,0 +1,48 @@
+/**
+ * Collects items that become ready at about the same time, so that they're handled in one go. A group goes when nothing else is on its way,
+ * or nothing has joined it for a while: what's on its way may be waiting for that group.
+ */
+export class Gathering<Item> {
+  readonly #handle: (items: readonly Item[]) => Promise<void>;
+  readonly #patienceMs: number;
+  #coming = 0;
+  #group: { readonly item: Item; readonly follow: (handled: Promise<void>) => void }[] = [];
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /**
+   * @param handle Gets each group.
+   * @param patienceMs How long a group waits for its next item.
+   */
+  constructor(handle: (items: readonly Item[]) => Promise<void>, patienceMs: number) {
+    this.#handle = handle;
+    this.#patienceMs = patienceMs;
+  }
+
+  /**
+   * Adds an item once it's ready, and waits until its group is handled.
+   *
+   * @param make Gets the item ready.
+   * @throws What `make` or the handling of the group throws.
+   */
+  async add(make: () => Promise<Item>): Promise<Item> {
+    this.#coming += 1;
+    let handled: Promise<Item>;
+    try {
+      const item = await make();
+      handled = new Promise<void>((follow) => this.#group.push({ item, follow })).then(() => item);
+    } finally {
+      this.#coming -= 1;
+      clearTimeout(this.#timer);
+      if (this.#coming === 0) this.#send();
+      else this.#timer = setTimeout(() => this.#send(), this.#patienceMs);
+    }
+    return await handled;
+  }
+
+  #send(): void {
+    const group = this.#group.splice(0);
+    if (group.length === 0) return;
+    const handled = this.#handle(group.map(({ item }) => item));
+    for (const { follow } of group) follow(handled);
+  }
+}
