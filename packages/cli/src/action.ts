@@ -74,7 +74,7 @@ export function action<Arguments extends readonly unknown[]>(
         throw new Interrupted("Stopped. Run the same command again to continue.");
       }
       if (context === undefined || !isQuorateError(error) || !error.code.includes("BALANCE")) throw error;
-      throw await (await import("./token.ts")).inTokens(context, error, options.token);
+      throw await (await import("./token.ts")).inTokens(context, error, options.token, command.name());
     } finally {
       hangUp(controller.signal);
       process.removeListener("SIGINT", stop);
@@ -82,6 +82,19 @@ export function action<Arguments extends readonly unknown[]>(
       process.stdout.removeListener("error", onClosed);
     }
   };
+}
+
+/**
+ * An {@link action} whose code is loaded when it runs, so that the other commands of its group start without it.
+ *
+ * @param load - Gets the command.
+ */
+export function lazyAction<Arguments extends readonly unknown[]>(
+  load: () => Promise<(context: Context, ...parameters: Arguments) => Promise<unknown>>,
+): (...parameters: unknown[]) => Promise<void> {
+  return action(async (context, ...parameters: Arguments) => {
+    await (await load())(context, ...parameters);
+  });
 }
 
 /**

@@ -1,26 +1,19 @@
 import { join } from "node:path";
-import { chainOf as profileOf } from "@quorate/chain";
-import { type Address, FatalError, isQuorateError, type Logger, RetryableError, systemClock } from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError, type Logger } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
-import {
-  createKeystore,
-  createLogger,
-  endpointName,
-  type FileSendingStore,
-  fileSendingStore,
-  type KeyAccount,
-  loadKeystore,
-} from "@quorate/service";
-import { createRelayClient, type RelayClient } from "@quorate/wire";
-import { type Chain, createPublicClient, createWalletClient, defineChain, fallback, type PublicClient } from "viem";
+import type { FileSendingStore, KeyAccount } from "@quorate/service";
+import type { PublicClient } from "viem";
 import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from "./config.ts";
-import { exclusively } from "./exclusive.ts";
+import { given } from "./given.ts";
 import { keyAddress, keyFile, keyFolder, keyNames, newKeyFile } from "./key-files.ts";
 import type { Output } from "./output.ts";
 import { type PassphraseSources, readPassphrase, releasedPassphrase } from "./passphrase.ts";
-import { type Caller, NodeResting, patientTransport } from "./patient-transport.ts";
 import { shellWord } from "./shell-word.ts";
-import { tellWarnings } from "./tell-warnings.ts";
+import { logWarnings, tellWarnings } from "./tell-warnings.ts";
+
+// A command that only reads files starts without these.
+const nodeClients = () => import("./node-clients.ts");
+const keys = () => import("./keystores.ts");
 
 /** Options that every command has. */
 export type GlobalOptions = {
@@ -59,14 +52,12 @@ export type Context = {
   account(name?: string): Promise<KeyAccount>;
   /** Passphrase of the chosen key; asked once. */
   passphrase(): Promise<string>;
-  /** Makes a key file that is encrypted with a new passphrase; this command can sign with it at once. */
-  createKey(name: string): Promise<Address>;
+  /** Makes a key file, of a new key unless told, that is encrypted with a new passphrase; this command can sign with it at once. */
+  createKey(name: string, privateKey?: Hex): Promise<Address>;
   /** Address of the chosen key; needs no passphrase. */
   address(): Address;
   /** Runs what sends transactions, one command of the state folder at a time. */
   sending<T>(body: () => Promise<T>): Promise<T>;
-  /** Relay client of the chosen network. */
-  relays(): RelayClient;
   /** A command line that goes on where this one works: with the same state folder, network and key. */
   next(words: string): string;
 };
@@ -87,7 +78,7 @@ export function createContext(
 ): Context {
   const home = homeFolder(options.home, process.env);
   const config = readConfig(home);
-  const logger = output.json ? createLogger({ level: "warn", stream: process.stderr }) : tellWarnings(output);
+  const logger = output.json ? logWarnings() : tellWarnings(output);
   const accounts = new Map<string, Promise<KeyAccount>>();
   const passphrases = new Map<string, Promise<string>>();
   let publicClient: Promise<PublicClient> | undefined;
@@ -101,7 +92,8 @@ export function createContext(
     options,
     network: () => draft ?? chooseNetwork(config, options.network),
     publicClient() {
-      publicClient ??= connect(context.network().network, context);
+      const { network } = context.network();
+      publicClient ??= nodeClients().then(({ connect }) => connect(network, context));
       return publicClient;
     },
     next: (words) => `quorate ${words}${repeated(options)}`,
@@ -118,10 +110,10 @@ export function createContext(
     async signer(name) {
       const { network } = context.network();
       const account = await context.account(name);
-      const wallet = createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, context) });
+      const wallet = (await nodeClients()).walletOf(account, network, context);
       const { maxFeeGwei } = network;
       const limit = maxFeeGwei === undefined ? {} : { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) };
-      const sending = fileSendingStore(join(home, "sending"));
+      const sending = (await keys()).fileSendingStore(join(home, "sending"));
       return { ...(await context.reader()), ...limit, sending, wallet, account };
     },
     async queryReader() {
@@ -132,36 +124,29 @@ export function createContext(
       return { ...(await context.signer()), market };
     },
     passphrase: () => passphraseFor(chooseAccount(config, home, options.account)),
-    async createKey(name) {
+    async createKey(name, privateKey) {
       newKeyFile(home, name);
       const passphrase = await newPassphrase(context, name);
-      const { address } = await createKeystore(keyFolder(home), { passphrase, name: `${name}.json` });
+      const { address } = await (await keys()).createKeystore(keyFolder(home), {
+        passphrase,
+        name: `${name}.json`,
+        ...given({ privateKey }),
+      });
       passphrases.set(name, Promise.resolve(passphrase));
       return address;
     },
     address: () => keyAddress(home, chooseAccount(config, home, options.account)),
-    sending: (body) =>
-      exclusively(home, { signal, onWait: () => output.step("waiting for another command that is sending") }, body),
+    sending: async (body) =>
+      (await import("./exclusive.ts")).exclusively(
+        home,
+        { signal, onWait: () => output.step("waiting for another command that is sending") },
+        body,
+      ),
     account(name) {
       const chosen = chooseAccount(config, home, name ?? options.account);
       const opened = accounts.get(chosen) ?? openAccount(chosen);
       accounts.set(chosen, opened);
       return opened;
-    },
-    relays() {
-      const { name, network } = context.network();
-      if (network.relays.length === 0) {
-        throw new FatalError(
-          "CONFIG_NO_RELAY",
-          `Network "${name}" has no relay. Add one: quorate network add ${name} --relay URL.`,
-        );
-      }
-      return createRelayClient({
-        urls: network.relays,
-        domain: { chainId: network.chainId, market: network.market },
-        clock: systemClock,
-        logger,
-      });
     },
   };
   return context;
@@ -169,7 +154,7 @@ export function createContext(
   async function openAccount(name: string): Promise<KeyAccount> {
     const file = keyFile(home, name);
     try {
-      return await loadKeystore(file, await passphraseFor(name));
+      return await (await keys()).loadKeystore(file, await passphraseFor(name));
     } catch (error) {
       const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
       if (options.passphraseFile === undefined || !isText) throw error;
@@ -194,7 +179,7 @@ async function openReleased(
   const passphrase = releasedPassphrase(passphraseFile);
   // Nothing but what it garbled can differ; trying costs a second.
   if (!/[\ufeff\ufffd\0]/.test(passphrase)) throw new TypeError("it read the same");
-  return { account: await loadKeystore(file, passphrase), passphrase };
+  return { account: await (await keys()).loadKeystore(file, passphrase), passphrase };
 }
 
 /**
@@ -237,7 +222,7 @@ export function passphraseOf(context: Pick<Context, "options" | "signal">, promp
  * @param name - Name of the key.
  * @throws FatalError `USAGE_PASSPHRASES_DIFFER`
  */
-export async function newPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
+async function newPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
   const sources = passphraseSources(context);
   const first = await readPassphrase(sources, `New passphrase of ${name}: `, context.signal);
   if (sources.file !== undefined || sources.variable || sources.terminal === undefined) return first;
@@ -267,75 +252,10 @@ function chooseAccount(config: Config, home: string, option: string | undefined)
   return name;
 }
 
-function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
-  const { coin = "ETH" } = profileOf(network.chainId) ?? {};
-  return defineChain({
-    id: network.chainId,
-    name: `chain ${network.chainId}`,
-    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
-    rpcUrls: { default: { http: network.rpc } },
-  });
-}
-
-/** What a client of the chain is made from. */
-type Nodes = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
-
-function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnType<typeof fallback> {
-  return fallback(
-    rpc.map((url, index) => patientTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 })),
-  );
-}
-
 /** The options of a command line that say where it works, as they were typed. */
 function repeated({ home, network, account, passphraseFile }: GlobalOptions): string {
   return Object.entries({ home, network, account, "passphrase-file": passphraseFile })
     .filter((option): option is [string, string] => option[1] !== undefined)
     .map(([name, value]) => ` --${name} ${shellWord(value)}`)
     .join("");
-}
-
-/**
- * A node client whose chain is the one that was configured.
- *
- * @param network - Endpoints and chain id.
- * @param caller - Told when a node takes long, and can stop the wait.
- * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
- */
-export async function connect(network: Nodes, caller: Caller): Promise<PublicClient> {
-  const client = createPublicClient({
-    chain: chainOf(network),
-    transport: transportOf(network, caller),
-    pollingInterval: 1_000,
-  }) as PublicClient;
-  let chainId: number;
-  try {
-    chainId = await client.getChainId();
-  } catch (error) {
-    throw new RetryableError(
-      "NODE_UNREACHABLE",
-      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
-      { cause: error },
-    );
-  }
-  if (chainId !== network.chainId) {
-    throw new FatalError(
-      "CONFIG_WRONG_CHAIN",
-      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
-    );
-  }
-  return client;
-}
-
-/**
- * What to do about a node that refuses to serve somebody; undefined after any other failure.
- *
- * @param error - What asking it threw.
- */
-export function keyProblem(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
-  if (error instanceof NodeResting) return "The node says it gets too many calls. Try again later, or use another one.";
-  const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
-  const isRefused =
-    status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
-  return isRefused ? "The node refused your API key. Copy its URL again." : keyProblem(error.cause);
 }

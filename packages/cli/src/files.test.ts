@@ -6,10 +6,10 @@ import { after, test } from "node:test";
 import type { Policy } from "@quorate/agent";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { garbledTexts, type PackageOptions, packageFromFiles } from "./job-files.ts";
+import { chooseJobId, keptJobs } from "./kept-jobs.ts";
 import { keyAddress, keyNames, newKeyFile } from "./key-files.ts";
 import { fitToMachine, memoryProblem } from "./provider/memory.ts";
 import { forgetRunning, noteRunning, readProvider, readRunning, writeProvider } from "./provider-files.ts";
-import { chooseJobId, keptJobs } from "./requester.ts";
 import { makeToken } from "./token.ts";
 import { readTrust, writeTrust } from "./trust-file.ts";
 

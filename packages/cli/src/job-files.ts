@@ -29,6 +29,7 @@ import {
 import { engines } from "@quorate/sandbox";
 import { cacheFolder } from "./cache-folder.ts";
 import { filesIn, isFolder, isPattern, matching } from "./find-files.ts";
+import { runtimeNames } from "./runtime-names.ts";
 import { shellWord } from "./shell-word.ts";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";
 
@@ -254,9 +255,6 @@ function readInput(path: string, mostBytes: number): Uint8Array {
 
 /** Values of `--runtime`. */
 const runtimes: Readonly<Record<string, Manifest["engine"]["name"]>> = { wasi: "wasi-p1", js: "quickjs" };
-
-/** The same with those that run in an interpreter, for people. */
-export const runtimeNames: string = [...languages.map(({ name }) => name), "js or wasi"].join(", ");
 
 function chooseEngine(program: string, runtime: string | undefined): Manifest["engine"] {
   const name = runtime === undefined ? engineOf(program) : runtimes[runtime];

@@ -19,7 +19,7 @@ function folderOf(home: string): string {
  */
 export async function ownPrograms(home: string): Promise<readonly PublishedProgram[]> {
   if (!existsSync(folderOf(home))) return [];
-  const { readProgram } = await import("@quorate/sdk");
+  const { readProgram } = await import("./published-programs.ts");
   const order = new Intl.Collator("en", { numeric: true });
   const names = readdirSync(folderOf(home)).filter((name) => name.endsWith(".json"));
   const found = await Promise.all(

@@ -4,8 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
-import { connect } from "./context.ts";
 import { hangUp } from "./hang-up.ts";
+import { connect } from "./node-clients.ts";
 
 /** A node that refuses every call for so many seconds, or never answers. */
 async function badNode(t: TestContext, retryAfter?: number) {

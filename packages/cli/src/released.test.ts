@@ -8,10 +8,11 @@ import { fileURLToPath } from "node:url";
 import { loadKeystore } from "@quorate/service";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "./context.ts";
+import { keptJobs } from "./kept-jobs.ts";
 import { keyFile } from "./key-files.ts";
 import { createOutput } from "./output.ts";
 import { run } from "./program.ts";
-import { jobStore, keptJobs } from "./requester.ts";
+import { jobStore } from "./requester.ts";
 
 const released = fileURLToPath(new URL("./fixtures/released", import.meta.url));
 const passphrase = "correct horse";

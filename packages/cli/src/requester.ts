@@ -1,21 +1,20 @@
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { nodeTransport, viemBlockSource } from "@quorate/chain";
+import { viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type Hex, systemClock, unixSeconds } from "@quorate/core";
 import {
   buildHistory,
   createRequester,
   deriveRequesterSecrets,
-  getJob,
   memoryKeyStore,
   type Requester,
   readJobs,
 } from "@quorate/sdk";
-import { type FileKeyStore, fileKeyStore, type JobSummary } from "@quorate/sdk/node";
-import { createPublicClient, isAddressEqual } from "viem";
+import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
+import { isAddressEqual } from "viem";
 import type { Context } from "./context.ts";
-import { matchId } from "./ids.ts";
+import { keptJob } from "./kept-jobs.ts";
 import { keyAddress, keyNames } from "./key-files.ts";
+import { relaysOf } from "./relay-client.ts";
 import { readTrust } from "./trust-file.ts";
 
 /** Purpose of the secret that job files are encrypted under, as `KeyAccount.deriveSecret` takes it. */
@@ -23,7 +22,7 @@ const JOB_FILES = "job-files";
 
 /**
  * Where the keys and the progress of requested jobs are kept, encrypted under a secret that follows from the requester's key. What
- * {@link keptJobs} and {@link keptJob} tell needs no passphrase.
+ * {@link keptJob} tells needs no passphrase.
  *
  * @param context - Of the command, which opens key files.
  */
@@ -42,82 +41,6 @@ function keyNameOf(home: string, requester: Address): string {
     "JOB_KEY_MISSING",
     `The job was requested by ${requester}, and only that account's key can decrypt its file. This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.`,
   );
-}
-
-/** What a state folder holds of jobs. */
-export type KeptJobs = {
-  /** Oldest first. */
-  readonly jobs: readonly JobSummary[];
-  /** Ids of jobs whose file cannot be read, with the reason. */
-  readonly damaged: readonly { readonly jobId: Hex; readonly reason: string }[];
-};
-
-/**
- * The jobs of a state folder. One damaged file does not hide the others.
- *
- * @param home - State folder.
- */
-export async function keptJobs(home: string): Promise<KeptJobs> {
-  const jobs: JobSummary[] = [];
-  const damaged: { jobId: Hex; reason: string }[] = [];
-  for (const jobId of jobIds(home)) {
-    try {
-      const job = await keptJob(home, jobId);
-      if (job !== undefined) jobs.push(job);
-    } catch (error) {
-      damaged.push({ jobId, reason: error instanceof Error ? error.message : String(error) });
-    }
-  }
-  return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), damaged };
-}
-
-/**
- * What a state folder says of a job without its keys.
- *
- * @param home - State folder.
- * @param jobId - A whole id.
- */
-export function keptJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
-  return fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
-}
-
-/** How long a list waits for the chain, milliseconds. */
-const LIST_PATIENCE_MS = 3_000;
-
-/** Where a job stands whose opening was signed: `opening` while the chain doesn't have it. */
-type StageOnChain = "opening" | "opened" | "settled";
-
-/**
- * What the chain says of jobs whose opening was signed; nothing while no node answers, or no network is chosen.
- *
- * @param context - Of the command.
- * @param jobIds - Jobs.
- */
-export async function stagesOnChain(context: Context, jobIds: readonly Hex[]): Promise<ReadonlyMap<Hex, StageOnChain>> {
-  const stages = new Map<Hex, StageOnChain>();
-  if (jobIds.length === 0) return stages;
-  try {
-    const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
-    const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
-    const client = { public: createPublicClient({ transport }), chainId, market };
-    const found = await Promise.all(jobIds.map((jobId) => getJob(client, { jobId })));
-    for (const [index, { phase }] of found.entries())
-      stages.set(jobIds[index] as Hex, phase === "none" ? "opening" : phase === "open" ? "opened" : "settled");
-  } catch {
-    // The list is there without a network, too.
-  }
-  return stages;
-}
-
-function jobIds(home: string): Hex[] {
-  let names: string[];
-  try {
-    names = readdirSync(join(home, "jobs"));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-    throw error;
-  }
-  return names.flatMap((name) => (/^0x[0-9a-f]{64}\.json$/.test(name) ? [name.slice(0, 66) as Hex] : []));
 }
 
 /** The key is open now: job files that an earlier version left in the plain are encrypted. */
@@ -164,7 +87,7 @@ export async function requesterOf(
   if (options.signs) await sealOldJobs(context);
   return createRequester({
     client,
-    relays: context.relays(),
+    relays: relaysOf(context),
     keyStore,
     trustPolicy: policy,
     ...(history === undefined ? {} : { history }),
@@ -175,48 +98,4 @@ export async function requesterOf(
     ...(options.signs ? { earlierSecrets: await deriveRequesterSecrets(client) } : {}),
     logger: context.logger,
   });
-}
-
-/**
- * The job that a person means: a whole id, or the beginning of one.
- *
- * @param known - Ids to choose from; a whole id need not be among them.
- * @param text - `0x` and hex digits.
- * @param where - Whose jobs these are, for the error.
- * @throws FatalError `USAGE_JOB` when it is no id, `JOB_UNKNOWN` when nothing begins like that, `JOB_AMBIGUOUS` when more than one does.
- */
-export function chooseJobId(known: readonly Hex[], text: string, where: string): Hex {
-  const match = matchId(known, text);
-  switch (match.kind) {
-    case "found":
-      return match.id;
-    case "malformed":
-      throw new FatalError(
-        "USAGE_JOB",
-        `"${text}" isn't a job ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
-      );
-    case "unknown":
-      throw new FatalError(
-        "JOB_UNKNOWN",
-        `No job of ${where} begins with ${match.prefix}. See your jobs with quorate job list.`,
-      );
-    case "ambiguous":
-      throw new FatalError(
-        "JOB_AMBIGUOUS",
-        `${match.ids.length} jobs of ${where} begin with ${match.prefix}: ${match.ids.join(", ")}. Type more digits.`,
-      );
-    default:
-      return match satisfies never;
-  }
-}
-
-/**
- * The job of a state folder that a person means.
- *
- * @param home - State folder.
- * @param text - A whole id or the beginning of one.
- * @throws What {@link chooseJobId} throws.
- */
-export function findJobId(home: string, text: string): Hex {
-  return chooseJobId(jobIds(home), text, "this state folder");
 }

@@ -1,10 +1,12 @@
 // What every set-up looks at, whatever it sets up.
+
 import { viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
 import { isLocal } from "./config.ts";
 import type { Context } from "./context.ts";
+import { relaysOf } from "./relay-client.ts";
 
 /** Longest wait for one node or relay, milliseconds. */
 const PATIENCE_MS = 15_000;
@@ -67,7 +69,7 @@ export async function clockProblems(context: Context): Promise<readonly string[]
   const off = (behindS: number): string =>
     `${Math.round(Math.abs(behindS) / 60)} minutes ${behindS > 0 ? "behind" : "ahead"}`;
   if (network.relays.length > 0) {
-    const relays = context.relays();
+    const relays = relaysOf(context);
     await relays.status({ signal: context.signal });
     const behindS = relays.clockBehindS?.();
     if (behindS !== undefined) return [`Set the clock: it's ${off(behindS)}`];

@@ -1,4 +1,4 @@
-import { isQuorateError, type LogFields, type Logger } from "@quorate/core";
+import { isQuorateError, type LogFields, type Logger, silentLogger } from "@quorate/core";
 import { redact } from "@quorate/service";
 import type { Output } from "./output.ts";
 
@@ -29,7 +29,24 @@ export function tellWarnings(output: Pick<Output, "warn">): Logger {
     last = text;
     output.warn(String(redact(text)));
   };
-  const nothing = (): void => {};
-  const logger: Logger = { debug: nothing, info: nothing, warn: tell, error: tell, child: () => logger };
+  const logger: Logger = { ...silentLogger, warn: tell, error: tell, child: () => logger };
   return logger;
+}
+
+/**
+ * The logger of `--json`. Most commands have no warning, so it's loaded with the first one.
+ *
+ * @param load - Gets the logger that writes.
+ */
+export function logWarnings(load = async (): Promise<Logger> => (await import("./json-logger.ts")).jsonLogger): Logger {
+  const write =
+    (level: "warn" | "error") =>
+    (...event: Parameters<Logger["warn"]>): void =>
+      void load().then((logger) => logger[level](...event));
+  return {
+    ...silentLogger,
+    warn: write("warn"),
+    error: write("error"),
+    child: (fields) => logWarnings(async () => (await load()).child(fields)),
+  };
 }

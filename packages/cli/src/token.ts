@@ -141,9 +141,9 @@ function isSilence(error: unknown): boolean {
 }
 
 /** What is said of balances that are too low, by code. */
-const tooLow: Readonly<Record<string, (found: string, required: string) => string>> = {
-  INSUFFICIENT_FREE_BALANCE: (found, required) =>
-    `The available balance in the market is ${found}, and ${required} is needed. Deposit more, or use less.`,
+const tooLow: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
+  INSUFFICIENT_FREE_BALANCE: (found, required, command) =>
+    `The available balance in the market is ${found}, and ${required} is needed. ${command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."}`,
   TOKEN_BALANCE_TOO_LOW: (found, required) =>
     `The wallet holds ${found}, and ${required} is needed. Get more, or use less.`,
 };
@@ -154,21 +154,24 @@ const tooLow: Readonly<Record<string, (found: string, required: string) => strin
  * @param context - Of the command.
  * @param error - Of the command.
  * @param option - `--token`, for errors that name no token.
+ * @param command - Its last word.
  * @returns The error to show.
  */
 export async function inTokens(
   context: Context,
   error: QuorateError,
   option: string | undefined,
+  command?: string,
 ): Promise<QuorateError> {
   const say = tooLow[error.code];
   const { free, balance, found = free ?? balance, needed, required = needed, token = option } = error.details ?? {};
   if (say === undefined || found === undefined || required === undefined) return error;
   try {
     const { format } = await chooseToken(context, token === undefined ? undefined : String(token));
-    const message = say(format(BigInt(found)), format(BigInt(required)));
-    const { cause, details = {} } = error;
-    return new (error instanceof RetryableError ? RetryableError : FatalError)(error.code, message, { cause, details });
+    const message = say(format(BigInt(found)), format(BigInt(required)), command);
+    // What the node said adds nothing but the same in hex.
+    const { details = {} } = error;
+    return new (error instanceof RetryableError ? RetryableError : FatalError)(error.code, message, { details });
   } catch {
     // The chain can't be asked now: base units have to do.
     return error;

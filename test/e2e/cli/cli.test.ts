@@ -123,7 +123,7 @@ test("a network is added with the chain id that its node gives, and a wrong one 
 });
 
 test("a key is imported from standard input, and opens with its passphrase only", async () => {
-  const imported = await ok(["account", "import", "user"], { ...user, stdin: `${privateKey}\n` });
+  const imported = await ok(["account", "import", "user"], { ...user, stdin: `${privateKey.slice(2)}\n` });
   assert.deepEqual(imported, { name: "user", address, file: join(home, "keys", "user.json") });
   assert.doesNotMatch(readFileSync(join(home, "keys", "user.json"), "utf8"), new RegExp(privateKey.slice(2), "i"));
   assert.deepEqual(await ok(["account", "list"], user), { default: "user", keys: [{ name: "user", address }] });
@@ -147,7 +147,7 @@ test("tokens go from the requester of the local market to the user's wallet, int
 
   const deposited = await ok(["account", "deposit", "100.5"], user);
   assert.deepEqual({ ...deposited, hash: "" }, { hash: "", account: address, amount: "100500000" });
-  const shown = await ok(["account", "show"], user);
+  const shown = await ok(["account", "show", "user"], user);
   assert.equal(shown.address, address);
   assert.deepEqual([shown.wallet, shown.free, shown.locked], ["1899500000", "100500000", "0"]);
   assert.equal((shown.standing as { onProbation: boolean }).onProbation, false);
@@ -156,7 +156,7 @@ test("tokens go from the requester of the local market to the user's wallet, int
   assert.match(deposit.message, /holds 1899\.5 tUSD, and 999999 tUSD is needed/);
   const code = "INSUFFICIENT_FREE_BALANCE";
   const withdrawal = await fails(["account", "withdraw", "999999"], { code, exit: 4 }, user);
-  assert.match(withdrawal.message, /is 100\.5 tUSD, and 999999 tUSD is needed/);
+  assert.match(withdrawal.message, /is 100\.5 tUSD, and 999999 tUSD is needed\. .*withdraw all$/);
   const nothing = { code: "USAGE_AMOUNT", exit: 2 };
   await Promise.all(["deposit", "withdraw"].map((move) => fails(["account", move, "0"], nothing, user)));
 });

@@ -81,6 +81,27 @@ describe("the installed command line", () => {
     assert.ok(files.size > 1 && bytes < 150_000, `${bytes} bytes in ${[...files].join(", ")}`);
   });
 
+  it("loads nothing of chains, relays or key files for a command that only reads files", () => {
+    const counting = `import { registerHooks } from "node:module";
+      let bytes = 0;
+      registerHooks({ load(...asked) { const loaded = asked.pop()(...asked); bytes += loaded.source?.length ?? 0; return loaded; } });
+      process.on("exit", () => console.log(bytes));`;
+    const command = [
+      "--import",
+      `data:text/javascript,${encodeURIComponent(counting)}`,
+      join(global, "bin", "quorate"),
+    ];
+    for (const words of ["job list", "account list", "network list", "program list", "trust show"]) {
+      const printed = run(process.execPath, [...command, "--home", "empty", ...words.split(" ")], folder);
+      const bytes = Number(printed.trim().split("\n").at(-1));
+      assert.ok(bytes > 100_000 && bytes < 700_000, `${words}: ${bytes} bytes`);
+    }
+  });
+
+  it("checks signatures with the WebAssembly that it brings", () => {
+    assert.ok(existsSync(join(installed, "packages", "cli", "dist", "secp256k1.wasm")));
+  });
+
   it("is there under its name of the first release, too", () => {
     const project = join(folder, "former");
     mkdirSync(project);

@@ -14,6 +14,7 @@ import {
   Verdict,
 } from "@quorate/core";
 import type { Certificate } from "@quorate/sdk";
+import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../action.ts";
@@ -54,7 +55,6 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   // The program may be a stranger's: it gets the providers' sandbox, or doesn't run.
   if (options.again === true) requirePart("node");
   const [
-    { checkCertificate, parseCertificate },
     { readTextFile },
     { previewApart },
     { SHARED, writeWhole },
@@ -62,7 +62,6 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     { numberFromElsewhere, programOfHash },
     { withInterpreter },
   ] = await Promise.all([
-    import("@quorate/sdk"),
     import("../json-file.ts"),
     import("../preview.ts"),
     import("../write-whole.ts"),

@@ -4,9 +4,8 @@ import { action } from "../action.ts";
 import { writeConfig } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
 import { given } from "../given.ts";
-import { networkFileOf, requireUrls, webConfigOf } from "../network/file.ts";
 import type { DeployOptions } from "../network/plan.ts";
-import { addNetwork, type NetworkOptions } from "../network/settings.ts";
+import type { NetworkOptions } from "../network/settings.ts";
 
 /** `quorate network`: which chain, market and relays the commands work on. */
 export function networkCommand(command: Command): void {
@@ -32,6 +31,7 @@ export function networkCommand(command: Command): void {
     )
     .action(
       action(async (context, name: string, options: NetworkOptions) => {
+        const { addNetwork } = await import("../network/settings.ts");
         const network = await addNetwork(context, name, options);
         context.output.result({ name, ...network }, [
           `Network ${name}: market ${network.market} on chain ${network.chainId}.`,
@@ -96,6 +96,7 @@ export function networkCommand(command: Command): void {
     .option("--web", "print the web app's config.json instead")
     .action(
       action(async (typed, name: string | undefined, options: { publicRpc?: string[]; web?: boolean }) => {
+        const { networkFileOf, requireUrls, webConfigOf } = await import("../network/file.ts");
         const context = on(typed, name);
         const { publicRpc, web } = options;
         requireUrls(publicRpc, "--public-rpc");
@@ -111,6 +112,7 @@ export function networkCommand(command: Command): void {
     .action(
       action(async (context, name: string | undefined, { rpc }: Pick<NetworkOptions, "rpc">) => {
         const { doubtOf, verifyBytecode } = await import("../network/verify.ts");
+        const { requireUrls } = await import("../network/file.ts");
         requireUrls(rpc, "--rpc");
         const network = { ...on(context, name).network().network, ...given({ rpc }) };
         const findings = await verifyBytecode(context, network);

@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { findAnyProgram, keepProgram, ownPrograms, removeProgram } from "../own-programs.ts";
+import { relaysOf } from "../relay-client.ts";
 
 /** `quorate program`: programs that are ready to run, each known by its hash, and those of others. */
 export function programCommand(command: Command): void {
@@ -52,7 +53,7 @@ export function programCommand(command: Command): void {
     .action(
       action(async (context, file: string, description: string) => {
         const { readJsonFile, readTextFile } = await import("../json-file.ts");
-        const { publishProgram, signProgram } = await import("@quorate/sdk");
+        const { publishProgram, signProgram } = await import("../published-programs.ts");
         if (engineOf(file) !== "quickjs")
           throw new FatalError(
             "USAGE_PROGRAM",
@@ -68,7 +69,7 @@ export function programCommand(command: Command): void {
         const signer = await context.account();
         const program = await signProgram(about, source, signer);
         await keepProgram(context.home, program);
-        const relays = await publishProgram(context.relays(), program, signer, { signal: context.signal });
+        const relays = await publishProgram(relaysOf(context), program, signer, { signal: context.signal });
         const { name, version, author } = program;
         context.output.result({ ...facts(program), relays }, [
           `${name}@${version} is published, SHA-256 ${program.sha256}. Relays keep it for 45 days, so publish it again before then.`,
@@ -105,7 +106,7 @@ export function programCommand(command: Command): void {
 
 /** The one program that a person means: a file, or what relays have under a name. */
 async function findPublished(context: Context, text: string, author: string | undefined): Promise<PublishedProgram> {
-  const { findPrograms, PROGRAM_NAME, readProgram } = await import("@quorate/sdk");
+  const { findPrograms, PROGRAM_NAME, readProgram } = await import("../published-programs.ts");
   const [name = "", version] = text.split("@");
   if (!PROGRAM_NAME.test(name)) {
     const { readTextFile } = await import("../json-file.ts");
@@ -113,7 +114,7 @@ async function findPublished(context: Context, text: string, author: string | un
   }
   const { parseAddress } = await import("../units.ts");
   const wanted = author === undefined ? undefined : parseAddress(author, "--author");
-  const found = (await findPrograms(context.relays(), name, { signal: context.signal })).filter(
+  const found = (await findPrograms(relaysOf(context), name, { signal: context.signal })).filter(
     (program) =>
       (version === undefined || program.version === version) && (wanted === undefined || program.author === wanted),
   );

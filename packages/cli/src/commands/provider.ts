@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import { withGuide } from "../guided.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
+import { chooseJobId } from "../kept-jobs.ts";
 import { payIn } from "../pay-in.ts";
 import { sayResumed } from "../pay-once.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "../provider/agent-config.ts";
@@ -17,7 +18,6 @@ import { setup } from "../provider/setup.ts";
 import { answerOf, status } from "../provider/status.ts";
 import { wouldTake } from "../provider/would-take.ts";
 import { readProvider } from "../provider-files.ts";
-import { chooseJobId } from "../requester.ts";
 import { chooseToken, readToken } from "../token.ts";
 
 /** Jobs of the journal that a beginning of an id is looked up in. */

@@ -2,7 +2,8 @@ import { sleep } from "@quorate/chain";
 import { FatalError, type Hex, nameOf, Outcome, RetryableError, Verdict } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import type { Context } from "../context.ts";
-import { keptJob, requesterOf } from "../requester.ts";
+import { keptJob } from "../kept-jobs.ts";
+import { requesterOf } from "../requester.ts";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
 

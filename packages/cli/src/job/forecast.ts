@@ -1,3 +1,4 @@
+import { defaultCarrierFee } from "@quorate/core";
 import type { JobWishes, TermsAnswer } from "@quorate/sdk";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
@@ -17,7 +18,14 @@ export function forecast(
   takers: readonly Pick<TermsAnswer, "price">[],
   token: Pick<Token, "format">,
 ): string {
-  const { seats = 1, shadows = 0, spares = 0, standbyBps = 0, priceCeiling, carrierFee = priceCeiling / 20n } = wishes;
+  const {
+    seats = 1,
+    shadows = 0,
+    spares = 0,
+    standbyBps = 0,
+    priceCeiling,
+    carrierFee = defaultCarrierFee(priceCeiling),
+  } = wishes;
   const most = token.format(boundOf(wishes) * BigInt(jobs));
   // The cheapest come first, and few jobs don't reach the others.
   const prices = takers.flatMap(({ price }) => price ?? []).slice(0, jobs * seats);

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { FatalError, type Hex, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
 import type { MapParameters, MapTask, Requester } from "@quorate/sdk";
-import { findStoppers, isOver, type Tasks, taskTable } from "@quorate/sdk/tasks";
+import { findStoppers, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
 import { Interrupted, withCode } from "../exit-codes.ts";
@@ -11,14 +11,15 @@ import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
-import { chooseToken, type Token } from "../token.ts";
+import { chooseToken, inTokens, type Token } from "../token.ts";
 import { parseDuration } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { forecast } from "./forecast.ts";
 import { keepLatest, readLatest } from "./latest-map.ts";
 import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, writeMap } from "./map-folder.ts";
+import { MapRounds, type RoundPorts, type RoundsOutcome } from "./map-rounds.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
-import { boundOf, MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
+import { MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
@@ -33,8 +34,6 @@ export type MapOptions = RequestOptions &
 
 /** Seconds that providers allow unless they say otherwise: the longer a job may take, the fewer jobs have to be paid for. */
 const LONGEST_S = 600;
-/** After so long without a result, people wonder whether the command hangs. */
-const REMINDER_MS = 120_000;
 
 /**
  * Runs a program once for each line of a table, or each file. The same command goes on where an earlier one was stopped.
@@ -92,7 +91,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
       state = { ...own, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
-    } else output.step(`continuing with ${numberOf(state.jobs.size, "job")} of an earlier run`);
+    } else if (state.jobs.size > 0)
+      output.step(`continuing with ${numberOf(state.jobs.size, "job")} of an earlier run`);
     keepLatest(home, program, typed);
     const parameters: MapParameters = {
       ...pkg,
@@ -168,117 +168,37 @@ function requireFolder(folder: string): void {
   }
 }
 
-/**
- * Runs the jobs that are left, and notes each in the folder before anything is paid for it. A job that one task ended is asked for again
- * without that task, if the most that was foretold still holds.
- */
+/** Runs the jobs that are left, and notes each in the folder before anything is paid for it. */
 async function runJobs(
   context: Context,
   parameters: MapParameters,
   state: MapState,
   folder: string,
-  {
-    token,
-    wait,
-    onResult,
-  }: { readonly token: Token; readonly wait: string; readonly onResult: (index: number, result: TaskResult) => void },
-): Promise<{ problems: ReadonlySet<string>; cost: bigint; leftOut: Readonly<Record<string, string>> }> {
-  const { output, signal } = context;
-  const { perJob, only } = state;
-  const jobs = new Map(state.jobs);
-  let { leftOut, lost } = state;
-  const save = (isCollected?: boolean): void => writeMap(folder, { ...state, jobs, leftOut, lost, isCollected });
-  save();
+  { token, wait, onResult }: Pick<RoundPorts, "onResult"> & { readonly token: Token; readonly wait: string },
+): Promise<RoundsOutcome> {
+  const { output, signal, next } = context;
+  const offersMs = parseDuration(wait, "--wait") * 1_000;
+  const save = (changed: MapState): void => writeMap(folder, changed);
+  // `--resume` finds the run even if no key can be opened now.
+  save({ ...state, isCollected: undefined });
   const requester = await requesterOf(context, { signs: true, judges: true });
-  const count = Math.ceil(parameters.tasks.length / perJob);
-  const problems = new Set<string>();
-  let isCollected = true;
-  /** Jobs with results, and those that gave none for another reason than one task. */
-  const ended = new Set<number>();
-  let done = 0;
-  let cost = 0n;
-  /** Whether a job of the last round is to be paid for again. */
-  let isDear = false;
-  const paid = (): bigint => cost + BigInt(lost ?? 0);
-  const runOpen = async (): Promise<void> => {
-    isDear = false;
-    const leaveOut = new Set(Object.keys(leftOut ?? {}).map(Number));
-    const work = { ...parameters, perJob, leaveOut, jobs: new Map(jobs), done: new Set(ended) };
-    for await (const job of requester.map(work, {
-      signal,
-      offersMs: parseDuration(wait, "--wait") * 1_000,
-      sending: (send) => context.sending(send),
-      onJob: (number, jobId) => {
-        jobs.set(number, jobId);
-        save();
-      },
-      onOpened: (number, escrow) =>
-        output.step(`job ${number + 1} started. The contract holds ${token.format(escrow)}`),
-    })) {
-      if (job.results !== undefined) {
-        for (const [index, result] of job.results.entries()) onResult(job.first + index, result);
-        ended.add(job.number);
-        cost += job.cost;
-        done += 1;
-        output.progress(`${done} of ${count} jobs done`);
-        continue;
-      }
-      let stoppers: ReadonlyMap<number, string> = new Map();
-      if (isQuorateError(job.error, "JOB_REPORTED")) {
-        output.progress(`providers couldn't finish job ${job.number + 1}. Running it here to see why`);
-        stoppers = await findStoppers(work, job.first, (pkg) => preview(pkg, signal));
-      }
-      for (const [index, why] of stoppers) {
-        leftOut = { ...leftOut, [index]: why };
-        output.warn(`Task ${(only?.[index] ?? index) + 1} can't be finished, so it's left out. ${why}`);
-      }
-      if (stoppers.size > 0) {
-        const own = work.tasks.slice(job.first, job.first + perJob);
-        isDear ||= own.some((_, at) => leftOut?.[job.first + at] === undefined);
-      } else {
-        const message = await explain(context, requester, job.error, jobs.get(job.number), token);
-        ended.add(job.number);
-        problems.add(message);
-        output.warn(`job ${job.number + 1}: ${message}`);
-      }
-      if (isOver(job.error)) {
-        jobs.delete(job.number);
-        lost = String(BigInt(lost ?? 0) + (job.cost ?? 0n));
-      } else if (!isQuorateError(job.error, "SELECTION_INCOMPLETE")) isCollected = false;
-      save();
-    }
-  };
-  const bound = boundOf(parameters.wishes);
-  output.progress(`0 of ${count} jobs done`);
-  let [doneBefore, told] = [0, ""];
-  const reminder = setInterval(() => {
-    const [number, jobId] = [...jobs].find(([one]) => !ended.has(one)) ?? [];
-    if (done === doneBefore && number !== undefined && jobId !== undefined && jobId !== told) {
-      told = jobId;
-      output.step(
-        `still waiting for job ${number + 1}. If one of its providers has stopped, it waits until that provider's time is up. See how long: ${context.next(`job watch ${jobId.slice(0, 10)}`)}`,
-      );
-    }
-    doneBefore = done;
-  }, REMINDER_MS);
+  const onOpened = (number: number, escrow: bigint): void =>
+    output.step(`job ${number + 1} started. The contract holds ${token.format(escrow)}`);
+  const rounds = new MapRounds(parameters, state, {
+    ...{ output, next, token, save, onResult },
+    run: (work, onJob) => requester.map(work, { signal, offersMs, sending: context.sending, onJob, onOpened }),
+    findStoppers: (work, first) =>
+      findStoppers({ ...work, perJob: state.perJob }, first, (pkg) => preview(pkg, signal)),
+    explain: (error, jobId) => explain(context, requester, error, jobId, token),
+  });
   try {
-    // Each job without results may still take its most.
-    do await runOpen();
-    while (ended.size < count && (!isDear || paid() <= bound * BigInt(done)));
+    return await rounds.run();
   } catch (error) {
     if (!signal.aborted) throw error;
     throw new Interrupted(
-      `Stopped. Open jobs keep running without this command. To pick them up again: ${context.next("job map --resume")}`,
+      `Stopped. Open jobs keep running without this command. To pick them up again: ${next("job map --resume")}`,
     );
-  } finally {
-    clearInterval(reminder);
   }
-  if (ended.size < count)
-    problems.add(
-      `A task that can't be finished ended its whole job. Going on without it costs up to ${token.format(bound * BigInt(count - ended.size))}, so the total could be more than you agreed to.`,
-    );
-  save(isCollected);
-  return { problems, cost: paid(), leftOut: leftOut ?? {} };
 }
 
 /** Why a job gave no results, and what to do. */
@@ -289,7 +209,8 @@ async function explain(
   jobId: Hex | undefined,
   token: Token,
 ): Promise<string> {
-  const { message } = withCode(error) as Error;
+  const known = isQuorateError(error) ? await inTokens(context, error, token.address) : withCode(error);
+  const { message } = known as Error;
   if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
   const reasons = await diagnose(context, requester, jobId, [], token);
   return ["Too few providers offered.", ...reasons.map((reason) => reason.message)].join(" ");

@@ -48,7 +48,7 @@ export async function collect(
     if (offer.kind === "offer") {
       const { accepted, reasons } = offer.judgement;
       output.step(
-        `offer from ${offer.offer.provider}: ${token.format(offer.offer.price)}, ${accepted ? "taken" : "refused"}: ${reasons.join("; ")}`,
+        `offer from ${offer.offer.provider}: ${token.format(offer.offer.price)}, ${accepted ? "usable" : "refused"}: ${reasons.join("; ")}`,
       );
     } else {
       output.step(`unusable offer from ${offer.sender}: ${offer.reason}`);

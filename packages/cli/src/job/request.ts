@@ -1,14 +1,12 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, RetryableError } from "@quorate/core";
+import { defaultCarrierFee, FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, RetryableError } from "@quorate/core";
 import { escrowBoundOf, getFunds, type JobWishes, makePackage, type Requester } from "@quorate/sdk";
-import type { Command } from "commander";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
-import { runtimeNames, unsetValues, warningsOf } from "../job-files.ts";
+import { unsetValues, warningsOf } from "../job-files.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
-import { withTableOptions } from "../table-options.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
 import { checkTypedNumber, laterNumber } from "./later-number.ts";
@@ -43,52 +41,6 @@ export type RequestOptions = ProgramOptions &
 
 /** As the key store takes it. */
 export const MAX_LABEL = 200;
-
-/** Adds the options that say what is run, and on what. */
-export function withPackageOptions(command: Command): Command {
-  command
-    .option("--runtime <name>", `${runtimeNames} (default: by the file's name)`)
-    .option("--data <file...>", "files and folders the program can read, as path or name=path")
-    .option("--stdin <file>", "file for its standard input, as path or name=path")
-    .option("--arg <text...>", "arguments for the program")
-    .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
-    .option("--column <name=column...>", "what a ready program's columns are called in your table")
-    .option("--env <name=value...>", "environment variables for the program")
-    .option("--wall-time <duration>", "maximum time (default: 60s)")
-    .option("--memory <size>", "maximum memory (default: 256M, Python 512M)")
-    .option("--output <size>", "maximum output (default: 4M)")
-    .option("--fuel <units>", "maximum computing steps (default: what fits in the time)")
-    .addHelpText(
-      "after",
-      "\nThe result is secret, but everybody can see whether the program failed. Write a yes or no as output, and end with 0 either way.",
-    );
-  return withTableOptions(command);
-}
-
-/** Adds the options that say who may run it, for how much and until when. */
-export function withRequestOptions(command: Command): Command {
-  return command
-    .requiredOption("--price <amount>", "maximum price per provider")
-    .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
-    .option("--bond <amount>", "money each provider can lose (default: the price)")
-    .option("--carrier-fee <amount>", "fee for whoever submits the last step (default: 5% of the price)")
-    .option("--seats <n>", "providers whose answers are compared", "3")
-    .option("--quorum <q>", "how many answers must match (default: more than half)")
-    .option("--spares <n>", "spare providers, in case one is late", "1")
-    .option("--shadows <n>", "providers that run it without a vote", "0")
-    .option("--callout <percent>", "share of the price a provider gets if there's no result", "10")
-    .option("--standby <percent>", "share of the price for a spare that wasn't needed", "5")
-    .option("--commit-window <duration>", "time to run the program", "1h")
-    .option("--reveal-window <duration>", "time to reveal the answers", "1h")
-    .option("--offer-window <duration>", "time to wait for offers and pay", "1h")
-    .option("--accept-probation", "let providers vote after a recent wrong answer")
-    .option("--set-votes", "let providers sign all answers together, which saves transactions")
-    .option("--callback <address>", "contract to call when the job is finished")
-    .option("--callback-gas <units>", "gas for that call (default: 200000)")
-    .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
-    .option("--label <text>", "your name for the job, only you see it (default: the program's name)")
-    .option("--public", "let everyone read the program, data and result");
-}
 
 /**
  * Encrypts program and data, and publishes the request.
@@ -192,7 +144,14 @@ export function wishesOf(options: RequestOptions, token: Token): JobWishes {
 
 /** The most that opening a job can take, base units. */
 export function boundOf(wishes: JobWishes): bigint {
-  const { priceCeiling, carrierFee = priceCeiling / 20n, seats = 0, spares = 0, shadows = 0, standbyBps = 0 } = wishes;
+  const {
+    priceCeiling,
+    carrierFee = defaultCarrierFee(priceCeiling),
+    seats = 0,
+    spares = 0,
+    shadows = 0,
+    standbyBps = 0,
+  } = wishes;
   return escrowBoundOf({ priceCeiling, carrierFee, seats, spares, shadows, standbyBps });
 }
 

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, readProgramResult, utf8 } from "@quorate/core";
+import { FatalError, type Hex, readProgramResult, readTaskResults, utf8 } from "@quorate/core";
 import { type CertificateShows, encodeCertificate, type Requester } from "@quorate/sdk";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
@@ -59,6 +59,19 @@ function describeFiles(files: ReadonlyMap<string, Uint8Array>): string {
   return `${files.size === 1 ? "the file" : `${files.size} files:`} ${list.join(", ")}${more}`;
 }
 
+/** A line for each task, if a job of `job map` gave the result: its archive is no use on a terminal. */
+export function describeTasks(result: Uint8Array): readonly string[] | undefined {
+  try {
+    const lines = readTaskResults(result).map((task, index) => {
+      const text = task.kind === "ok" ? new TextDecoder().decode(readProgramResult(task.output).output) : "(failed)";
+      return `task ${index + 1}: ${text.trim().replaceAll(/\s+/g, " ").slice(0, 100)}`;
+    });
+    return lines.length === 0 ? undefined : [...lines, "The whole table is results.csv, in the folder of job map."];
+  } catch {
+    return undefined;
+  }
+}
+
 /** Files whose names are told. */
 const MOST_NAMED = 10;
 
@@ -107,7 +120,9 @@ export async function deliver(
     output.result({ ...known, bytes }, []);
   } else {
     output.step(`the result came from ${from} and matches the chain`);
-    output.raw(bytes);
+    const tasks = process.stdout.isTTY ? describeTasks(bytes) : undefined;
+    if (tasks === undefined) output.raw(bytes);
+    else output.result({}, tasks);
   }
 }
 

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { newestEngine, runPackage } from "@quorate/sandbox";
-import { taskTable } from "@quorate/sdk/tasks";
+import { packageOfTasks, taskTable } from "@quorate/sdk/tasks";
+import { describeTasks } from "./result.ts";
 import { requireRoom, saveResult } from "./save-result.ts";
 
 let folder: string;
@@ -77,4 +78,22 @@ test("files of many tasks lie below the numbers of theirs", async () => {
   );
   assert.equal(table, "n,result,files\r\n1,7,\r\n2,3.5,2/\r\n");
   assert.deepEqual([...files], [["2/plot.png", utf8("x")]]);
+});
+
+test("a terminal gets a line for each task of a job, and any other result as it is", async () => {
+  const limits = { fuel: 1_000_000_000, memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
+  const manifest = {
+    version: 1,
+    engine: newestEngine("quickjs"),
+    program: "main.js",
+    args: [],
+    env: {},
+    limits,
+  } as const;
+  const files = new Map([["main.js", utf8("export default ({ args }) => args[0].repeat(2)")]]);
+  const result = await runPackage(packageOfTasks({ manifest, files }, [{ args: ["a\n"] }, { args: [] }]));
+  assert.ok(result.kind === "ok");
+  assert.deepEqual(describeTasks(result.output)?.slice(0, 2), ["task 1: a a", "task 2: (failed)"]);
+  for (const other of [utf8("42"), utf8(""), await resultWith({ "1": "a file" })])
+    assert.equal(describeTasks(other), undefined);
 });

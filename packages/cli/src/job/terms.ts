@@ -1,4 +1,13 @@
-import { encryptedBytes, FatalError, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
+import {
+  DEFAULT_STANDBY_BPS,
+  defaultCarrierFee,
+  encryptedBytes,
+  FatalError,
+  type Package,
+  RetryableError,
+  requirementsOf,
+  writeNumber,
+} from "@quorate/core";
 import {
   compareTerms,
   type JobWishes,
@@ -12,6 +21,7 @@ import {
 } from "@quorate/sdk";
 import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
+import { relaysOf } from "../relay-client.ts";
 import { readToken, type Token } from "../token.ts";
 import { readTrust } from "../trust-file.ts";
 import { typedDuration, typedSize } from "../units.ts";
@@ -95,7 +105,7 @@ export async function askTerms(
 async function onlineProviders(context: Context): Promise<readonly KnownProvider[] | undefined> {
   const signal = AbortSignal.any([context.signal, AbortSignal.timeout(PATIENCE_MS)]);
   try {
-    return (await listProviders(context.relays(), { signal })).filter(({ isOnline }) => isOnline);
+    return (await listProviders(relaysOf(context), { signal })).filter(({ isOnline }) => isOnline);
   } catch {
     context.signal.throwIfAborted();
     return undefined;
@@ -196,8 +206,8 @@ export async function costLine(context: Context, pkg: Package): Promise<string |
       return problem && `too few providers would take it as a job: ${problem}`;
     }
     const ceiling = roundPrice(spare);
-    // By default, 5 % of the ceiling go to whoever settles, and a spare that only waits gets 5 % of its price.
-    const sum = prices.reduce((all, price) => all + price, ceiling / 20n + (all.length > SEATS ? spare / 20n : 0n));
+    const standby = all.length > SEATS ? (spare * BigInt(DEFAULT_STANDBY_BPS)) / 10_000n : 0n;
+    const sum = prices.reduce((all, price) => all + price, defaultCarrierFee(ceiling) + standby);
     const option = optionFor(token)({ figure: "priceCeiling", to: ceiling });
     return `a job with ${SEATS} providers would cost about ${token.format(sum)}. Ask for it with ${option}`;
   } catch {

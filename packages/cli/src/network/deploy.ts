@@ -8,6 +8,7 @@ import { given } from "../given.ts";
 import { ask } from "../guided.ts";
 import { confirm, requireYes } from "../job/panel.ts";
 import { keyFile, keyNames } from "../key-files.ts";
+import { relaysOf } from "../relay-client.ts";
 import { shellWord } from "../shell-word.ts";
 import { roundUp } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
@@ -166,7 +167,7 @@ async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Cere
 /** Whether each relay of the file serves the market, and what is left to do. */
 async function aboutRelays(context: Context, ownPort: string | undefined): Promise<readonly string[]> {
   const { network } = context.network();
-  const states = await context.relays().status({ signal: context.signal });
+  const states = await relaysOf(context).status({ signal: context.signal });
   const lines = states.map(({ url, info }) => {
     const isServed = info?.markets.some(
       ({ chainId, market }) => chainId === network.chainId && isAddressEqual(market, network.market),

@@ -3,7 +3,8 @@ import { type Address, FatalError, type Hex, isQuorateError, pause } from "@quor
 import { endpointName } from "@quorate/service";
 import { BaseError, encodeDeployData, isAddressEqual, keccak256, type PublicClient } from "viem";
 import type { Network } from "../config.ts";
-import { type Context, connect } from "../context.ts";
+import type { Context } from "../context.ts";
+import { connect } from "../node-clients.ts";
 
 /** Shortest and longest window of a market, seconds: all that the contracts allow on a real chain. */
 const WINDOWS = [300, 604_800] as const;

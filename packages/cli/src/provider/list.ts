@@ -1,6 +1,7 @@
 import type { Address, ProviderTerms } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
 import type { Context } from "../context.ts";
+import { relaysOf } from "../relay-client.ts";
 import { chooseToken } from "../token.ts";
 import { formatDuration, typedSize } from "../units.ts";
 
@@ -8,7 +9,7 @@ import { formatDuration, typedSize } from "../units.ts";
 export async function list(context: Context, options: { readonly token?: string }): Promise<void> {
   const { output, signal } = context;
   const token = await chooseToken(context, options.token);
-  const known = await listProviders(context.relays(), { signal });
+  const known = await listProviders(relaysOf(context), { signal });
   const providers = known
     .filter(({ isOnline }) => isOnline)
     .map(({ profile: { provider, body }, terms }) => {

@@ -8,6 +8,7 @@ import { ask, begin, type GuidedOptions } from "../guided.ts";
 import { keyAddress } from "../key-files.ts";
 import { parsePort } from "../ports.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
+import { relaysOf } from "../relay-client.ts";
 import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
 import { gasLevelOf, levelOf, supply } from "../supply.ts";
 import { chooseToken, makeToken, readToken, type Token, usualAmounts } from "../token.ts";
@@ -142,7 +143,7 @@ async function problemsOf(
   { panel, finality }: Policy,
   sandbox: Promise<void> | undefined,
 ): Promise<readonly string[]> {
-  const relays = context.relays();
+  const relays = relaysOf(context);
   const [nodes, clock, states, unusable] = await Promise.all([
     nodeProblems(context, finality.endpoints),
     clockProblems(context),

@@ -1,0 +1,97 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { FatalError, type Hex } from "@quorate/core";
+import { fileKeyStore, type JobSummary } from "@quorate/sdk/node";
+import { matchId } from "./ids.ts";
+
+/** What a state folder holds of jobs. */
+export type KeptJobs = {
+  /** Oldest first. */
+  readonly jobs: readonly JobSummary[];
+  /** Ids of jobs whose file cannot be read, with the reason. */
+  readonly damaged: readonly { readonly jobId: Hex; readonly reason: string }[];
+};
+
+/**
+ * The jobs of a state folder. One damaged file does not hide the others.
+ *
+ * @param home - State folder.
+ */
+export async function keptJobs(home: string): Promise<KeptJobs> {
+  const jobs: JobSummary[] = [];
+  const damaged: { jobId: Hex; reason: string }[] = [];
+  for (const jobId of jobIds(home)) {
+    try {
+      const job = await keptJob(home, jobId);
+      if (job !== undefined) jobs.push(job);
+    } catch (error) {
+      damaged.push({ jobId, reason: error instanceof Error ? error.message : String(error) });
+    }
+  }
+  return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), damaged };
+}
+
+/**
+ * What a state folder says of a job without its keys.
+ *
+ * @param home - State folder.
+ * @param jobId - A whole id.
+ */
+export function keptJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
+  return fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
+}
+
+function jobIds(home: string): Hex[] {
+  let names: string[];
+  try {
+    names = readdirSync(join(home, "jobs"));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+  return names.flatMap((name) => (/^0x[0-9a-f]{64}\.json$/.test(name) ? [name.slice(0, 66) as Hex] : []));
+}
+
+/**
+ * The job that a person means: a whole id, or the beginning of one.
+ *
+ * @param known - Ids to choose from; a whole id need not be among them.
+ * @param text - `0x` and hex digits.
+ * @param where - Whose jobs these are, for the error.
+ * @throws FatalError `USAGE_JOB` when it is no id, `JOB_UNKNOWN` when nothing begins like that, `JOB_AMBIGUOUS` when more than one does.
+ */
+export function chooseJobId(known: readonly Hex[], text: string, where: string): Hex {
+  const match = matchId(known, text);
+  switch (match.kind) {
+    case "found":
+      return match.id;
+    case "malformed":
+      throw new FatalError(
+        "USAGE_JOB",
+        `"${text}" isn't a job ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
+      );
+    case "unknown":
+      throw new FatalError(
+        "JOB_UNKNOWN",
+        `No job of ${where} begins with ${match.prefix}. See your jobs with quorate job list.`,
+      );
+    case "ambiguous":
+      throw new FatalError(
+        "JOB_AMBIGUOUS",
+        `${match.ids.length} jobs of ${where} begin with ${match.prefix}: ${match.ids.join(", ")}. Type more digits.`,
+      );
+    default:
+      return match satisfies never;
+  }
+}
+
+/**
+ * The job of a state folder that a person means.
+ *
+ * @param home - State folder.
+ * @param text - A whole id or the beginning of one.
+ * @throws What {@link chooseJobId} throws.
+ */
+export function findJobId(home: string, text: string): Hex {
+  return chooseJobId(jobIds(home), text, "this state folder");
+}

@@ -1,0 +1,83 @@
+import { chainOf as profileOf } from "@quorate/chain";
+import { FatalError, RetryableError } from "@quorate/core";
+import { endpointName } from "@quorate/service";
+import type { LocalAccount, WalletClient } from "viem";
+import { type Chain, createPublicClient, createWalletClient, defineChain, fallback, type PublicClient } from "viem";
+import type { Network } from "./config.ts";
+import { type Caller, NodeResting, patientTransport } from "./patient-transport.ts";
+
+function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
+  const { coin = "ETH" } = profileOf(network.chainId) ?? {};
+  return defineChain({
+    id: network.chainId,
+    name: `chain ${network.chainId}`,
+    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
+    rpcUrls: { default: { http: network.rpc } },
+  });
+}
+
+/** What a client of the chain is made from. */
+type Nodes = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
+
+function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnType<typeof fallback> {
+  return fallback(
+    rpc.map((url, index) => patientTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 })),
+  );
+}
+
+/**
+ * A client that sends an account's transactions.
+ *
+ * @param account - Signs them.
+ * @param network - Endpoints and chain id.
+ * @param caller - Told when a node takes long, and can stop the wait.
+ */
+export function walletOf(account: LocalAccount, network: Nodes, caller: Caller): WalletClient {
+  return createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, caller) });
+}
+
+/**
+ * A node client whose chain is the one that was configured.
+ *
+ * @param network - Endpoints and chain id.
+ * @param caller - Told when a node takes long, and can stop the wait.
+ * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
+ */
+export async function connect(network: Nodes, caller: Caller): Promise<PublicClient> {
+  const client = createPublicClient({
+    chain: chainOf(network),
+    transport: transportOf(network, caller),
+    pollingInterval: 1_000,
+  }) as PublicClient;
+  let chainId: number;
+  try {
+    chainId = await client.getChainId();
+  } catch (error) {
+    throw new RetryableError(
+      "NODE_UNREACHABLE",
+      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
+      { cause: error },
+    );
+  }
+  if (chainId !== network.chainId) {
+    throw new FatalError(
+      "CONFIG_WRONG_CHAIN",
+      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
+    );
+  }
+  return client;
+}
+
+/**
+ * What to do about a node that refuses to serve somebody; undefined after any other failure.
+ *
+ * @param error - What asking it threw.
+ */
+export function keyProblem(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (error instanceof NodeResting) return "The node says it gets too many calls. Try again later, or use another one.";
+  const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
+  const isRefused =
+    status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
+  return isRefused ? "The node refused your API key. Copy its URL again." : keyProblem(error.cause);
+}
