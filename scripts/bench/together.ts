@@ -2,6 +2,7 @@
 import { measureTogether } from "../../packages/devnet/src/testing/together.ts";
 import { readOptions } from "../lib/check.ts";
 
-const { json } = readOptions("usage: npm run bench -- together [--json]", { json: { type: "boolean" } });
-const together = await measureTogether();
+const usage = "usage: npm run bench -- together [--block <milliseconds between blocks>] [--json]";
+const { json, block } = readOptions(usage, { json: { type: "boolean" }, block: { type: "string", default: "1000" } });
+const together = await measureTogether(Number(block));
 console.log(json ? JSON.stringify({ together }) : together);

@@ -28,9 +28,9 @@ import type { RequesterConfig } from "./requester-events.ts";
 /** What takes the place of parts of a local market, for fault injection. */
 export type MarketRig = {
   /** Module that serves the chain; arguments and first line as those of `chain-process`. */
-  readonly chain: string;
+  readonly chain?: string;
   /** Module that is loaded into each agent's process before the agent. */
-  readonly agentPreload: string;
+  readonly agentPreload?: string;
   /** Changes the settings of an organization's agent before it starts. */
   settingsOf(slug: string, settings: LocalAgentConfig): Promise<LocalAgentConfig>;
 };

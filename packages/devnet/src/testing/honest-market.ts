@@ -21,15 +21,22 @@ export type HonestMarket = {
  * Starts the market, and ends it afterwards.
  *
  * @param use - What is done on it.
+ * @param changes - What differs from the policy of the local market's agents, and the milliseconds between blocks.
  */
-export async function withHonestMarket<T>(use: (site: HonestMarket) => Promise<T>): Promise<T> {
+export async function withHonestMarket<T>(
+  use: (site: HonestMarket) => Promise<T>,
+  { policy = {}, blockTimeMs = 1_000 }: { readonly policy?: object; readonly blockTimeMs?: number } = {},
+): Promise<T> {
   const { startLocalMarket, createFaucet, connectRequester } = await bundledDevnet();
   const above = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const folder = join(above, "market");
   // Beside the ports that systems give out by themselves.
   const port = 20_000 + (process.pid % 4_000) * 3;
   const market = await startLocalMarket({
-    ...{ folder, port, blockTimeMs: 1_000, isEverybodyHonest: true },
+    ...{ folder, port, blockTimeMs, isEverybodyHonest: true },
+    rig: {
+      settingsOf: async (_, settings) => ({ ...settings, policy: { ...(settings.policy as object), ...policy } }),
+    },
     onStep: (step) => console.error(step),
   });
   try {

@@ -1,7 +1,7 @@
 // One program over a thousand tasks, spread over the five organizations of a local market.
 import type { Hex } from "@quorate/core";
 import { isOver } from "@quorate/sdk/tasks";
-import { observeJobs, summarizeJob } from "../observer.ts";
+import { observeJobs } from "../observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
 
@@ -63,14 +63,12 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     }
     const seconds = Math.round((performance.now() - began) / 1_000);
     const { client, deployment } = market;
-    const seen = (await observeJobs(client, deployment.market, deployment.fromBlock)).map((job) =>
-      summarizeJob("", job),
-    );
-    const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+    const seen = await observeJobs(client, deployment.market, deployment.fromBlock);
+    // One transaction may open several jobs.
+    const gas = new Map(seen.flatMap((job) => job.transactions.map(({ hash, gasUsed }) => [hash, Number(gasUsed)])));
     return {
-      ...{ tasks: TASKS, done: right, jobs: seen.length },
-      transactions: sum(seen.map(({ transactions }) => transactions)),
-      gasPerTask: Math.round(sum(seen.map(({ gas }) => gas)) / TASKS),
+      ...{ tasks: TASKS, done: right, jobs: seen.length, transactions: gas.size },
+      gasPerTask: Math.round([...gas.values()].reduce((sum, used) => sum + used, 0) / TASKS),
       seconds,
     };
   });

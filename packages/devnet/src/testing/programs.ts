@@ -42,8 +42,10 @@ export type ProgramsFigures = {
   readonly meteringRatio: { readonly median: number; readonly max: number };
   /** From the package to the result of a script that does nothing, once the interpreter is kept and a process waits. */
   readonly pythonStartMs: number;
-  /** The same for a small compiled program, after a first run. */
+  /** From the package of a small compiled program until the process says that it has reached its first instruction. */
   readonly wasiWarmStartMs: number;
+  /** From that package to the program's result, with the end of the process. */
+  readonly wasiWarmRunMs: number;
 };
 
 const EXAMPLES = fileURLToPath(new URL("../../../cli/examples/", import.meta.url));
@@ -73,6 +75,14 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
     writeFileSync(join(folder, "start.py"), "");
     return { trials, agreed, script: await parts.packageOf(join(folder, "start.py"), {}, folder) };
   });
+  const small = trials.find(({ name }) => name === "countries")?.pkg as Package;
+  // Without fuel it ends at its first instruction.
+  const stopped = { ...small, manifest: { ...small.manifest, limits: { ...small.manifest.limits, fuel: 1 } } };
+  const starts = {
+    pythonStartMs: (await startOf(parts, script)).endedMs,
+    wasiWarmStartMs: (await startOf(parts, stopped)).answeredMs,
+    wasiWarmRunMs: (await startOf(parts, small)).endedMs,
+  };
   const ratios: number[] = [];
   for (const { name, pkg } of trials) {
     const ratio = await parts.meteringRatio(pkg);
@@ -84,8 +94,7 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
     count: trials.length,
     agreed,
     meteringRatio: { median: rounded(median(ratios)), max: rounded(Math.max(...ratios)) },
-    pythonStartMs: await startOf(parts, script),
-    wasiWarmStartMs: await startOf(parts, trials.find(({ name }) => name === "countries")?.pkg as Package),
+    ...starts,
   };
 }
 
@@ -142,20 +151,26 @@ async function settle(
  * Milliseconds from the order to the result, in a process of its own that was started while the package was on its way, as providers
  * have it. The first run makes the program ready.
  */
-async function startOf({ sandbox }: ProgramsParts, pkg: Package): Promise<number> {
+async function startOf(
+  { sandbox }: ProgramsParts,
+  pkg: Package,
+): Promise<{ readonly answeredMs: number; readonly endedMs: number }> {
   const [isolation = "process"] = await sandbox.availableIsolations();
   const keep = mkdtempSync(join(tmpdir(), "quorate-start-"));
   const ahead = new sandbox.ProcessesAhead({ isolation, keep });
-  const times: number[] = [];
+  const [answered, ended]: [number[], number[]] = [[], []];
   for (let run = 0; run <= STARTS; run += 1) {
     const expected = ahead.expect(pkg.manifest);
     await expected.ready;
     const started = await expected.take(pkg.manifest);
-    times.push((await sandbox.runIsolated(pkg, { isolation, keep, started })).usage.elapsedMs);
+    const began = performance.now();
+    const onStart = (): void => void started?.child.stdout.once("data", () => answered.push(performance.now() - began));
+    ended.push((await sandbox.runIsolated(pkg, { isolation, keep, started, onStart })).usage.elapsedMs);
   }
   rmSync(keep, { recursive: true, force: true });
   // Whatever else the machine does makes a start longer, never shorter.
-  return Math.round(Math.min(...times.slice(1)));
+  const best = (times: readonly number[]): number => Math.round(Math.min(...times.slice(1)));
+  return { answeredMs: best(answered), endedMs: best(ended) };
 }
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;

@@ -5,8 +5,9 @@ import { fileURLToPath } from "node:url";
 import type { Requester } from "@quorate/sdk";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { type FaultProxy, startFaultProxy } from "@quorate/testkit";
+import { bundledDevnet } from "../../../../scripts/lib/programs.ts";
 import { createFaucet } from "../faucet.ts";
-import { type LocalAgentConfig, type LocalMarket, type Provider, startLocalMarket } from "../market.ts";
+import type { LocalAgentConfig, LocalMarket, Provider } from "../market.ts";
 import { connectRequester } from "../requester-client.ts";
 import type { RequesterConfig } from "../requester-events.ts";
 import type { MachineOrder } from "./machine.ts";
@@ -68,6 +69,7 @@ export async function startSite(options: {
   });
   const parties = new Map<string, { readonly links: Links; readonly settings: LocalAgentConfig }>();
   const module = (name: string): string => fileURLToPath(new URL(`${name}.ts`, import.meta.url));
+  const { startLocalMarket } = await bundledDevnet();
   const market = await startLocalMarket({
     folder,
     port,

@@ -6,35 +6,46 @@ import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
 
-/** Seconds from when the requester begins to open the first job until it has the last settled result. */
+/** Seconds from when the requester begins to open the first job until it has the last settled result. All offers are there before. */
 export type TogetherFigures = {
   readonly jobs: readonly number[];
   readonly seconds: readonly number[];
   readonly ratio: number;
+  /** Seconds before that, from the first request to the last offer. */
+  readonly offerSeconds: readonly number[];
   /** Processor time of one of the many, from its request on. All parties share this machine, which they wouldn't in a real market. */
   readonly cpuMsPerJob: Readonly<Record<string, number>>;
 };
 
 const MANY = 15;
 
-/** Has one job computed to warm everything up, then one, then fifteen. */
-export function measureTogether(): Promise<TogetherFigures> {
-  return withHonestMarket(async (site) => {
-    await timeOf(site, 1);
-    const one = await timeOf(site, 1);
-    const before = processorMs(site);
-    const many = await timeOf(site, MANY);
-    const spent = Object.entries(processorMs(site)).map(([who, ms]) => [
-      who,
-      Math.round((ms - (before[who] ?? 0)) / MANY),
-    ]);
-    return {
-      jobs: [1, MANY],
-      seconds: [one, many],
-      ratio: Number((many / one).toFixed(2)),
-      cpuMsPerJob: Object.fromEntries(spent),
-    };
-  });
+/**
+ * Has one job computed to warm everything up, then one, then fifteen.
+ *
+ * @param blockTimeMs - Between blocks.
+ */
+export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
+  return withHonestMarket(
+    async (site) => {
+      await timeOf(site, 1);
+      const one = await timeOf(site, 1);
+      const before = processorMs(site);
+      const many = await timeOf(site, MANY);
+      const spent = Object.entries(processorMs(site)).map(([who, ms]) => [
+        who,
+        Math.round((ms - (before[who] ?? 0)) / MANY),
+      ]);
+      return {
+        jobs: [1, MANY],
+        seconds: [one.settled, many.settled],
+        ratio: Number((many.settled / one.settled).toFixed(2)),
+        offerSeconds: [one.offered, many.offered],
+        cpuMsPerJob: Object.fromEntries(spent),
+      };
+    },
+    // A stranger gets half of them.
+    { policy: { maxLiveOffers: 2 * MANY }, blockTimeMs },
+  );
 }
 
 /** What each kind of party has computed so far, without the processes that it started. */
@@ -56,21 +67,24 @@ function processorMs({ market }: HonestMarket): Readonly<Record<string, number>>
   };
 }
 
-async function timeOf(site: HonestMarket, count: number): Promise<number> {
+async function timeOf(
+  site: HonestMarket,
+  count: number,
+): Promise<{ readonly offered: number; readonly settled: number }> {
   const { requester } = site;
-  let began = Number.POSITIVE_INFINITY;
+  const requestedAt = performance.now();
+  const jobs = await Promise.all(Array.from({ length: count }, (_, n) => offered(site, n)));
+  const offeredAt = performance.now();
   await Promise.all(
-    Array.from({ length: count }, async (_, n) => {
-      // Each is opened at once: a stranger gets no further offers while eight lie unopened.
-      const { jobId, offers } = await offered(site, n);
-      began = Math.min(began, performance.now());
+    jobs.map(async ({ jobId, offers }, n) => {
       await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
       for await (const _ of requester.watchJob(jobId));
       const { bytes } = await requester.fetchResult(jobId);
       assert.equal(new TextDecoder().decode(bytes).trim(), expectedOf(n));
     }),
   );
-  return Math.round((performance.now() - began) / 100) / 10;
+  const seconds = (ms: number): number => Math.round(ms / 100) / 10;
+  return { offered: seconds(offeredAt - requestedAt), settled: seconds(performance.now() - offeredAt) };
 }
 
 /** Requests a job, and waits until every organization has offered. */
