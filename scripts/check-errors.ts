@@ -109,7 +109,7 @@ Every error of the packages is a \`QuorateError\` of \`@quorate/core\` with a st
 same call may succeed later for a \`RetryableError\` (column *again*), never for a \`FatalError\`. The message says what happened, why, and what
 to do; \`…\` stands for what is filled in. \`cause\` holds what was thrown below, \`details\` plain values, and neither ever holds a secret.
 
-Reverts of the contracts are described in [\`IJobMarket.sol\`](../../contracts/interfaces/IJobMarket.sol).
+Reverts of the contracts are described in the repository's [\`IJobMarket.sol\`](../../contracts/interfaces/IJobMarket.sol).
 
 | code | package | again | message |
 |---|---|---|---|

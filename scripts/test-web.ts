@@ -18,7 +18,7 @@ const { full, screenshots, only } = readOptions(USAGE, {
   screenshots: { type: "string" },
   only: { type: "string" },
 });
-const chromium = debianPackages.filter(({ name }) => name === "chromium");
+const chromium = debianPackages.filter(({ name }) => name.startsWith("chromium"));
 const line = ensureDebianPackages(thisMachine, console.error, chromium);
 if (line !== undefined) {
   console.error(

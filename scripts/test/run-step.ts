@@ -42,8 +42,8 @@ function killGroup(group: number): void {
   }
 }
 
-/** For steps that compute beside those that wait for blocks: a quarter of a core that both want. */
-const NICE = 5;
+/** For steps that compute beside those that wait for blocks: a tenth of a core that both want. */
+const NICE = 10;
 
 /** Lets a process group take what others leave of the processor. */
 function giveWay(group: number): void {

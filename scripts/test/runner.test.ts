@@ -169,10 +169,10 @@ describe("scheduling", () => {
     failures: [],
   });
 
-  it("lets steps wait together while their loads fit the cores, and those that compute beside them on what is left", async () => {
+  it("lets steps wait together while their loads fit their share, none before an earlier one, and one that computes for each core", async () => {
     const running = new Set<string>();
     const together: string[] = [];
-    const steps = [step("a", 0.5), step("b", 0.5), step("c", 1), step("d", 0.5), step("e", 1), step("f", 1)];
+    const steps = [step("a", 0.3), step("b", 0.4), step("c", 1), step("d", 0.7), step("e", 0.1), step("f", 1)];
     const results = await schedule(steps, 1, async ({ name }) => {
       running.add(name);
       await new Promise((resolve) => setImmediate(resolve));
@@ -180,7 +180,7 @@ describe("scheduling", () => {
       running.delete(name);
       return passed(name);
     });
-    assert.deepEqual(together, ["abc", "bcd", "cd", "de", "ef", "f"]);
+    assert.deepEqual(together, ["abc", "bc", "cd", "df", "fe", "e"]);
     assert.deepEqual(
       results.map((result) => result.step),
       ["a", "b", "c", "d", "e", "f"],

@@ -19,9 +19,13 @@ export function selectSteps(
   return all.filter((step) => chosen.has(step));
 }
 
+/** Share of the cores for steps that wait. With more, each is slowed down, and its idle market takes processor time for longer. */
+const WAITING_SHARE = 0.7;
+
 /**
- * Runs steps side by side, in their order: those that wait while their loads fit the cores, and beside them those that compute on what is
- * left, and one more, since they give way and wait at times too. One that throws, or whose predecessor failed, counts as one failed test.
+ * Runs steps side by side, in their order: those that wait while their loads fit their share of the cores, and beside them one that
+ * computes for each core, which gives way. When only those are left, one more runs, since they wait at times too.
+ * One that throws, or whose predecessor failed, counts as one failed test.
  */
 export async function schedule(
   steps: readonly Step[],
@@ -45,14 +49,17 @@ export async function schedule(
     running.delete(step);
   };
   while (waiting.size + running.size > 0) {
+    let isFull = false;
     for (const step of waiting) {
       const before = (step.after ?? []).map((name) => done.get(name));
       const broken = before.find((result) => (result?.failures.length ?? 0) > 0);
       const loads = [...running.keys()].map(({ load }) => load);
       const busy = loads.filter((load) => load < 1).reduce((sum, load) => sum + load, 0);
       const computing = loads.filter((load) => load >= 1).length;
-      const fits = step.load < 1 ? busy + step.load <= cores : computing <= Math.max(0, cores - busy);
-      if (broken === undefined && (before.includes(undefined) || !fits)) continue;
+      if (broken === undefined && before.includes(undefined)) continue;
+      // A heavy step would never get its turn if light ones could pass it.
+      isFull ||= step.load < 1 && busy > 0 && busy + step.load > cores * WAITING_SHARE + 1e-9;
+      if (broken === undefined && (step.load < 1 ? isFull : computing >= cores + (busy > 0 ? 0 : 1))) continue;
       waiting.delete(step);
       running.set(
         step,

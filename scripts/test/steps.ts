@@ -45,7 +45,7 @@ const LONG_MS = 45 * 60_000;
 
 /** Folders of tests that aren't like the others, the longest first. */
 const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "none" }>> = {
-  "e2e web": { load: 0.8, after: ["compile", "sizes"] },
+  "e2e web": { load: 0.9, after: ["compile", "sizes"] },
   "e2e start": { load: 0.5, after: ["packed"] },
   "e2e cli": { load: 0.5 },
   "integration agent": { load: 0.4 },
@@ -80,6 +80,10 @@ function folders(): readonly Step[] {
   });
 }
 
+/** Its cache takes a file with warnings for a good one, so it doesn't outlive a failure. */
+const SOLHINT =
+  "node_modules/.bin/solhint --disc --cache --max-warnings 0 '{contracts,test/contracts}/**/*.sol' || { rm -rf node_modules/.cache/solhint; exit 1; }";
+
 /** A command of an installed tool; steps run in the root. */
 const tool = (command: string): readonly string[] => `node_modules/.bin/${command}`.split(" ");
 const tests = (pattern: string, isolation: "process" | "none" = "process"): Work => ({
@@ -111,14 +115,14 @@ export function listSteps(): readonly Step[] {
     step(
       "compile",
       { "the contracts compile": tool("hardhat build --quiet") },
-      { fast: true, load: 0.9, timeoutMs: LONG_MS },
+      { fast: true, load: 0.5, timeoutMs: LONG_MS },
     ),
     // Builds the web app, which others look at: two builds at a time would write over each other.
     step("sizes", { "no page of the web app is above its limit": "scripts/web.ts --sizes" }, { fast: true, load: 0.9 }),
     step(
       "packed",
       { "every package is packed": "test/integration/pack/packed.ts" },
-      { load: 0.9, after: ["sizes"], timeoutMs: LONG_MS },
+      { after: ["sizes"], timeoutMs: LONG_MS },
     ),
     // What waits comes early, and the rest runs beside it.
     ...all.filter(({ name }) => name in FOLDERS),
@@ -138,7 +142,7 @@ export function listSteps(): readonly Step[] {
       "lint",
       {
         "Biome finds nothing": tool("biome ci --diagnostic-level=info --colors=off --max-diagnostics=100 ."),
-        "solhint finds nothing": tool("solhint --disc --max-warnings 0 {contracts,test/contracts}/**/*.sol"),
+        "solhint finds nothing": ["sh", "-c", SOLHINT],
         "Solidity is formatted": tool(
           "prettier --check --cache --cache-strategy=content --log-level=warn {contracts,test}/**/*.sol",
         ),

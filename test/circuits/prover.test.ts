@@ -219,8 +219,8 @@ describe("an external prover", () => {
     });
     await assertCode(hanging.prove("sealed-answer", inputs), "PROVER_TIMEOUT");
     await hanging.close();
-    const left = execFileSync("ps", ["-eo", "args="], { encoding: "utf8" });
-    assert.equal(left.includes("hanging.cjs"), false);
+    // A process that was killed still needs the processor to end.
+    await until(() => !execFileSync("ps", ["-eo", "args="], { encoding: "utf8" }).includes("hanging.cjs"));
     assert.deepEqual(
       readdirSync(tmpdir()).filter((name) => name === `quorate-prove-${process.pid}`),
       [],
