@@ -75,3 +75,19 @@ test("nobody signs a set for a seat by the word of one node", async () => {
   // Two nodes that contradict each other decide nothing; the agent asks again later.
   await assert.rejects(take(stranger, readerOf([liar, honest[0] as string], 2)));
 });
+
+test("messages that come together ask for an authorization once, and a revocation is seen half a second later", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  let [calls, validUntil] = [0, 99];
+  const readContract = async (): Promise<readonly unknown[]> => {
+    calls += 1;
+    return [1n, 0, validUntil];
+  };
+  const reader = createChainReader([{ readContract, request: readContract } as never], testDomain);
+  const ask = async (block?: number): Promise<number> =>
+    (await reader.authorization(testAddress(1), agent.address, testAddress(2), block)).validUntil;
+  assert.deepEqual([await Promise.all([ask(), ask(), ask(16)]), calls], [[99, 99, 99], 2]);
+  validUntil = 0;
+  t.mock.timers.tick(500);
+  assert.equal(await ask(), 0);
+});

@@ -98,8 +98,9 @@ export function createChainReader(
       if (known !== undefined) return known;
       const answer = readAuthorization(...asked);
       recent.set(key, answer);
-      const forget = (): boolean => recent.delete(key);
-      answer.then(() => setTimeout(forget, RECENT_MS).unref(), forget);
+      // Counted from the question, so that a lost answer holds up nobody who asks later.
+      setTimeout(() => recent.delete(key), RECENT_MS).unref();
+      answer.catch(() => recent.delete(key));
       return answer;
     },
     wasOpened: async (jobId) => {

@@ -12,6 +12,7 @@ import { Gathering } from "./gathering.ts";
 import type { MakePackageParameters, PreparedPackage } from "./makePackage.ts";
 import { type OpenedJob, openSelectedJob } from "./openSelectedJob.ts";
 import { openTogether, type SelectedJob } from "./openTogether.ts";
+import { MAX_LABEL } from "./record.ts";
 import { requestJob } from "./requestJob.ts";
 import { resumeJob } from "./resumeJob.ts";
 import { selectPanel } from "./selectPanel.ts";
@@ -81,9 +82,6 @@ type Options = MapOptions & { readonly secret?: Uint8Array | undefined };
 
 const LEFT_OUT: TaskResult = { kind: "failed", cause: "Trap", exitCode: 0 };
 
-/** As the key store takes it. */
-const MAX_LABEL = 200;
-
 /** Offers that come together with the one that fills the panel, milliseconds. */
 const LINGER_MS = 2_000;
 /** How long jobs that have their offers wait for the next one, to be opened with it. Milliseconds. */
@@ -111,7 +109,7 @@ export async function* mapTasks(
   /** Jobs under way, by provider. */
   const busy = new Map<string, number>();
   const offered = new Gathering<OfferedJob>(
-    (group) => opening.run(() => openGroup(context, group, busy, options), signal),
+    (group) => opening.run(() => openGroup(context, group, options), signal),
     GATHER_MS,
   );
   const running = new Map<number, Promise<MappedJob>>();
@@ -155,9 +153,8 @@ type Place = {
 /** A job that has its offers. */
 type OfferedJob = {
   readonly jobId: Hex;
-  readonly received: readonly ReceivedOffer[];
-  /** Gets the panel. Its providers count as busy from then on. */
-  readonly onSelected: (selection: Selection) => void;
+  /** Selects its panel, whose providers count as busy from then on. Further calls give the same. */
+  readonly select: () => Promise<Selection>;
 };
 
 async function runJob(
@@ -199,7 +196,7 @@ async function ensureOpen(
   context: RequesterContext,
   parameters: MapParameters,
   options: Options,
-  { number, jobId: earlier, asking, offered, opening }: Place,
+  { number, jobId: earlier, asking, offered, opening, busy }: Place,
   taken: string[],
 ): Promise<Hex> {
   const { signal, sending = (send) => send() } = options;
@@ -219,18 +216,28 @@ async function ensureOpen(
     if (opened !== undefined) return tell(opened);
   }
   let requested = leftS >= LEAST_LEFT_S ? record?.jobId : undefined;
-  let panel: Selection | undefined;
-  const onSelected = (selection: Selection): void => {
-    panel = selection;
-    taken.push(...selection.chosen.map(({ offer }) => offer.provider));
+  const take = (selection: Selection): Selection => {
+    for (const { offer } of selection.chosen) {
+      taken.push(offer.provider);
+      busy.set(offer.provider, (busy.get(offer.provider) ?? 0) + 1);
+    }
+    return selection;
   };
   const ask = async (): Promise<OfferedJob> => {
     requested ??= await requestNext(context, parameters, options, number);
-    return { jobId: requested, received: await offersFor(context, requested, options), onSelected };
+    const jobId = requested;
+    const received = await offersFor(context, jobId, options);
+    let panel: Promise<Selection> | undefined;
+    const select = (): Promise<Selection> => {
+      panel ??= selectIdle(context, jobId, received, busy).then(take);
+      return panel;
+    };
+    return { jobId, select };
   };
   for (let attempt = 1; ; attempt += 1) {
-    const { jobId } = await offered.add(() => asking.run(ask, signal));
-    const opened = await (attempt < MOST_PANELS ? open(jobId, panel).catch(unlessRefused) : open(jobId, panel));
+    const { jobId, select } = await offered.add(() => asking.run(ask, signal));
+    const trying = open(jobId, await select());
+    const opened = await (attempt < MOST_PANELS ? trying.catch(unlessRefused) : trying);
     if (opened !== undefined) return tell(opened);
   }
 }
@@ -249,15 +256,13 @@ function unlessRefused(error: unknown): undefined {
 async function openGroup(
   context: RequesterContext,
   group: readonly OfferedJob[],
-  busy: Map<string, number>,
   { signal, sending = (send) => send() }: Options,
 ): Promise<void> {
   const selected: SelectedJob[] = [];
-  for (const { jobId, received, onSelected } of group) {
-    const selection = await selectIdle(context, jobId, received, busy);
-    for (const { offer } of selection.chosen) busy.set(offer.provider, (busy.get(offer.provider) ?? 0) + 1);
-    onSelected(selection);
-    selected.push({ jobId, selection });
+  for (const { jobId, select } of group) {
+    // A job hears of its own failure when it asks for its panel. The others go on.
+    const selection = await select().catch(() => undefined);
+    if (selection !== undefined) selected.push({ jobId, selection });
   }
   if (selected.length > 1) await sending(() => openTogether(context, selected, signal));
 }

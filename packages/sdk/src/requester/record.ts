@@ -12,6 +12,9 @@ import * as z from "zod";
 import type { AskedBatch, SentTransaction as JournaledTransaction } from "../internal/sendJournal.ts";
 import { hexSchema as hex } from "../queries/schemas.ts";
 
+/** Characters of a job's label. */
+export const MAX_LABEL = 200;
+
 /** Something the requester sent for a job, stored before it was broadcast. */
 export type SentTransaction = JournaledTransaction<"approve" | "deposit" | "open">;
 
@@ -82,7 +85,7 @@ const recordSchema = z.strictObject({
   packageCid: z.string().min(1).max(128),
   packageKey: hex(32),
   encryptionPrivateKey: hex(32),
-  label: z.string().max(200).optional(),
+  label: z.string().max(MAX_LABEL).optional(),
   createdAt: count,
   createdAtBlock: count,
   publishedAt: count.optional(),
