@@ -12,7 +12,7 @@ import { prepareOpening, senderOf } from "./openSelectedJob.ts";
 export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };
 
 /**
- * Tries to open jobs in one transaction, which takes about a third less gas for each further one. It's noted in the record of each before
+ * Tries to open jobs in one transaction, which saves about 60,000 gas for each further one. It's noted in the record of each before
  * the broadcast. Call `openSelectedJob` for each afterwards: that finds the job open, opens it alone, or says why it can't.
  *
  * @param context The requester's context.
