@@ -47,11 +47,11 @@ const textOf = (source: Sources[string][1], outside: Outside): string =>
 /** How a program may end that is hard to compile. */
 const HARD = "ok ProgramInvalid WallTime HostFailure";
 
-const javascript = (sources: Sources): readonly HostileProgram[] =>
+const javascript = (sources: Sources, memoryBytes = limits.memoryBytes): readonly HostileProgram[] =>
   Object.entries(sources).map(([name, [ends, source]]) => ({
     name: `JavaScript: ${name}`,
     ends: ends.split(" "),
-    make: (outside) => quickjsPackage(textOf(source, outside), { limits: limitsOf(ends) }),
+    make: (outside) => quickjsPackage(textOf(source, outside), { limits: { ...limitsOf(ends), memoryBytes } }),
   }));
 
 const python = (sources: Sources): readonly HostileProgram[] =>
@@ -138,6 +138,15 @@ const growth = javascript({
   "source nested a million times": ["ok NonZeroExit", "try { (0, eval)('('.repeat(1e6)) } catch (e) { print(e.name) }"],
   "recursion without end": ["NonZeroExit", "const f = () => f() + 1; f()"],
 });
+
+const FULL_AND_NESTED = `const source = "(".repeat(1e6), kept = [];
+  try { for (;;) kept.push(new Uint8Array(2 ** 20).fill(1)) } catch { kept.length -= 4 }
+  try { (0, eval)(source) } catch (e) { print(e.message) }
+  for (let i = 0; i < 1e6; i += 1);`;
+/** With the least stack, and with the most. */
+const deepest = [16, 256].flatMap((size) =>
+  javascript({ [`${size} MiB filled, then nested source`]: ["ok", FULL_AND_NESTED] }, size * MEBIBYTE),
+);
 
 const searches = javascript({
   "a search for clocks": [
@@ -393,7 +402,7 @@ const packages: readonly HostileProgram[] = [
 
 /** Every program that the sandbox is held against. */
 export const hostilePrograms: readonly HostileProgram[] = [
-  ...[...loops, ...growth, ...searches],
+  ...[...loops, ...growth, ...deepest, ...searches],
   ...[...instructions, ...nested, ...malformed],
   ...[...scripts, ...packages],
 ];

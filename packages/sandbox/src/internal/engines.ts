@@ -9,6 +9,7 @@ import type { Engine } from "@quorate/core";
  */
 export const engines: readonly Engine[] = Object.freeze([
   Object.freeze({ name: "wasi-p1", version: "1.2.0" }),
+  Object.freeze({ name: "quickjs", version: "0.32.0+6" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+5" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+4" }),
   Object.freeze({ name: "wasi-p1", version: "1.1.0" }),
@@ -56,4 +57,9 @@ export function isBare({ version }: Engine): boolean {
 /** Tells whether an engine's JavaScript sorts texts as a dictionary does, and has more of `Intl` than numbers and dates. */
 export function hasLanguages(engine: Engine): boolean {
   return !isBare(engine) && engine.version !== "0.32.0+4";
+}
+
+/** Tells whether an engine's JavaScript goes as deep as Node's, and has the interpreter's own `Math.random`, which is as fast as other calls. */
+export function isLikeNode(engine: Engine): boolean {
+  return hasLanguages(engine) && engine.version !== "0.32.0+5";
 }

@@ -6,7 +6,7 @@ import { type HostLimits, runIsolated } from "./run-isolated.ts";
 /** Stores the square roots of a vector: needs the instructions that old processors lack. */
 const VECTORS =
   "AGFzbQEAAAABBAFgAAADAgEABQMBAAEHEwIGbWVtb3J5AgAGX3N0YXJ0AAAKHwEdAEEA/QwAAAAAAAAAQAAAAAAAAAhA/e8B/QsEAAs=";
-/** Goes as deep as programs can, which needs all of the process's stack. */
+/** Goes as deep as programs can, which needs more stack than a process usually has. */
 const DEPTH =
   "let depth = 0; const f = () => { depth += 1; f(); }; try { f(); } catch {} export default [depth, Math.sin(1e10)];";
 
@@ -16,7 +16,12 @@ const probes = [
     program: Uint8Array.from(atob(VECTORS), (letter) => letter.charCodeAt(0)),
     output: "",
   },
-  { engine: newestEngine("quickjs"), program: new TextEncoder().encode(DEPTH), output: "[8376,-0.4875060250875107]\n" },
+  // In later versions the depth depends on the memory limit.
+  {
+    engine: { name: "quickjs", version: "0.32.0+5" } satisfies Engine,
+    program: new TextEncoder().encode(DEPTH),
+    output: "[8376,-0.4875060250875107]\n",
+  },
 ];
 
 /**

@@ -184,11 +184,14 @@ for (const isolation of isolations) {
       assertReport(result, ReportCode.HostFailure, /call stack/);
     });
 
-    it("JavaScript calls itself more than 8,000 deep", async () => {
-      const source =
-        "let depth = 0; const f = () => { depth += 1; f() }; try { f() } catch (e) { print(e.message, depth > 8000) }";
-      const result = await run(quickjsPackage(source));
-      assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "stack overflow true\n");
+    it("JavaScript calls itself as deep as in Node, and its parser still ends before the process's stack", async () => {
+      // Node 24 gets to 12,519.
+      const source = `let depth = 0; const f = () => { depth += 1; f() };
+        try { f() } catch (e) { print(e.message, depth > 12519) }
+        try { (0, eval)("(".repeat(1e6)) } catch (e) { print(e.message) }`;
+      const result = await run(quickjsPackage(source, { limits: { memoryBytes: 2 ** 28, fuel: 10 ** 11 } }));
+      assert.ok(result.kind === "ok", JSON.stringify(result));
+      assert.equal(new TextDecoder().decode(result.output), "stack overflow true\nstack overflow\n");
     });
 
     it("memory that grows in small steps costs no collection of garbage at each", async () => {

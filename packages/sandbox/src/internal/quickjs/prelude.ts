@@ -1,6 +1,6 @@
 import type { Engine } from "@quorate/core";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
-import { hasLanguages, isBare, isEarlier } from "../engines.ts";
+import { hasLanguages, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -13,7 +13,8 @@ import { Operation } from "./operations.ts";
  */
 export function preludeOf(engine: Engine): string {
   if (isBare(engine)) return isEarlier(engine) ? EARLIER_PRELUDE : BARE_PRELUDE;
-  return hasLanguages(engine) ? PRELUDE : PLATFORM_PRELUDE;
+  if (isLikeNode(engine)) return PRELUDE;
+  return hasLanguages(engine) ? LANGUAGES_PRELUDE : PLATFORM_PRELUDE;
 }
 
 /** Bytes of a view, whatever the program made of its properties. */
@@ -71,6 +72,21 @@ const ASKING = `
     },
   };`;
 
+/** Takes random numbers from the host, many at a time. */
+const RANDOM = `
+  let numbers = new Numbers(0);
+  let next = 0;
+  const { random } = {
+    random() {
+      if (next === numbers.length) {
+        numbers = new Numbers(host(${Operation.Random}));
+        next = 0;
+      }
+      return numbers[next++];
+    },
+  };
+  define(Math, "random", random);`;
+
 /** What a version of the prelude does in its own way. */
 type Version = {
   readonly definitions: string;
@@ -79,6 +95,7 @@ type Version = {
   readonly names: string;
   /** More of `quorate.files`. */
   readonly files: string;
+  readonly random: string;
   readonly more: string;
   /** What the program gives back by being a module. */
   readonly exported: string;
@@ -91,6 +108,7 @@ const BARE: Version = {
   known: KNOWN,
   names: "files.slice()",
   files: "",
+  random: RANDOM,
   more: "",
   exported: "namespace.default",
   result: "{ run, flush, describe }",
@@ -115,14 +133,16 @@ const WITH_PLATFORM: Version = {
   result: "{ run, flush, describe, tick: platform.tick }",
 };
 const PLATFORM_PRELUDE = textOf(WITH_PLATFORM);
-const PRELUDE = textOf({
+const WITH_LANGUAGES: Version = {
   ...WITH_PLATFORM,
   more: `${WITH_PLATFORM.more}
   const end = ${ADDITIONS}({ ask: asking.ask, quorate, bytesOf: (data) => (isView(data) ? bytesOf(data) : new Bytes(data)) });`,
   result: "{ run, flush: () => { flush(); end(); }, describe, tick: platform.tick }",
-});
+};
+const LANGUAGES_PRELUDE = textOf(WITH_LANGUAGES);
+const PRELUDE = textOf({ ...WITH_LANGUAGES, random: "" });
 
-function textOf({ definitions, bytesOfData, known, names, files, more, exported, result }: Version): string {
+function textOf({ definitions, bytesOfData, known, names, files, random, more, exported, result }: Version): string {
   return String.raw`(function (host, facts) {
   "use strict";
   const { stringify, parse } = JSON;
@@ -263,19 +283,7 @@ ${known}
     Object.defineProperty(target, name, { value, enumerable: false, writable: true, configurable: true });
   define(globalThis, "quorate", quorate);
   define(globalThis, "print", line(1, show));
-  define(globalThis, "console", console);
-  let numbers = new Numbers(0);
-  let next = 0;
-  const { random } = {
-    random() {
-      if (next === numbers.length) {
-        numbers = new Numbers(host(${Operation.Random}));
-        next = 0;
-      }
-      return numbers[next++];
-    },
-  };
-  define(Math, "random", random);${more}
+  define(globalThis, "console", console);${random}${more}
 
   async function run(namespace) {
     let result = ${exported};

@@ -366,6 +366,15 @@ describe("determinism", () => {
     assert.ok(Math.abs(average - 0.5) < 0.03, String(average));
   });
 
+  it("a random number costs no more than a call of a function that does nothing", async () => {
+    const fuelOf = async (call: string): Promise<number> => {
+      const result = await run(`const own = { nothing() {} }; for (let i = 0; i < 10000; i += 1) ${call}()`);
+      return result.kind === "ok" ? result.usage.fuel : assert.fail(JSON.stringify(result));
+    };
+    const [random, nothing] = [await fuelOf("Math.random"), await fuelOf("own.nothing")];
+    assert.ok(random <= nothing, `${random} against ${nothing}`);
+  });
+
   it("not-a-numbers have one form", async () => {
     const source =
       "[...new Uint8Array(new Float64Array([0 / 0, -(0 / 0), Math.sqrt(-1), Infinity - Infinity]).buffer)]";

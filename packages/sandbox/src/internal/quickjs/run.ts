@@ -8,7 +8,7 @@ import {
   NO_USAGE,
   PAGE_BYTES,
 } from "../engine.ts";
-import { isBare, isEarlier } from "../engines.ts";
+import { isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { resultOf, type WrittenFile } from "../result.ts";
@@ -16,15 +16,11 @@ import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../s
 import { HostFunction } from "./host-function.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { preludeOf } from "./prelude.ts";
+import { roomOf } from "./room.ts";
 import { readSource } from "./source.ts";
 
-/**
- * Stack of a program inside the interpreter's memory, bytes. It ends in an error that the program can catch, long
- * before the stack of a provider's process would end, so that recursion ends alike everywhere. In a browser the host's
- * own stack may end first: the run is a report then.
- */
-const MAX_STACK_BYTES = 1_440 * 1_024;
-const BARE_STACK_BYTES = 256 * 1_024;
+/** Where QuickJS keeps the state of `Math.random`, counted from its context. No function sets it; a test holds this number. */
+const RANDOM_STATE_OFFSET = 224;
 
 /** Exit codes that the engine itself gives. */
 const EXIT_UNCAUGHT = 1;
@@ -63,7 +59,7 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   const seed = await randomSeed(input);
   let interpreter: Interpreter;
   try {
-    interpreter = await startInterpreter(manifest.limits.memoryBytes, isEarlier(manifest.engine));
+    interpreter = await startInterpreter(roomOf(manifest).memoryBytes, isEarlier(manifest.engine));
   } catch (error) {
     return hostFailure(error, NO_USAGE);
   }
@@ -137,8 +133,9 @@ class Run {
     const { quickjs, rejections, fuel } = this.#interpreter;
     const { engine } = this.#input.manifest;
     const hasPlatform = !isBare(engine);
-    const runtime = quickjs.newRuntime({ maxStackSizeBytes: hasPlatform ? MAX_STACK_BYTES : BARE_STACK_BYTES });
+    const runtime = quickjs.newRuntime({ maxStackSizeBytes: roomOf(this.#input.manifest).stackBytes });
     const context = runtime.newContext();
+    if (isLikeNode(engine)) this.#seed(context);
     const host = new HostFunction(this.#interpreter, this.#input, {
       output: this.#output,
       diagnostics: this.#diagnostics,
@@ -203,6 +200,15 @@ class Run {
     if ("exitCode" in rest) return rest;
     const reason = rejections.first();
     return reason === undefined ? { exitCode: 0 } : uncaught(new Lifetime(reason) as unknown as QuickJSHandle);
+  }
+
+  /** Lets `Math.random` follow from the package. QuickJS would take the clock, which is the same for all. */
+  #seed(context: QuickJSContext): void {
+    const at = (context as unknown as { readonly ctx: { readonly value: number } }).ctx.value + RANDOM_STATE_OFFSET;
+    const state = this.#interpreter.heap().subarray(at, at + 8);
+    // Its generator never leaves the state 0.
+    do this.#random.fill(state);
+    while (state.every((byte) => byte === 0));
   }
 
   /** An error in words. Finding them may run code of the program; the run has ended, so that nothing of it counts. */
