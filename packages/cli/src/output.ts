@@ -10,6 +10,8 @@ const FOR_CODE = / \(in code: [^)]*\)/g;
 export type Output = {
   /** True with `--json`: {@link Output.result} prints one JSON line. */
   readonly json: boolean;
+  /** True if what comes out is read by a person, and not piped on. */
+  readonly isTerminal: boolean;
   /** A step that was reached, in words. */
   step(text: string): void;
   /** What is being waited for; overwritten by the next line on a terminal, printed when it changes elsewhere. */
@@ -57,6 +59,7 @@ export function createOutput(options: OutputOptions): Output {
   };
   return {
     json,
+    isTerminal: stdout.isTTY === true,
     step(text) {
       clear();
       stderr.write(`${colours.green("•")} ${visibleText(text)}\n`);

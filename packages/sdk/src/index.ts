@@ -116,6 +116,7 @@ export {
   decodeJobRecord,
   encodeJobRecord,
   type JobRecord,
+  MAX_LABEL,
   type SentTransaction,
   type StoredSelection,
 } from "./requester/record.ts";

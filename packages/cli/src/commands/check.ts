@@ -5,13 +5,11 @@ import {
   FatalError,
   type Hex,
   isQuorateError,
-  nameOf,
   type Package,
   programHashOf,
   RetryableError,
   readProgramResult,
   readTaskResults,
-  Verdict,
 } from "@quorate/core";
 import type { Certificate } from "@quorate/sdk";
 import { checkCertificate, parseCertificate } from "@quorate/sdk";
@@ -22,6 +20,7 @@ import type { Context } from "../context.ts";
 import { describeProgram } from "../describe-program.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult, withOut } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
+import { wordOf } from "../verdict.ts";
 
 type CheckOptions = OutOptions & {
   readonly market?: string;
@@ -119,7 +118,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   output.result({ verdict, sentence, jobId, result, settlement, steps, draw, blocks, file: options.out }, [
     sentence,
     ...(settlement?.providers ?? []).map(
-      ({ provider, role, verdict: own }) => `  ${role.padEnd(6)}  ${provider}  ${nameOf(Verdict, own)}`,
+      ({ provider, role, verdict: own }) => `  ${role.padEnd(6)}  ${provider}  ${wordOf(own)}`,
     ),
     ...steps.filter(({ id }) => id !== "draw").map(({ words }) => words),
     ...(draw === undefined ? [] : [draw]),

@@ -1,11 +1,12 @@
 import { sleep } from "@quorate/chain";
-import { FatalError, type Hex, nameOf, Outcome, RetryableError, Verdict } from "@quorate/core";
+import { FatalError, type Hex, Outcome, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { keptJob } from "../kept-jobs.ts";
 import { requesterOf } from "../requester.ts";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
+import { wordOf } from "../verdict.ts";
 
 /**
  * Follows a job until it is settled, and tells each change.
@@ -106,7 +107,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
   return [
     ...panel.map(
       ({ provider, role, state, verdict, paid: share = 0n }) =>
-        `${role.padEnd(7)} ${provider}  ${(verdict === undefined ? state : nameOf(Verdict, verdict)).padEnd(10)} ${token.format(share)}`,
+        `${role.padEnd(7)} ${provider}  ${(verdict === undefined ? state : wordOf(verdict)).padEnd(10)} ${token.format(share)}`,
     ),
     describeMoney(view, token),
     ending(),

@@ -7,13 +7,13 @@ import { boundOf } from "./request.ts";
 /**
  * What many equal jobs will cost and how long they'll compute, in sentences.
  *
- * @param plan - Number of jobs, and the seconds that one takes here, if that's known.
+ * @param plan - Number of jobs and, if they're known, the seconds that one takes here and what the user has.
  * @param wishes - For each job.
  * @param takers - Providers over which the jobs are spread.
  * @param token - Of the amounts.
  */
 export function forecast(
-  { jobs, seconds }: { readonly jobs: number; readonly seconds?: number | undefined },
+  { jobs, seconds, funds }: { readonly jobs: number; readonly seconds?: number | undefined; readonly funds?: bigint },
   wishes: JobWishes,
   takers: readonly Pick<TermsAnswer, "price">[],
   token: Pick<Token, "format">,
@@ -26,13 +26,20 @@ export function forecast(
     priceCeiling,
     carrierFee = defaultCarrierFee(priceCeiling),
   } = wishes;
-  const most = token.format(boundOf(wishes) * BigInt(jobs));
+  const bound = boundOf(wishes);
   // The cheapest come first, and few jobs don't reach the others.
   const prices = takers.flatMap(({ price }) => price ?? []).slice(0, jobs * seats);
   const average = prices.reduce((sum, price) => sum + price, 0n) / BigInt(prices.length || 1);
   const standby = (average * BigInt(spares * standbyBps)) / 10_000n;
-  const likely = token.format((average * BigInt(seats + shadows) + standby + carrierFee) * BigInt(jobs));
-  const price = `You pay ${prices.length < seats ? "" : `about ${likely}, and `}at most ${most}. What isn't used returns to you`;
+  const each = average * BigInt(seats + shadows) + standby + carrierFee;
+  const isKnown = prices.length >= seats;
+  // The last job is only taken while the most that it can cost is there.
+  const needed = isKnown ? each * BigInt(jobs - 1) + bound : bound * BigInt(jobs);
+  const rest =
+    funds !== undefined && funds < needed
+      ? `You have only ${token.format(funds)}, so the run may stop early. You can add money and continue it`
+      : "What isn't used returns to you";
+  const price = `You pay ${isKnown ? `about ${token.format(each * BigInt(jobs))}, and ` : ""}at most ${token.format(bound * BigInt(jobs))}. ${rest}`;
   if (seconds === undefined) return price;
   const turns = Math.ceil((jobs * seats) / Math.max(seats, takers.length));
   return `Computers like this one need about ${formatDuration(turns * seconds)}, plus the wait for offers and blocks. ${price}`;

@@ -39,4 +39,8 @@ test("price and time of all jobs are told beforehand", () => {
   const withSpare = { ...wishes, spares: 1, standbyBps: 500 };
   assert.match(forecast({ jobs: 10 }, withSpare, takers, { format: String }), /^You pay about 3150,/);
   assert.match(forecast({ jobs: 10 }, wishes, [], { format: String }), /^You pay at most 6100\./);
+  // Nine jobs of 310, and the 610 that the last one can need.
+  const withFunds = (funds: bigint): string => forecast({ jobs: 10, funds }, wishes, takers, { format: String });
+  assert.match(withFunds(3_399n), /You have only 3399, so the run may stop early/);
+  assert.match(withFunds(3_400n), /returns to you$/);
 });

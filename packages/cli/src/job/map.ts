@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { FatalError, type Hex, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
-import type { MapParameters, MapTask, Requester } from "@quorate/sdk";
+import { MAX_LABEL, type MapParameters, type MapTask, type Requester } from "@quorate/sdk";
 import { findStoppers, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
@@ -19,7 +19,7 @@ import { keepLatest, readLatest } from "./latest-map.ts";
 import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, writeMap } from "./map-folder.ts";
 import { MapRounds, type RoundPorts, type RoundsOutcome } from "./map-rounds.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
-import { MAX_LABEL, type RequestOptions, wishesOf } from "./request.ts";
+import { fundsOf, type RequestOptions, wishesOf } from "./request.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
@@ -84,8 +84,9 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       const takers = await checkTerms(context, pkg, wishes, token, true);
       const { perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
       const jobs = Math.ceil(wanted.length / perJob);
+      const funds = await fundsOf(context, token);
       output.step(
-        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds }, wishes, takers, token)}`,
+        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds, funds }, wishes, takers, token)}`,
       );
       requireYes(context, options);
       await confirm(context, "Start?", "Not started. You haven't paid.", options);

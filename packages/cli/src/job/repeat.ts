@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { FatalError, isQuorateError, RetryableError, utf8 } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
-import { checkCertificate, encodeCertificate, type Requester } from "@quorate/sdk";
+import { checkCertificate, encodeCertificate, MAX_LABEL, type Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { describeProgram } from "../describe-program.ts";
 import { lockFolder } from "../exclusive.ts";
@@ -17,7 +17,7 @@ import { watch } from "./follow.ts";
 import { type OpenOptions, open } from "./panel.ts";
 import { filesOf, PERIOD, requireFolder } from "./period-files.ts";
 import { type Every, periodOf, periodsBetween } from "./periods.ts";
-import { MAX_LABEL, type RequestOptions, request, requireFunds } from "./request.ts";
+import { type RequestOptions, request, requireFunds } from "./request.ts";
 import { type CertifyOptions, howToCheck, parseShows } from "./result.ts";
 import { beginningOf, type Run, readSeries, type Series, writeSeries } from "./series.ts";
 

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { defaultCarrierFee, FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, RetryableError } from "@quorate/core";
-import { escrowBoundOf, getFunds, type JobWishes, makePackage, type Requester } from "@quorate/sdk";
+import { escrowBoundOf, getFunds, type JobWishes, MAX_LABEL, makePackage, type Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
@@ -38,9 +38,6 @@ export type RequestOptions = ProgramOptions &
     /** Whether the program is run here first; only `job run` does. */
     readonly preview?: boolean;
   };
-
-/** As the key store takes it. */
-export const MAX_LABEL = 200;
 
 /**
  * Encrypts program and data, and publishes the request.
@@ -155,16 +152,22 @@ export function boundOf(wishes: JobWishes): bigint {
   return escrowBoundOf({ priceCeiling, carrierFee, seats, spares, shadows, standbyBps });
 }
 
-/** Providers don't answer a requester who could not pay, so nobody has to wait to hear it. */
-export async function requireFunds(context: Context, token: Token, needed: bigint, jobId: Hex): Promise<void> {
+/** What the user can pay with: the balance in the market and the wallet. */
+export async function fundsOf(context: Context, token: Token): Promise<bigint> {
   const { free, wallet } = await getFunds(await context.reader(), {
     token: token.address,
     account: context.address(),
   });
-  if (free + wallet >= needed) return;
+  return free + wallet;
+}
+
+/** Providers don't answer a requester who could not pay, so nobody has to wait to hear it. */
+export async function requireFunds(context: Context, token: Token, needed: bigint, jobId: Hex): Promise<void> {
+  const funds = await fundsOf(context, token);
+  if (funds >= needed) return;
   throw new RetryableError(
     "FUNDS_MISSING",
-    `The job can need ${token.format(needed)}, and you have ${token.format(free + wallet)}, so no provider will answer. Nothing was paid. Get more, then continue with ${context.next(`job open ${jobId.slice(0, 10)}`)}, or ask for less.`,
+    `The job can need ${token.format(needed)}, and you have ${token.format(funds)}, so no provider will answer. Nothing was paid. Get more, then continue with ${context.next(`job open ${jobId.slice(0, 10)}`)}, or ask for less.`,
   );
 }
 

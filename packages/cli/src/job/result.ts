@@ -120,7 +120,7 @@ export async function deliver(
     output.result({ ...known, bytes }, []);
   } else {
     output.step(`the result came from ${from} and matches the chain`);
-    const tasks = process.stdout.isTTY ? describeTasks(bytes) : undefined;
+    const tasks = output.isTerminal ? describeTasks(bytes) : undefined;
     if (tasks === undefined) output.raw(bytes);
     else output.result({}, tasks);
   }
