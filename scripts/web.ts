@@ -38,7 +38,6 @@ export async function ensureBuilt(say: (line: string) => void): Promise<void> {
 /** A part of Vite's manifest. */
 type Chunk = {
   readonly file: string;
-  readonly isEntry?: boolean;
   readonly isDynamicEntry?: boolean;
   readonly imports?: readonly string[];
   readonly css?: readonly string[];
@@ -57,7 +56,7 @@ function pageSizes(): Readonly<Record<string, number>> {
   const sum = (files: Iterable<string>): number =>
     [...files].reduce((bytes, file) => bytes + gzipSync(readFileSync(join(web, "site", file))).length, 0);
   const names = Object.keys(manifest);
-  const entry = filesOf(names.find((name) => manifest[name]?.isEntry) ?? "");
+  const entry = filesOf("index.html");
   // The entry loads the app in one language.
   const catalogues = names.filter((name) => name.endsWith(".po"));
   const apps = [

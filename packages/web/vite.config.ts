@@ -1,9 +1,9 @@
 import { createRequire } from "node:module";
 import { dirname, join, sep } from "node:path";
 import react from "@vitejs/plugin-react";
-import { defineConfig, type Plugin, type UserConfig } from "vite";
+import { type BuildEnvironmentOptions, defineConfig, type Plugin, type UserConfig } from "vite";
 import { documentation } from "./documentation.ts";
-import { languages } from "./languages/plugin.ts";
+import { inEveryLanguage, languageOf, languages } from "./languages/plugin.ts";
 import { contentPolicy } from "./src/serve/policy.ts";
 
 /** Puts the policy into the built page: many static hosts set no headers. */
@@ -24,40 +24,25 @@ const policyInPage: Plugin = {
   ],
 };
 
-/** Lets browsers fetch what the first page needs in every language with the page itself, not after it. */
-const firstPageAtOnce: Plugin = {
-  name: "first-page-at-once",
-  apply: "build",
-  transformIndexHtml: {
-    order: "post",
-    handler(_, { bundle = {} }) {
-      const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
-      const named = (name: string): (typeof chunks)[number] | undefined =>
-        chunks.find(({ fileName }) => fileName === name);
-      const withImports = (name: string, seen: Set<string> = new Set()): ReadonlySet<string> => {
-        if (!seen.has(name)) {
-          seen.add(name);
-          for (const imported of named(name)?.imports ?? []) withImports(imported, seen);
-        }
-        return seen;
-      };
-      const start = withImports(chunks.find(({ isEntry }) => isEntry)?.fileName ?? "");
-      /** Of the same module in every language. */
-      const sharedBy = (module: RegExp): readonly string[] => {
-        const [first, ...others] = chunks
-          .filter(({ facadeModuleId }) => module.test(facadeModuleId ?? ""))
-          .map(({ fileName }) => withImports(fileName));
-        if (first === undefined) throw new Error(`${module} has no chunk`);
-        return [...first].filter((name) => others.every((files) => files.has(name)));
-      };
-      const shared = new Set([...sharedBy(/\/main\.tsx$|\.po$/), ...sharedBy(/\/HomePage\.tsx(\?|$)/)]);
-      return [...shared]
-        .filter((name) => !start.has(name))
-        .map((name) => ({
-          tag: "link",
-          attrs: { rel: "modulepreload", crossorigin: true, href: `./${name}` },
-          injectTo: "head",
-        }));
+const here = (file: string): string => join(import.meta.dirname, file);
+
+/** What the entry needs to choose a language. */
+const CHOOSER = /\/app\/(start|shell\/language)\.ts$|\.html$/;
+
+/**
+ * The first screen comes in a few files instead of a hundred: one that all languages share, and one in the reader's. The app is named as
+ * an entry so that its modules count as initial. Styles and icons of the other pages are too small for files of their own.
+ */
+const firstScreenInOnePiece: NonNullable<BuildEnvironmentOptions["rolldownOptions"]> = {
+  input: [here("index.html"), ...inEveryLanguage(here("app/main.tsx"))],
+  preserveEntrySignatures: "allow-extension",
+  output: {
+    codeSplitting: {
+      includeDependenciesRecursively: false,
+      groups: [
+        { name: (id) => (CHOOSER.test(id) ? null : (languageOf(id) ?? "shared")), tags: ["$initial"] },
+        { name: "looks", test: /\.module\.css$|\/lucide-react\// },
+      ],
     },
   },
 };
@@ -69,7 +54,7 @@ const datasets: string = join(dirname(dirname(createRequire(import.meta.url).res
 const config: UserConfig = defineConfig({
   root: import.meta.dirname,
   base: "./",
-  plugins: [react(), policyInPage, firstPageAtOnce, documentation, languages],
+  plugins: [react(), policyInPage, documentation, languages],
   resolve: { alias: [{ find: /^vega-datasets\/data\//, replacement: datasets }] },
   css: { transformer: "lightningcss" },
   build: {
@@ -82,6 +67,7 @@ const config: UserConfig = defineConfig({
     // Sizes are held by bundle-limits.json.
     chunkSizeWarningLimit: Number.POSITIVE_INFINITY,
     assetsInlineLimit: 0,
+    rolldownOptions: firstScreenInOnePiece,
   },
   worker: { format: "es" },
 });

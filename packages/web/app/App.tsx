@@ -1,8 +1,9 @@
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
-import { type ComponentType, type LazyExoticComponent, lazy, type ReactNode, Suspense } from "react";
+import { type ComponentType, lazy, type ReactNode, Suspense } from "react";
 import { I18nProvider } from "react-aria-components";
 import { Route, Router, Switch } from "wouter";
 import { NamesProvider, SessionProvider, useNetworks } from "./connection/index.ts";
+import HomePage from "./features/market/HomePage.tsx";
 import { locale } from "./lib/locale.ts";
 import { usePagePath } from "./lib/location.ts";
 import { ErrorBoundary } from "./shell/ErrorBoundary.tsx";
@@ -10,11 +11,9 @@ import { Shell } from "./shell/Shell.tsx";
 import { useTheme } from "./shell/theme.ts";
 import { ErrorNote, Wait } from "./ui/index.ts";
 
-type PageComponent = LazyExoticComponent<ComponentType>;
-
-/** Every page, loaded when it is opened. */
-const pages: readonly (readonly [path: string, page: PageComponent])[] = [
-  ["/", lazy(() => import("./features/market/HomePage.tsx"))],
+/** Every page. All but the first are loaded when they are opened. */
+const pages: readonly (readonly [path: string, page: ComponentType])[] = [
+  ["/", HomePage],
   ["/request", lazy(() => import("./features/request/RequestPage.tsx"))],
   ["/tasks/:id", lazy(() => import("./features/request/tasks/TasksPage.tsx"))],
   ["/jobs/:id", lazy(() => import("./features/request/job/JobPage.tsx"))],

@@ -21,6 +21,18 @@ const catalogues: Readonly<Record<string, ReadonlyMap<string, string>>> = Object
   }),
 );
 
+const isTranslated = (id: string): boolean => (id.startsWith(app) || PROGRAMS.test(id)) && /\.tsx?$/.test(id);
+
+/** The ids of a module of the app, one for each language. */
+export function inEveryLanguage(file: string): readonly string[] {
+  return [file, ...Object.keys(catalogues).map((language) => `${file}?language=${language}`)];
+}
+
+/** In which language a module is written; undefined if all share it. */
+export function languageOf(id: string): string | undefined {
+  return MARK.exec(id)?.[1] ?? (isTranslated(id) ? "en" : undefined);
+}
+
 /** Imported, a catalogue is the app in its language. Both share what isn't the app's own. */
 export const languages: Plugin = {
   name: "languages",
@@ -30,8 +42,7 @@ export const languages: Plugin = {
     const [mark] = MARK.exec(importer ?? "") ?? [];
     if (mark === undefined) return;
     const resolved = await this.resolve(source, importer, { ...options, skipSelf: true });
-    if (!resolved || !(resolved.id.startsWith(app) || PROGRAMS.test(resolved.id)) || !/\.tsx?$/.test(resolved.id))
-      return resolved;
+    if (!resolved || !isTranslated(resolved.id)) return resolved;
     return { ...resolved, id: `${resolved.id}${mark}` };
   },
   load: {
