@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Chacha20Poly1305 } from "@hpke/chacha20poly1305";
+import { CipherSuite, HkdfSha256 } from "@hpke/core";
 import { DhkemX25519HkdfSha256 } from "@hpke/dhkem-x25519";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { hexToBytes } from "viem";
+import { type Hex, hexToBytes } from "viem";
 import { hex, utf8 } from "./bytes.ts";
 import {
   checkEncryptionKey,
   encryptionPublicKey,
   generateEncryptionKeyPair,
+  hpkeKem,
   hpkeOpen,
   hpkeSeal,
   KEY_WRAP_BYTES,
@@ -29,10 +32,9 @@ const rfc = {
 } as const;
 
 test("sealing gives the bytes of RFC 9180 A.2.1", async () => {
-  const kem = new DhkemX25519HkdfSha256();
   const ephemeral = {
-    privateKey: await kem.deserializePrivateKey(new Uint8Array(hexToBytes(rfc.skEm)).buffer),
-    publicKey: await kem.deserializePublicKey(new Uint8Array(hexToBytes(rfc.enc)).buffer),
+    privateKey: await hpkeKem.deserializePrivateKey(new Uint8Array(hexToBytes(rfc.skEm)).buffer),
+    publicKey: await hpkeKem.deserializePublicKey(new Uint8Array(hexToBytes(rfc.enc)).buffer),
   };
   const sealed = await hpkeSeal(
     hexToBytes(rfc.pkRm),
@@ -51,6 +53,26 @@ test("opening reads the bytes of RFC 9180 A.2.1", async () => {
     rfc.pt,
   );
   assert.equal(encryptionPublicKey(rfc.skRm), rfc.pkRm);
+});
+
+test("Node's curve and that of browsers open what the other sealed", async () => {
+  const kem = new DhkemX25519HkdfSha256();
+  assert.ok(!(hpkeKem instanceof DhkemX25519HkdfSha256), "this Node uses its own");
+  const browser = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Chacha20Poly1305() });
+  const bytes = (text: Hex): ArrayBuffer => new Uint8Array(hexToBytes(text)).buffer;
+  const [none, text] = [new Uint8Array(), utf8("a secret")];
+  const { privateKey, publicKey } = generateEncryptionKeyPair();
+  const { enc, ct } = await browser.seal(
+    { recipientPublicKey: await kem.deserializePublicKey(bytes(publicKey)) },
+    text,
+  );
+  assert.deepEqual(await hpkeOpen(hexToBytes(privateKey), new Uint8Array(enc), none, none, new Uint8Array(ct)), text);
+  const sealed = await hpkeSeal(hexToBytes(publicKey), none, none, text);
+  const recipientKey = await kem.deserializePrivateKey(bytes(privateKey));
+  assert.deepEqual(
+    new Uint8Array(await browser.open({ recipientKey, enc: sealed.slice(0, 32) }, sealed.slice(32))),
+    text,
+  );
 });
 
 const context = { jobId: testHash(1), provider: testAddress(2), chainId: 31337, market: testAddress(3) };

@@ -1,5 +1,5 @@
 import { Chacha20Poly1305 } from "@hpke/chacha20poly1305";
-import { CipherSuite, HkdfSha256 } from "@hpke/core";
+import { CipherSuite, HkdfSha256, DhkemX25519HkdfSha256 as PlatformKem } from "@hpke/core";
 import { DhkemX25519HkdfSha256 } from "@hpke/dhkem-x25519";
 import { x25519 } from "@noble/curves/ed25519.js";
 import type { Address, Hex } from "viem";
@@ -43,16 +43,26 @@ const LOW_ORDER: ReadonlySet<bigint> = new Set([
   0x57119fd0dd4e22d8868e1c58c45c44045bef839c55b1d0b1248c50a3bc959c5fn,
 ]);
 
+/** Node's own X25519 takes a tenth of the time. Before version 24 it warns of being experimental, and not every browser has one. */
+const hasPlatformCurve = Number.parseInt(globalThis.process?.versions?.node ?? "", 10) >= 24;
+
+/**
+ * Key encapsulation; exported for the test vectors of RFC 9180.
+ *
+ * @internal
+ */
+export const hpkeKem: CipherSuite["kem"] = hasPlatformCurve ? new PlatformKem() : new DhkemX25519HkdfSha256();
+
 const suite = new CipherSuite({
-  kem: new DhkemX25519HkdfSha256(),
+  kem: hpkeKem,
   kdf: new HkdfSha256(),
   aead: new Chacha20Poly1305(),
 });
 
 /** Makes X25519 keys from the platform's randomness. */
 export function generateEncryptionKeyPair(): EncryptionKeyPair {
-  const { secretKey, publicKey } = x25519.keygen();
-  return { privateKey: hex(secretKey), publicKey: hex(publicKey) };
+  const privateKey = hex(x25519.utils.randomSecretKey());
+  return { privateKey, publicKey: encryptionPublicKey(privateKey) };
 }
 
 /**
@@ -61,7 +71,8 @@ export function generateEncryptionKeyPair(): EncryptionKeyPair {
  * @param privateKey 32 bytes.
  */
 export function encryptionPublicKey(privateKey: Hex): Hex {
-  return hex(x25519.getPublicKey(key32(privateKey, "The private key")));
+  // `getPublicKey` first builds a table, which takes as long as fifty keys do this way.
+  return hex(x25519.scalarMult(key32(privateKey, "The private key"), x25519.GuBytes));
 }
 
 /**

@@ -1,9 +1,8 @@
-import { x25519 } from "@noble/curves/ed25519.js";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { type Hex, hexToBytes, keccak256 } from "viem";
 import { bigEndian, concatBytes, hex, KEY_BYTES, key32, utf8 } from "./bytes.ts";
-import type { EncryptionKeyPair } from "./hpke.ts";
+import { type EncryptionKeyPair, encryptionPublicKey } from "./hpke.ts";
 
 /** Keys that belong to a package, whatever job it is used in. */
 export type PackageKeys = {
@@ -91,7 +90,7 @@ export function deriveOfferKeyPair(agentSecret: Uint8Array, jobId: Hex, index = 
     concatBytes(utf8("quorate/offer-key/v1"), bigEndian(index, 4)),
     KEY_BYTES,
   );
-  return { privateKey: hex(privateKey), publicKey: hex(x25519.getPublicKey(privateKey)) };
+  return { privateKey: hex(privateKey), publicKey: encryptionPublicKey(hex(privateKey)) };
 }
 
 function derive(key: Uint8Array, salt: Uint8Array | undefined, info: string): Uint8Array {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { inspect } from "node:util";
 import { isQuorateError } from "@quorate/core";
-import { Wallet } from "ethers";
+import { scrypt as scryptOfEthers, Wallet } from "ethers";
 import { type Hex, verifyTypedData } from "viem";
 import { keyAccountFrom } from "./account.ts";
 import { createKeystore, loadKeystore } from "./keystore.ts";
@@ -21,6 +21,8 @@ test("a key file is version 3, for its owner only, opens with the passphrase and
   assert.equal(address, "0x70997970C51812dc3A010C7d01b50e0d17dc79C8");
   assert.equal(statSync(file).mode & 0o777, 0o600);
   assert.equal((JSON.parse(readFileSync(file, "utf8")) as { version: number }).version, 3);
+  // With its own scrypt, not Node's.
+  scryptOfEthers.register(scryptOfEthers._);
   assert.equal((await Wallet.fromEncryptedJson(readFileSync(file, "utf8"), "correct horse")).privateKey, key);
   const account = await loadKeystore(file, "correct horse");
   assert.equal(account.address, address);

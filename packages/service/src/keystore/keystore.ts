@@ -1,4 +1,4 @@
-import { randomBytes } from "node:crypto";
+import { randomBytes, scrypt } from "node:crypto";
 import { mkdir, readFile, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
@@ -18,8 +18,27 @@ export type CreateKeystoreOptions = {
   readonly scrypt?: { readonly N: number };
 };
 
+/** Room for N = 2^20, the most that other tools ask for. */
+const MAX_SCRYPT_BYTES = 2 ** 30 + 2 ** 20;
+
 /** Loaded where a key file is: it is large, and most of what imports this package never opens one. */
-const loadEthers = (): Promise<typeof import("ethers")> => import("ethers");
+async function loadEthers(): Promise<typeof import("ethers")> {
+  const ethers = await import("ethers");
+  try {
+    // Node's is faster, and leaves the main thread free.
+    ethers.scrypt.register(
+      (password, salt, N, r, p, length) =>
+        new Promise((resolve, reject) => {
+          scrypt(password, salt, length, { N, r, p, maxmem: MAX_SCRYPT_BYTES }, (error, key) =>
+            error ? reject(error) : resolve(key),
+          );
+        }),
+    );
+  } catch {
+    // The application has locked its own in.
+  }
+  return ethers;
+}
 
 /**
  * Creates an encrypted key file (Web3 Secret Storage, version 3), readable by its owner only.
