@@ -544,6 +544,24 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.deepEqual(result.bytes, RESULT);
   });
 
+  test("providers that are about to deliver aren't asked to do it twice", async () => {
+    const job = await openJob();
+    await settleWith(
+      job,
+      panelOf().map((provider) => [provider, RESULT] as const),
+    );
+    for await (const _ of requester.watchJob(job.jobId));
+    const fetching = requester.fetchResult(job.jobId);
+    let looks = 0;
+    relays.faults.withhold = ({ kind }) => kind === "delivery" && ++looks <= 2;
+    const [first] = panelOf() as [ScriptedProvider];
+    await first.deliver({ jobId: job.jobId, request: job.record.request }, placeOf(job.record, first.address), RESULT);
+    assert.deepEqual((await fetching).bytes, RESULT);
+    delete relays.faults.withhold;
+    assert.ok(looks > 2, "the first looks found nothing");
+    assert.equal(relays.messages.filter(({ kind, topic }) => kind === "redelivery" && topic === job.jobId).length, 0);
+  });
+
   test("a delivery in the name of another provider cannot keep the honest one out", async () => {
     const job = await openJob();
     await settleWith(

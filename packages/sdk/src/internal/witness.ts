@@ -17,6 +17,16 @@ export function witness(context: object, fact: string): void {
 }
 
 /**
+ * Tells whether a client saw something on chain.
+ *
+ * @param context Of the client.
+ * @param fact As given to {@link witness}.
+ */
+export function hasWitnessed(context: object, fact: string): boolean {
+  return witnessed.get(context)?.has(fact) === true;
+}
+
+/**
  * Reads a state; again until the node shows what this client has seen already.
  *
  * @param context Of the client that reads.
@@ -33,7 +43,7 @@ export async function readWitnessed<T>(
   isShown: (state: T) => boolean,
   options: { readonly pauseMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<T> {
-  const until = witnessed.get(context)?.has(fact) === true ? performance.now() + PATIENCE_MS : 0;
+  const until = hasWitnessed(context, fact) ? performance.now() + PATIENCE_MS : 0;
   for (;;) {
     try {
       const state = await read();

@@ -12,7 +12,7 @@ import { signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/getJob.ts";
 import { readSurely } from "../internal/readSurely.ts";
-import { readWitnessed } from "../internal/witness.ts";
+import { hasWitnessed, readWitnessed } from "../internal/witness.ts";
 import { failureOf } from "./agreedFailure.ts";
 import { clockProblem } from "./clockProblem.ts";
 import { explain, type RequesterContext } from "./context.ts";
@@ -39,6 +39,8 @@ export type FetchResultOptions = {
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
+/** Providers deliver by themselves once a settlement is final. Asked in that time, they would upload everything twice. Milliseconds. */
+const FIRST_DELIVERY_MS = 10_000;
 
 /**
  * Fetches the result of an accepted job: collects deliveries from relays, opens each with the requester's key and holds it
@@ -97,7 +99,10 @@ export async function fetchResult(
   if (job.outcome === Outcome.Failed) throw failureOf(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record);
-  const deadline = AbortSignal.timeout(options.timeoutMs ?? 60_000);
+  const { timeoutMs = 60_000 } = options;
+  const deadline = AbortSignal.timeout(timeoutMs);
+  const isFresh = hasWitnessed(context, `settled ${jobId}`);
+  const askAt = performance.now() + (isFresh ? Math.min(FIRST_DELIVERY_MS, timeoutMs / 4) : 0);
   const limit = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
   const tried = new Map<string, DeliveryProblem>();
   let hasAsked = options.redelivery === false;
@@ -118,7 +123,7 @@ export async function fetchResult(
       return { ...result, confirmed };
     }
     signal?.throwIfAborted();
-    if (!hasAsked) {
+    if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
       hasAsked = true;
       wereAsked = await askAgain(context, record, signal);
     }
