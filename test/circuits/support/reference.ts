@@ -22,15 +22,24 @@ export const pointOf = (x: bigint, y: bigint): Point => [F.e(x), F.e(y)];
 /** A secret key from a small number: tests name their keys. */
 export const secretKey = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 
+/** circomlibjs is slow, and most examples have the same key and message. */
+const publicKeys: Point[] = [];
+const signatures = new Map<string, ReturnType<typeof sign>>();
+const pointOfKey = (number: number): Point => (publicKeys[number] ??= eddsa.prv2pub(secretKey(number)));
+
 /** The public key of {@link secretKey}. */
-export const publicKey = (number: number): readonly [bigint, bigint] => coordinates(eddsa.prv2pub(secretKey(number)));
+export const publicKey = (number: number): readonly [bigint, bigint] => coordinates(pointOfKey(number));
 
 /** EdDSA-Poseidon over a message, checked by circomlibjs. */
 export function sign(key: number, message: bigint): { readonly R8x: bigint; readonly R8y: bigint; readonly S: bigint } {
+  const known = signatures.get(`${key} ${message}`);
+  if (known !== undefined) return known;
   const signature = eddsa.signPoseidon(secretKey(key), F.e(message));
-  if (!eddsa.verifyPoseidon(F.e(message), signature, eddsa.prv2pub(secretKey(key)))) throw new Error("bad signature");
+  if (!eddsa.verifyPoseidon(F.e(message), signature, pointOfKey(key))) throw new Error("bad signature");
   const [R8x, R8y] = coordinates(signature.R8);
-  return { R8x, R8y, S: signature.S };
+  const made = { R8x, R8y, S: signature.S };
+  signatures.set(`${key} ${message}`, made);
+  return made;
 }
 
 /** Root of the tree over a leaf at a place. */

@@ -86,7 +86,10 @@ async function spawnAnvil(): Promise<{ child: ChildProcess; url: string }> {
   return { child, url };
 }
 
-const account = (index: number): HDAccount => mnemonicToAccount(MNEMONIC, { addressIndex: index });
+/** Deriving one takes as long as a hundred calls of the chain. */
+const accounts: HDAccount[] = [];
+const account = (index: number): HDAccount =>
+  (accounts[index] ??= mnemonicToAccount(MNEMONIC, { addressIndex: index }));
 
 function clientsOf(url: string): { chain: ViemChain; transport: ReturnType<typeof http>; node: PublicClient } {
   const chain = defineChain({
