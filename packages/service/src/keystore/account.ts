@@ -1,6 +1,6 @@
 import { hkdfSync } from "node:crypto";
 import { type Hex, hexToBytes, type LocalAccount } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
+import { fastAccount } from "./fast-account.ts";
 
 /** An account that signs, and derives further secrets; it never shows its private key. */
 export type KeyAccount = LocalAccount & {
@@ -19,7 +19,7 @@ export type KeyAccount = LocalAccount & {
  * @param privateKey 32 bytes.
  */
 export function keyAccountFrom(privateKey: Hex): KeyAccount {
-  const account = privateKeyToAccount(privateKey);
+  const account = fastAccount(privateKey);
   return Object.freeze({
     ...account,
     deriveSecret: (purpose: string): Uint8Array =>

@@ -3,7 +3,6 @@ import { mkdir, readFile, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, type Hex } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
 import { type KeyAccount, keyAccountFrom } from "./account.ts";
 import { writeSecretFile } from "./files.ts";
 
@@ -54,7 +53,7 @@ export async function createKeystore(
   if (options.passphrase === "")
     throw new FatalError("PASSPHRASE_EMPTY", "An empty passphrase protects nothing. Choose one.");
   const privateKey = options.privateKey ?? bytesToHex(randomBytes(32));
-  const { address } = privateKeyToAccount(privateKey);
+  const { address } = keyAccountFrom(privateKey);
   const { encryptKeystoreJson } = await loadEthers();
   const content = await encryptKeystoreJson({ address, privateKey }, options.passphrase, {
     scrypt: { N: options.scrypt?.N ?? 131_072 },

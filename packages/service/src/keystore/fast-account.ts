@@ -1,0 +1,59 @@
+import { createECDH } from "node:crypto";
+import {
+  bytesToHex,
+  type Hex,
+  hashMessage,
+  hashTypedData,
+  hexToBytes,
+  keccak256,
+  type PrivateKeyAccount,
+  parseSignature,
+  serializeTransaction,
+} from "viem";
+import { privateKeyToAccount, publicKeyToAddress } from "viem/accounts";
+
+/** Undefined for what isn't a key, and where the platform lacks the curve. */
+function publicKeyOf(privateKey: Hex): Hex | undefined {
+  if (!/^0x[0-9a-f]{64}$/i.test(privateKey)) return undefined;
+  try {
+    const curve = createECDH("secp256k1");
+    curve.setPrivateKey(hexToBytes(privateKey));
+    return bytesToHex(curve.getPublicKey());
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * An account with the same signatures as viem's, made by libsecp256k1. That takes constant time, and viem spends a tenth of a second on a
+ * table before its first one. Viem does whatever is rare, and everything where a bundle has left the library's file behind.
+ *
+ * @param privateKey 32 bytes.
+ */
+export function fastAccount(privateKey: Hex): PrivateKeyAccount {
+  const publicKey = publicKeyOf(privateKey);
+  if (publicKey === undefined) return privateKeyToAccount(privateKey);
+  const viem = (): PrivateKeyAccount => privateKeyToAccount(privateKey);
+  const sign = async ({ hash }: { readonly hash: Hex }): Promise<Hex> => {
+    const library = await import("tiny-secp256k1").catch(() => undefined);
+    if (library === undefined || hash.length !== 66) return viem().sign({ hash });
+    const { signature, recoveryId } = library.signRecoverable(hexToBytes(hash), hexToBytes(privateKey));
+    return bytesToHex(Uint8Array.of(...signature, recoveryId === 0 ? 27 : 28));
+  };
+  return {
+    type: "local",
+    source: "privateKey",
+    address: publicKeyToAddress(publicKey),
+    publicKey,
+    sign,
+    signMessage: async ({ message }) => sign({ hash: hashMessage(message) }),
+    signTypedData: async (typedData) => sign({ hash: hashTypedData(typedData) }),
+    signAuthorization: (authorization) => viem().signAuthorization(authorization),
+    async signTransaction(transaction, options) {
+      if (options?.serializer !== undefined || transaction.type === "eip4844")
+        return viem().signTransaction(transaction, options);
+      const signature = await sign({ hash: keccak256(serializeTransaction(transaction)) });
+      return serializeTransaction(transaction, parseSignature(signature));
+    },
+  };
+}
