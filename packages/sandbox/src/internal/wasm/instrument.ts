@@ -437,14 +437,17 @@ class Instrumenter {
     out.reserve(3 * (section.end - section.pos));
     out.u32(count);
     this.#codeSeen = true;
-    const functions = new FunctionRewriter({
-      globals: this.#globals,
-      tableMaxima: this.#tableMaxima,
-      memoryMax: this.#memoryMax,
-      maxPages: this.#policy.maxMemoryPages,
-      isEarlier: this.#policy.isEarlier === true,
-      inLocals: this.#policy.inLocals === true,
-    });
+    const functions = new FunctionRewriter(
+      {
+        globals: this.#globals,
+        tableMaxima: this.#tableMaxima,
+        memoryMax: this.#memoryMax,
+        maxPages: this.#policy.maxMemoryPages,
+        isEarlier: this.#policy.isEarlier === true,
+        inLocals: this.#policy.inLocals === true,
+      },
+      section.end - section.pos,
+    );
     for (let index = 0; index < count; index += 1) {
       const size = section.u32();
       const start = section.pos;

@@ -56,8 +56,7 @@ type ModuleFacts = {
 /** Builds metering into functions, one after the other. */
 export class FunctionRewriter {
   readonly #module: ModuleFacts;
-  /** Room that isn't written to takes no memory, but each smaller buffer that a growing one leaves behind does. */
-  readonly #body = new ByteWriter(moduleLimits.bodyBytes);
+  readonly #body: ByteWriter;
   /** End of the instructions that were written: those that stay as they are follow in one piece. */
   #written = 0;
   /** Instructions since the last charge. */
@@ -66,8 +65,14 @@ export class FunctionRewriter {
   #temporaries: number[] = [];
   #localCount = 0;
 
-  constructor(module: ModuleFacts) {
+  /**
+   * @param module What its instructions refer to.
+   * @param codeBytes Size of all its functions.
+   */
+  constructor(module: ModuleFacts, codeBytes: number) {
     this.#module = module;
+    // Room that isn't written to takes no memory, but each smaller buffer that a growing one leaves behind does.
+    this.#body = new ByteWriter(Math.min(moduleLimits.bodyBytes, 64 * codeBytes));
   }
 
   /**
