@@ -1,6 +1,6 @@
 // `npm test`: runs the steps of scripts/test/steps.ts side by side, prints what came of them, and ends with the line
 // `N passed, N failed`. Exit code 0 only if nothing failed.
-import { mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./lib/check.ts";
@@ -24,6 +24,15 @@ function duration(ms: number): string {
   return ms < 60_000
     ? `${(ms / 1000).toFixed(1)} s`
     : `${Math.floor(ms / 60_000)} min ${Math.floor((ms % 60_000) / 1000)} s`;
+}
+
+/** Memory, where there's much of it and programs may start there: waiting for a disk to confirm every write proves nothing. */
+function scratchPlace(): string {
+  const mounts = existsSync("/proc/mounts") ? readFileSync("/proc/mounts", "utf8") : "";
+  const memory = /^\S+ (\/dev\/shm) tmpfs (?!\S*noexec)/m.exec(mounts)?.[1];
+  if (memory === undefined || process.env.TMPDIR !== undefined) return tmpdir();
+  const { bavail, bsize } = statfsSync(memory);
+  return bavail * bsize >= 6 * 2 ** 30 ? memory : tmpdir();
 }
 
 async function main(): Promise<number> {
@@ -51,7 +60,10 @@ async function main(): Promise<number> {
     }
   }
 
-  const scratch = mkdtempSync(join(tmpdir(), "quorate-test-"));
+  const scratch = mkdtempSync(join(scratchPlace(), "quorate-test-"));
+  // Whatever the tests leave goes with it. PostgreSQL may run as another user.
+  chmodSync(scratch, 0o1777);
+  process.env.TMPDIR = scratch;
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
   for (const signal of signals) {
     process.once(signal, () => {

@@ -388,7 +388,6 @@ async function agentConfig(input: {
     },
     health: { host: "127.0.0.1", port: 0 },
     isolation: input.isolation,
-    pollIntervalMs: 500,
     profile: encodeProfile(profile),
     policy: {
       version: 1,

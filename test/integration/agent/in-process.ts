@@ -75,13 +75,13 @@ export function startLocalAgent(
       clients,
       account: provider.agent,
       chainId: domain.chainId,
-      policy: { confirmations: policy.confirmations, maxFeeCap: policy.gas.maxFeePerGasWei, pollIntervalMs: 300 },
+      policy: { confirmations: policy.confirmations, maxFeeCap: policy.gas.maxFeePerGasWei, pollIntervalMs: 500 },
       logger,
     }),
     sandbox: options.sandbox ?? testSandbox,
     clock: systemClock,
     logger,
-    pollIntervalMs: 300,
+    pollIntervalMs: 500,
   });
   const running = agent.run(stop.signal);
   const failed = new Promise<never>((_, reject) => running.catch(reject));

@@ -81,7 +81,7 @@ export class TestMarket implements AsyncDisposable {
   readonly dir: string;
   readonly #closeRelay: () => Promise<void>;
   /** One transaction of a key at a time: nonces come from the node. */
-  #sending: Promise<unknown> = Promise.resolve();
+  readonly #sending = new Map<Address, Promise<unknown>>();
 
   static async start(
     relayOf: (config: RelayConfigInput) => Promise<Pick<RunningRelay, "url" | "close">> = startRelay,
@@ -175,7 +175,7 @@ export class TestMarket implements AsyncDisposable {
       rpcUrls: [this.anvil.url],
       relays: [this.relayUrl],
       policy: this.policy(policy),
-      pollIntervalMs: 250,
+      pollIntervalMs: 500,
     };
   }
 
@@ -202,7 +202,7 @@ export class TestMarket implements AsyncDisposable {
   ): Promise<void> {
     const abi = address === this.token ? testTokenAbi : jobMarketAbi;
     const wallet = createWalletClient({ account, chain: localChain, transport: http(this.anvil.url) });
-    const next = this.#sending.then(async () => {
+    const next = (this.#sending.get(account.address) ?? Promise.resolve()).then(async () => {
       const { request } = await this.anvil.public.simulateContract({
         account,
         address,
@@ -214,7 +214,10 @@ export class TestMarket implements AsyncDisposable {
       const { status } = await this.anvil.public.waitForTransactionReceipt({ hash, timeout: 30_000 });
       if (status !== "success") throw new Error(`${functionName} reverted`);
     });
-    this.#sending = next.catch(() => {});
+    this.#sending.set(
+      account.address,
+      next.catch(() => {}),
+    );
     return next;
   }
 
@@ -423,12 +426,11 @@ export class TestMarket implements AsyncDisposable {
   /** Facts of a job as a fresh reader of the chain folds them. */
   async facts(jobId: Hex): Promise<JobFacts | undefined> {
     const logs = await this.anvil.public.getLogs({ address: this.domain.market, fromBlock: 0n });
-    const events = parseEventLogs({ abi: jobMarketAbi, logs });
+    const events = parseEventLogs({ abi: jobMarketAbi, logs: logs.filter(({ topics }) => topics[1] === jobId) });
     const times = new Map<bigint, number>();
     let facts: JobFacts | undefined;
     for (const event of events) {
-      const args = event.args as { jobId?: Hex };
-      if (args.jobId !== jobId || !(factEvents as readonly string[]).includes(event.eventName)) continue;
+      if (!(factEvents as readonly string[]).includes(event.eventName)) continue;
       const known = times.get(event.blockNumber);
       const timestamp =
         known ?? Number((await this.anvil.public.getBlock({ blockNumber: event.blockNumber })).timestamp);

@@ -109,7 +109,6 @@ export async function setUpDomain(
     name: options.name,
     profile: encodeProfile(profile),
     listen: { host: "127.0.0.1", port: options.port },
-    pollIntervalMs: 500,
     finality: { confirmations: 1 },
     offers: [
       {
