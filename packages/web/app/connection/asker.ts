@@ -71,7 +71,7 @@ export function useOwnQuestions(): {
 } {
   const asker = useAsker();
   const { network, networkKey } = useSession();
-  const { head } = useMarket();
+  const { head } = useMarket("head");
   const changes = useQuestionChanges();
   const query = useQuery({
     queryKey: ["questions", networkKey, head?.number, changes],
@@ -105,7 +105,7 @@ export function useOwnQuestion(queryId: Hex): {
 } {
   const asker = useAsker();
   const { networkKey } = useSession();
-  const { head } = useMarket();
+  const { head } = useMarket("head");
   const changes = useQuestionChanges();
   const query = useQuery({
     queryKey: ["question", networkKey, queryId, head?.number, changes],

@@ -135,7 +135,7 @@ export function AddressName({
   readonly isLinked?: boolean;
 }): ReactNode {
   const { name, proof } = useNames()(address);
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const isProvider =
     proof === "signed" ||
     proof === "claimed" ||

@@ -59,7 +59,7 @@ export function useBalances(
   token: Address,
 ): { readonly balances: Balances | undefined; readonly error: unknown; readonly refetch: () => void } {
   const { jobs, questions, networkKey, publicClient } = useSession();
-  const { head } = useMarket();
+  const { head } = useMarket("head");
   const query = useQuery({
     queryKey: ["balances", networkKey, account, token, head?.number],
     enabled: account !== undefined && head !== undefined,

@@ -34,7 +34,7 @@ export function trustToJson(policy: TrustPolicy): unknown {
 /** Whom the visitor trusts on this network. */
 export function useTrust(): Trust {
   const { networkKey, account } = useSession();
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const key = `trust/${networkKey}`;
   const stored = useSetting<unknown>(key);
   const policy = useMemo(() => readPolicy(stored.value), [stored.value]);

@@ -1,16 +1,7 @@
-import { createContext, type ReactNode, use, useEffect, useMemo, useSyncExternalStore } from "react";
-import { useTicking } from "./chainTime.ts";
+import { createContext, type ReactNode, use, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 
-/** The market for components. */
-export type MarketState = HubState & {
-  /** Forgets what was read of the chain, and reads it again. */
-  readonly restart: () => Promise<void>;
-  /** Reads all of the market's history, and not only the newest blocks. */
-  readonly readAll: () => Promise<void>;
-};
-
-const MarketContext = createContext<MarketState | undefined>(undefined);
+const MarketContext = createContext<MarketHub | undefined>(undefined);
 
 /** Follows the markets of one network for everything below. */
 export function MarketProvider({
@@ -25,19 +16,32 @@ export function MarketProvider({
     hub.start();
     return () => hub.stop();
   }, [hub]);
-  const state = useSyncExternalStore(hub.subscribe, hub.state);
-  const value = useMemo(() => ({ ...state, restart: () => hub.restart(), readAll: () => hub.readAll() }), [state, hub]);
-  return <MarketContext value={value}>{children}</MarketContext>;
+  return <MarketContext value={hub}>{children}</MarketContext>;
 }
 
-/** The market as this tab knows it. */
-export function useMarket(): MarketState {
-  const state = use(MarketContext);
-  if (state === undefined) throw new TypeError("useMarket needs a MarketProvider above");
-  return state;
+/** What follows the market, for those who want it read again. */
+export function useHub(): MarketHub {
+  const hub = use(MarketContext);
+  if (hub === undefined) throw new TypeError("useHub needs a MarketProvider above");
+  return hub;
+}
+
+/**
+ * The market as this tab knows it.
+ *
+ * @param parts - What a component shows of it. It's drawn again when one of these changes, and not at every block.
+ */
+export function useMarket<Part extends keyof HubState>(...parts: readonly Part[]): Pick<HubState, Part> {
+  const hub = useHub();
+  const shown = useRef(hub.state());
+  return useSyncExternalStore(hub.subscribe, () => {
+    const state = hub.state();
+    if (parts.some((part) => state[part] !== shown.current[part])) shown.current = state;
+    return shown.current;
+  });
 }
 
 /** Time of the chain, ticking; unix s, undefined before the first block. */
 export function useChainTime(): number | undefined {
-  return useTicking(useMarket().head);
+  return useMarket("now").now;
 }

@@ -51,6 +51,8 @@ export type IndexUse =
 export type HubState = {
   readonly model: MarketModel;
   readonly head: Head | undefined;
+  /** Time of the chain, by its newest block and what has passed since; unix s. Never the machine's clock: deadlines are the chain's. */
+  readonly now: number | undefined;
   /** Newest block that the model contains; -1 before the first. */
   readonly cursor: number;
   /** First block of the index: what happened before is not in the model. Undefined before it is known. */
@@ -95,6 +97,7 @@ type Message =
 
 const POLL_MS = 1_000;
 const LOOK_MS = 1_000;
+const TICK_MS = 1_000;
 /** Setting that says that all of the history was asked for. */
 const wholeHistory = (key: string): string => `whole-history/${key}`;
 
@@ -107,6 +110,7 @@ export class MarketHub {
   #state: HubState = {
     model: emptyModel,
     head: undefined,
+    now: undefined,
     cursor: -1,
     since: undefined,
     isCurrent: false,
@@ -138,6 +142,8 @@ export class MarketHub {
     void this.#read(0, false);
     this.#tell({ kind: "hello" });
     void this.#lead();
+    const ticking = setInterval(() => this.#set({}), TICK_MS);
+    this.#end.signal.addEventListener("abort", () => clearInterval(ticking));
   }
 
   stop(): void {
@@ -146,16 +152,16 @@ export class MarketHub {
   }
 
   /** Forgets what was read of the chain, and reads it again; keys stay. */
-  async restart(): Promise<void> {
+  readonly restart = async (): Promise<void> => {
     await forgetIndex(this.options.key);
     location.reload();
-  }
+  };
 
   /** Reads the market from its first block on, however long that takes. */
-  async readAll(): Promise<void> {
+  readonly readAll = async (): Promise<void> => {
     await writeSetting(wholeHistory(this.options.key), true);
     await this.restart();
-  }
+  };
 
   /**
    * Where the following begins: where it began before, else at the market's first block or as far back as a first visit reads. What
@@ -370,7 +376,10 @@ export class MarketHub {
   }
 
   #set(change: Partial<HubState>): void {
-    this.#state = { ...this.#state, ...change };
+    const state = { ...this.#state, ...change };
+    const { head } = state;
+    const now = head && head.timestamp + Math.floor((performance.now() - head.heardAt) / 1_000);
+    this.#state = { ...state, now };
     for (const listener of this.#listeners) listener();
   }
 }

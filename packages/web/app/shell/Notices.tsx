@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { useSwitchChain } from "wagmi";
 import { useProfiles, useSession } from "../connection/index.ts";
 import { count } from "../lib/format.ts";
-import { useMarket } from "../market/index.ts";
+import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Button, ButtonLink, Moment, Note, Progress } from "../ui/index.ts";
 
@@ -20,7 +20,8 @@ export function Notices(): ReactNode {
 }
 
 function ChainNotice(): ReactNode {
-  const { problem, restart } = useMarket();
+  const { problem } = useMarket("problem");
+  const { restart } = useHub();
   const { network, isLocal } = useSession();
   if (problem === undefined) return;
   if (problem.code === "CHAIN_RESET") {
@@ -93,7 +94,7 @@ function WalletNotice(): ReactNode {
 
 /** Older history from an index: how far it is, or why it is not used. */
 function IndexNotice(): ReactNode {
-  const { index } = useMarket();
+  const { index } = useMarket("index");
   const { network } = useSession();
   if (index === undefined) return;
   if (index.kind === "used") {
@@ -131,7 +132,7 @@ function IndexNotice(): ReactNode {
 const WORTH_SAYING = 200;
 
 function ReadingNotice(): ReactNode {
-  const { head, cursor, since, isCurrent, problem } = useMarket();
+  const { head, cursor, since, isCurrent, problem } = useMarket("head", "cursor", "since", "isCurrent", "problem");
   if (isCurrent || problem !== undefined || head === undefined || head.number - cursor < WORTH_SAYING) return;
   const from = since ?? 0;
   return (

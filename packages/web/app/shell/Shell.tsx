@@ -6,7 +6,7 @@ import { type HistoryOrigin, historySetting } from "../data/followerStore.ts";
 import { useSetting } from "../data/settings.ts";
 import { count } from "../lib/format.ts";
 import { usePagePath } from "../lib/location.ts";
-import { useMarket } from "../market/index.ts";
+import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import buttonStyles from "../ui/Button.module.css";
 import { Moment, Button as UiButton } from "../ui/index.ts";
@@ -107,7 +107,8 @@ function isAt(location: string, href: string, under: readonly string[]): boolean
 
 function Footer(): ReactNode {
   const { network, networkKey } = useSession();
-  const { head, since, readAll } = useMarket();
+  const { head, since } = useMarket("head", "since");
+  const { readAll } = useHub();
   const { value: origin } = useSetting<HistoryOrigin>(historySetting(networkKey));
   return (
     <footer className={styles.footer}>

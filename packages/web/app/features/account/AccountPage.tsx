@@ -63,7 +63,7 @@ export default function AccountPage(): ReactNode {
 }
 
 function Owner({ account }: { readonly account: ConnectedAccount }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { network } = useSession();
   const own = account.address.toLowerCase();
   const movements = useMemo(
@@ -128,7 +128,7 @@ const movementColumns: readonly Column<Movement>[] = [
 /** Bonds of faults, once their probation has ended. */
 function Quarantine({ token, account }: { readonly token: Address; readonly account: ConnectedAccount }): ReactNode {
   const { jobs, networkKey } = useSession();
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
   const provider = account.address;

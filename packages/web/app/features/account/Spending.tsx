@@ -31,7 +31,7 @@ function QuestionLink({ id }: { readonly id: Hex }): ReactNode {
 
 /** What each job and question cost somebody. */
 export function Spending({ account }: { readonly account: Address }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const expenses = useMemo(() => expensesOf(model, account), [model, account]);
   const totals = [...Map.groupBy(expenses, ({ token }) => token)].map(
     ([token, list]) => [token, list.reduce((sum, { amount }) => sum + amount, 0n)] as const,

@@ -22,7 +22,7 @@ const statusOptions: readonly { readonly id: StatusFilter; readonly label: strin
 
 /** All jobs of the market, with filters that live in the address. */
 export default function JobsPage(): ReactNode {
-  const { model, isCurrent } = useMarket();
+  const { model, isCurrent } = useMarket("model", "isCurrent");
   const { account } = useSession();
   const [query, setQuery] = useAddressQuery();
   const filter = readFilter(query);
@@ -98,7 +98,7 @@ function Filters({
   readonly filter: JobFilter;
   readonly onChange: (changes: Partial<JobFilter>) => void;
 }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { account, network } = useSession();
   const nameOf = useNames();
   const providers = useMemo(() => [...providersOf(model).values()].map(({ provider }) => provider), [model]);
@@ -157,7 +157,7 @@ function distinct(addresses: readonly Address[]): readonly Address[] {
 
 /** What the connected account requested, newest first. */
 function OwnJobs(): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { account } = useSession();
   const jobs = useMemo(
     () => filterJobs(model.jobs.values(), { ...readFilter(new URLSearchParams()), isMine: true }, account?.address),

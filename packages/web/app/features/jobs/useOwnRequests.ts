@@ -6,7 +6,7 @@ import { useOwnJobs } from "../../parts/ownJobs.ts";
 /** Requests of this browser that are not on chain yet, newest first; follows changes of all tabs. */
 export function useOwnRequests(): { readonly requests: readonly JobRecord[]; readonly error: unknown } {
   const { network } = useSession();
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { records, error } = useOwnJobs();
   const market = network.market.toLowerCase();
   const requests = records

@@ -26,7 +26,7 @@ const SHOWN_PROVIDERS = 8;
 
 /** What the market does right now: figures, newest jobs, who is online. */
 export default function MarketNow(): ReactNode {
-  const { model, head, isCurrent, problem } = useMarket();
+  const { model, head, isCurrent, problem } = useMarket("model", "head", "isCurrent", "problem");
   const { network } = useSession();
   const isEmpty = model.jobs.size === 0 && model.questions.size === 0;
   const { token, onChange } = useTokenChoice();
@@ -59,7 +59,7 @@ export default function MarketNow(): ReactNode {
 }
 
 function Figures({ token }: { readonly token: Address }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { profiles, isLoaded } = useProfiles();
   // Signs of life run out while nothing else changes.
   useChainTime();
@@ -126,7 +126,7 @@ const paymentSeries: readonly Series<"jobs" | "answers">[] = [
 ];
 
 function Charts({ token }: { readonly token: Address }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const unit = useToken(token);
   const outcomes = useMemo(() => jobOutcomes(model), [model]);
   const paid = useMemo(() => payments(model, token, unit.decimals), [model, token, unit.decimals]);

@@ -36,7 +36,7 @@ export default function ProviderPage(): ReactNode {
 }
 
 function Provider({ provider }: { readonly provider: Address }): ReactNode {
-  const { model, isCurrent } = useMarket();
+  const { model, isCurrent } = useMarket("model", "isCurrent");
   const { account, network } = useSession();
   const { profiles, isLoaded } = useProfiles();
   const { name } = useNames()(provider);

@@ -24,7 +24,7 @@ type Row = {
 
 /** Who computes and who answers. */
 export default function ProvidersPage(): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { profiles, isLoaded, error } = useProfiles();
   const records = useMemo(() => providersOf(model), [model]);
   const providers = useMemo(() => {
@@ -147,7 +147,7 @@ function Domains(): ReactNode {
 }
 
 function Domain({ domain: { url, info, error } }: { readonly domain: KnownDomain }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   if (info === undefined) {
     return error ? (
       <ErrorNote error={error}>

@@ -25,7 +25,7 @@ export function useStandings(providers: readonly Address[]): readonly (GetStandi
 
 function useStandingQuery() {
   const { jobs, networkKey } = useSession();
-  const { cursor, model } = useMarket();
+  const { cursor, model } = useMarket("cursor", "model");
   const settled = [...model.jobs.values()].filter(({ facts }) => facts.settled !== undefined).length;
   return (provider: Address) => ({
     queryKey: ["standing", networkKey, provider.toLowerCase(), settled],

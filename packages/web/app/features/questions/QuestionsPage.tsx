@@ -62,7 +62,7 @@ export default function QuestionsPage(): ReactNode {
 
 function Own(): ReactNode {
   const { questions, error } = useOwnQuestions();
-  const { head } = useMarket();
+  const { head } = useMarket("head");
   if (questions === undefined) {
     if (error !== null && error !== undefined) return <ErrorNote error={error} />;
     return <Wait>{head === undefined ? "Connecting to the chain" : "Loading your questions"}</Wait>;

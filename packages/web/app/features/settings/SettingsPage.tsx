@@ -307,7 +307,7 @@ function Theme(): ReactNode {
 
 function Storage(): ReactNode {
   const { networkKey: key, network } = useSession();
-  const { cursor } = useMarket();
+  const { cursor } = useMarket("cursor");
   const [error, setError] = useState<unknown>();
   const { data } = useQuery({
     queryKey: ["storage", key, cursor],

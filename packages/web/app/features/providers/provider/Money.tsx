@@ -28,7 +28,7 @@ export function Money({
   readonly agents: readonly Address[];
   readonly standing: GetStandingReturnType | undefined;
 }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { jobs, networkKey } = useSession();
   const now = useChainTime() ?? 0;
   const { token, onChange } = useTokenChoice();

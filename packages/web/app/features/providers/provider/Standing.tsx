@@ -16,7 +16,7 @@ export function Standing({
   readonly provider: Address;
   readonly standing: GetStandingReturnType;
 }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const probations = model.probations.filter((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
   return (
     <div className="stack">

@@ -9,7 +9,7 @@ import { Card, Disclosure, Facts, Hash, Moment } from "../../../ui/index.ts";
 
 /** What is stored and what the chain says about a question. */
 export function About({ record, view }: OwnQuestion): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const onChain = view.questionId === undefined ? undefined : model.questions.get(view.questionId);
   const rows: (readonly [ReactNode, ReactNode])[] = [
     ["Data provider", <AddressName key="p" address={record.provider as Address} />],

@@ -8,7 +8,7 @@ import { recordWords } from "./record.ts";
 
 /** What a company did so far, and what went wrong. */
 export function PublicHistory({ provider }: { readonly provider: Address }): ReactNode {
-  const { model } = useMarket();
+  const { model } = useMarket("model");
   const { text, wrong } = recordWords(providersOf(model).get(provider.toLowerCase()));
   return (
     <a className={styles.record} href={routes.provider(provider)}>

@@ -4,7 +4,7 @@ import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";
 import { useSession } from "../../../connection/index.ts";
 import { shortHex } from "../../../lib/format.ts";
-import { useMarket } from "../../../market/index.ts";
+import { useHub, useMarket } from "../../../market/index.ts";
 import { useNews } from "../../../parts/useNews.tsx";
 import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
@@ -148,7 +148,8 @@ function Unknown(): ReactNode {
 }
 
 function Unread(): ReactNode {
-  const { readAll, isCurrent, since } = useMarket();
+  const { isCurrent, since } = useMarket("isCurrent", "since");
+  const { readAll } = useHub();
   if (!isCurrent) return <Wait>Reading the market's history from the chain</Wait>;
   return (
     <Empty>

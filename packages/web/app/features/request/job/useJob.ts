@@ -61,7 +61,7 @@ export function useRecord(jobId: Hex): {
  */
 export function useKnownJob(jobId: Hex): KnownJob {
   const { jobs, network, networkKey } = useSession();
-  const { model, head } = useMarket();
+  const { model, head } = useMarket("model", "head");
   const { isRead, record, error } = useRecord(jobId);
   const job = model.jobs.get(jobId);
   const phase = useQuery({
@@ -99,7 +99,7 @@ export function useJobView(
   { jobId, stage, record, job }: KnownJob,
   selfHelp: boolean,
 ): { readonly view: JobView | undefined; readonly error: unknown } {
-  const { head } = useMarket();
+  const { head } = useMarket("head");
   const now = useChainTime();
   const requester = useRequester();
   const isWatched = record !== undefined && (stage === "open" || (stage === "settled" && job === undefined));

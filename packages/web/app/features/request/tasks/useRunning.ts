@@ -43,7 +43,7 @@ export function useRunning(run: TaskRun): Running {
   const purse = useMemo(() => (key === undefined ? undefined : purseOf(wallet, key)), [wallet, key]);
   const requester = useRequester({ hasRandomKeys: true, purse });
   const { policy } = useTrust();
-  const { isCurrent } = useMarket();
+  const { isCurrent } = useMarket("isCurrent");
   const unit = useToken(wishes.token);
   const [step, setStep] = useState<RunStep>();
   const [problems, setProblems] = useState<readonly string[]>([]);
