@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { inspect } from "node:util";
 import { isQuorateError } from "@quorate/core";
-import { scrypt as scryptOfEthers, Wallet } from "ethers";
+import { encryptKeystoreJson, Wallet } from "ethers";
 import { type Hex, verifyTypedData } from "viem";
 import { keyAccountFrom } from "./account.ts";
 import { createKeystore, loadKeystore } from "./keystore.ts";
@@ -21,8 +21,6 @@ test("a key file is version 3, for its owner only, opens with the passphrase and
   assert.equal(address, "0x70997970C51812dc3A010C7d01b50e0d17dc79C8");
   assert.equal(statSync(file).mode & 0o777, 0o600);
   assert.equal((JSON.parse(readFileSync(file, "utf8")) as { version: number }).version, 3);
-  // With its own scrypt, not Node's.
-  scryptOfEthers.register(scryptOfEthers._);
   assert.equal((await Wallet.fromEncryptedJson(readFileSync(file, "utf8"), "correct horse")).privateKey, key);
   const account = await loadKeystore(file, "correct horse");
   assert.equal(account.address, address);
@@ -61,6 +59,49 @@ test("what cannot be opened has a name, and no error shows the passphrase", asyn
   writeFileSync(broken, '{"version":3}', { mode: 0o600 });
   await assert.rejects(loadKeystore(broken, "x"), hasCode("KEYSTORE_INVALID"));
   await assert.rejects(createKeystore(directory, { passphrase: "" }), hasCode("PASSPHRASE_EMPTY"));
+});
+
+test("a damaged key file says what's wrong with it, at once", async () => {
+  const { file } = await createKeystore(directory, { passphrase: "x", name: "damaged.json", scrypt });
+  const whole = readFileSync(file, "utf8");
+  for (const [part, other, words] of [
+    [/"p":1/, '"p":1000000', /too long to open/],
+    [/"ciphertext":"\w{8}/, '"ciphertext":"', /crypto\.ciphertext is missing or wrong/],
+    [/"n":1024/, '"n":1000', /kdfparams are wrong/],
+    [/"iv":"\w+"/, `"iv":"${"00".repeat(16)}"`, /doesn't belong to its address/],
+    [/"address":"\w+"/, `"address":"${"ab".repeat(20)}"`, /doesn't belong to its address/],
+    [/"kdf":"scrypt"/, '"kdf":"other"', /crypto\.kdf is missing or wrong/],
+    [/.{40}\n$/, "", /cut off/],
+  ] as const) {
+    writeFileSync(file, whole.replace(part, other));
+    await assert.rejects(loadKeystore(file, "x"), { code: "KEYSTORE_INVALID", message: words });
+  }
+});
+
+test("a key file opens whose tool didn't normalize the passphrase", async () => {
+  const [passphrase, { address }] = ["pass²e\u0301", keyAccountFrom(key)];
+  const file = join(directory, "geth.json");
+  const content = await encryptKeystoreJson({ address, privateKey: key }, Buffer.from(passphrase), { scrypt });
+  writeFileSync(file, content, { mode: 0o600 });
+  assert.equal((await loadKeystore(file, passphrase)).address, address);
+  const own = await createKeystore(directory, { passphrase, name: "normalized.json", scrypt });
+  assert.equal((await loadKeystore(own.file, passphrase)).address, own.address);
+});
+
+test("the PBKDF2 example of Web3 Secret Storage opens, without an address", async () => {
+  const file = join(directory, "pbkdf2.json");
+  const salt = "ae3cd4e7013836a3df6bd7241b12db061dbe2c6785853cce422d148a624ce0bd";
+  const crypto = {
+    cipher: "aes-128-ctr",
+    cipherparams: { iv: "6087dab2f9fdbbfaddc31a909735c1e6" },
+    ciphertext: "5318b4d5bcd28de64ee5559e671353e16f075ecae9f99c7a79a38af5f869aa46",
+    kdf: "pbkdf2",
+    kdfparams: { c: 262_144, dklen: 32, prf: "hmac-sha256", salt },
+    mac: "517ead924a9d0dc3124507e3393d175ce3ff7c1e96529c6c555ce9e51205e9b2",
+  };
+  writeFileSync(file, JSON.stringify({ version: 3, crypto }), { mode: 0o600 });
+  const { address } = await loadKeystore(file, "testpassword");
+  assert.equal(address.toLowerCase(), "0x008aeeda4d805471df9b2a5b0f38a0c3bcba786b");
 });
 
 test("derived secrets are stable, differ by purpose and key, and the account shows no private key", () => {

@@ -1,10 +1,11 @@
-import { randomBytes, scrypt } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { mkdir, readFile, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { type KeyAccount, keyAccountFrom } from "./account.ts";
 import { writeSecretFile } from "./files.ts";
+import { unlock } from "./unlock.ts";
 
 /** Settings of {@link createKeystore}. */
 export type CreateKeystoreOptions = {
@@ -16,28 +17,6 @@ export type CreateKeystoreOptions = {
   /** Cost of scrypt; N = 131072 by default, lower only in tests. */
   readonly scrypt?: { readonly N: number };
 };
-
-/** Room for N = 2^20, the most that other tools ask for. */
-const MAX_SCRYPT_BYTES = 2 ** 30 + 2 ** 20;
-
-/** Loaded where a key file is: it is large, and most of what imports this package never opens one. */
-async function loadEthers(): Promise<typeof import("ethers")> {
-  const ethers = await import("ethers");
-  try {
-    // Node's is faster, and leaves the main thread free.
-    ethers.scrypt.register(
-      (password, salt, N, r, p, length) =>
-        new Promise((resolve, reject) => {
-          scrypt(password, salt, length, { N, r, p, maxmem: MAX_SCRYPT_BYTES }, (error, key) =>
-            error ? reject(error) : resolve(key),
-          );
-        }),
-    );
-  } catch {
-    // The application has locked its own in.
-  }
-  return ethers;
-}
 
 /**
  * Creates an encrypted key file (Web3 Secret Storage, version 3), readable by its owner only.
@@ -54,7 +33,8 @@ export async function createKeystore(
     throw new FatalError("PASSPHRASE_EMPTY", "An empty passphrase protects nothing. Choose one.");
   const privateKey = options.privateKey ?? bytesToHex(randomBytes(32));
   const { address } = keyAccountFrom(privateKey);
-  const { encryptKeystoreJson } = await loadEthers();
+  // It is large, and most of what imports this package never makes a key file.
+  const { encryptKeystoreJson } = await import("ethers");
   const content = await encryptKeystoreJson({ address, privateKey }, options.passphrase, {
     scrypt: { N: options.scrypt?.N ?? 131_072 },
   });
@@ -89,24 +69,27 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
       details: { file },
     });
   }
-  const { decryptKeystoreJson, isKeystoreJson } = await loadEthers();
-  if (!isKeystoreJson(content)) throw invalid(file);
-  let privateKey: string;
+  const unlocked = await unlock(content, passphrase);
+  if (unlocked.kind === "damaged") throw invalid(file, unlocked.why);
+  if (unlocked.kind === "wrong-passphrase")
+    throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}.`, { details: { file } });
+  let account: KeyAccount;
   try {
-    ({ privateKey } = await decryptKeystoreJson(content, passphrase));
-  } catch (error) {
-    // Neither message nor cause goes on: ethers attaches the passphrase's argument value to its errors.
-    if (/password/i.test((error as Error).message))
-      throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}.`, { details: { file } });
-    throw invalid(file);
+    account = keyAccountFrom(unlocked.privateKey);
+  } catch {
+    // No cause goes on: it may show the number.
+    throw invalid(file, "What it holds isn't a key.");
   }
-  return keyAccountFrom(privateKey as Hex);
+  const named = unlocked.address?.toLowerCase().replace(/^(0x)?/, "0x");
+  if (named !== undefined && named !== account.address.toLowerCase())
+    throw invalid(file, "Its key doesn't belong to its address.");
+  return account;
 }
 
-function invalid(file: string): FatalError {
+function invalid(file: string, why: string): FatalError {
   return new FatalError(
     "KEYSTORE_INVALID",
-    `${file} isn't a readable key file (Web3 Secret Storage, version 3). Restore it from a copy.`,
+    `${file} isn't a readable key file (Web3 Secret Storage, version 3). ${why} Restore it from a copy.`,
     { details: { file } },
   );
 }
