@@ -59,7 +59,10 @@ export function hasLanguages(engine: Engine): boolean {
   return !isBare(engine) && engine.version !== "0.32.0+4";
 }
 
-/** Tells whether an engine's JavaScript goes as deep as Node's, and has the interpreter's own `Math.random`, which is as fast as other calls. */
+/**
+ * Tells whether an engine runs JavaScript that goes as deep as Node's. Its `Math.random` is the interpreter's own, which is as fast as other
+ * calls, and doesn't depend on the limits.
+ */
 export function isLikeNode(engine: Engine): boolean {
-  return hasLanguages(engine) && engine.version !== "0.32.0+5";
+  return engine.name === "quickjs" && hasLanguages(engine) && engine.version !== "0.32.0+5";
 }

@@ -1,5 +1,6 @@
 import { chacha20 } from "@noble/ciphers/chacha.js";
 import type { EngineInput } from "./engine.ts";
+import { isLikeNode } from "./engines.ts";
 
 const BLOCK_BYTES = 4_096;
 const NONCE = new Uint8Array(12);
@@ -57,7 +58,8 @@ export async function randomSeed({ manifest, files, metered }: EngineInput): Pro
     "quorate/random/v1",
     [engine.name, engine.version],
     [program, args, Object.entries(env).sort(([a], [b]) => (a < b ? -1 : 1)), stdin ?? null],
-    [limits.fuel, limits.memoryBytes, limits.outputBytes],
+    // A task's limits depend on how many share its job, so with them it couldn't be repeated alone.
+    isLikeNode(engine) ? [] : [limits.fuel, limits.memoryBytes, limits.outputBytes],
     hashes,
   ];
   return sha256(new TextEncoder().encode(JSON.stringify(facts)));

@@ -360,6 +360,7 @@ describe("determinism", () => {
     const source = "export default Array.from({ length: 2000 }, Math.random)";
     const numbers = (await value(source.slice(15))) as number[];
     assert.deepEqual(await value(source.slice(15)), numbers);
+    assert.deepEqual(await value(source.slice(15), { limits: { fuel: 123_456_789, outputBytes: 99_999 } }), numbers);
     assert.notDeepEqual(await value(source.slice(15), { args: ["other"] }), numbers);
     assert.ok(numbers.every((number) => number >= 0 && number < 1));
     const average = numbers.reduce((sum, number) => sum + number, 0) / numbers.length;
