@@ -7,7 +7,7 @@ import type { Policy } from "@quorate/agent";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { garbledTexts, type PackageOptions, packageFromFiles } from "./job-files.ts";
 import { chooseJobId, keptJobs } from "./kept-jobs.ts";
-import { keyAddress, keyNames, newKeyFile } from "./key-files.ts";
+import { findKey, keyAddress, keyNames, newKeyFile, readableKeys } from "./key-files.ts";
 import { fitToMachine, memoryProblem } from "./provider/memory.ts";
 import { forgetRunning, noteRunning, readProvider, readRunning, writeProvider } from "./provider-files.ts";
 import { makeToken } from "./token.ts";
@@ -140,6 +140,16 @@ test("key files are named by their name, and strangers' files in the folder are 
   await assertCode(() => keyAddress(home, "a"), "KEYSTORE_INVALID");
   writeFileSync(join(home, "keys", "a.json"), JSON.stringify({ address: testAddress(7).slice(2) }));
   assert.equal(keyAddress(home, "a"), testAddress(7));
+  const warnings: string[] = [];
+  assert.deepEqual(
+    readableKeys(home, (text) => warnings.push(text)),
+    [{ name: "a", address: testAddress(7) }],
+  );
+  assert.match(warnings.join("\n"), /^.+b\.json is damaged, or doesn't name its address\. .*$/);
+  assert.deepEqual(
+    [7, 8].map((number) => findKey(home, testAddress(number))),
+    ["a", undefined],
+  );
   await assertCode(() => newKeyFile(home, "a"), "USAGE_KEY_EXISTS");
   for (const name of ["", "../a", "A", "a b", "-a", "a".repeat(33)])
     await assertCode(() => newKeyFile(home, name), "USAGE_KEY_NAME");

@@ -1,10 +1,9 @@
 import { type Address, FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { isAddressEqual } from "viem";
 import { rememberKey } from "./config.ts";
 import { type Context, createContext, queryMarketOf } from "./context.ts";
 import { given } from "./given.ts";
-import { keyAddress, keyFile, keyNames } from "./key-files.ts";
+import { findKey, keyFile, keyNames } from "./key-files.ts";
 import { addNetwork, type NetworkOptions } from "./network/settings.ts";
 import { askTerminal } from "./passphrase.ts";
 import { requireMarket } from "./setup-checks.ts";
@@ -93,7 +92,7 @@ export async function begin(
   const context = await onNetwork(typed, owner === undefined ? options : others, role);
   const { home, output, signal } = context;
   const names = keyNames(home);
-  const known = owner === undefined ? undefined : names.find((name) => isAddressEqual(keyAddress(home, name), owner));
+  const known = owner === undefined ? undefined : findKey(home, owner);
   const account =
     context.options.account ??
     known ??

@@ -58,15 +58,42 @@ export function keyAddress(home: string, name: string): Address {
   try {
     const { address } = openPart.parse(parseFile(file));
     return getAddress(address.startsWith("0x") ? address : `0x${address}`);
-  } catch (error) {
+  } catch {
     throw new FatalError(
       "KEYSTORE_INVALID",
-      `${file} is not a keystore v3 file that names its address. Restore it from a backup.`,
-      {
-        cause: error,
-      },
+      `${file} is damaged, or doesn't name its address. Restore it from a backup, or add "address": "0x…" to it.`,
     );
   }
+}
+
+/**
+ * The keys of a state folder with their addresses. One bad file doesn't keep the others from being used.
+ *
+ * @param home - State folder.
+ * @param warn - Is told why a file was left out.
+ */
+export function readableKeys(
+  home: string,
+  warn: (text: string) => void = () => {},
+): readonly { readonly name: string; readonly address: Address }[] {
+  return keyNames(home).flatMap((name) => {
+    try {
+      return [{ name, address: keyAddress(home, name) }];
+    } catch (error) {
+      warn((error as Error).message);
+      return [];
+    }
+  });
+}
+
+/**
+ * Name of an account's key; undefined if the state folder has none.
+ *
+ * @param home - State folder.
+ * @param account - Address.
+ */
+export function findKey(home: string, account: Address): string | undefined {
+  return readableKeys(home).find(({ address }) => address === getAddress(account))?.name;
 }
 
 /**

@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { normalize } from "node:path";
+import { extname, normalize } from "node:path";
+import { Worker } from "node:worker_threads";
 import {
   FailureCause,
   FatalError,
@@ -20,6 +22,7 @@ import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
+const STACK_MEBIBYTES = 64;
 
 /**
  * Runs a package in a process of its own, as providers do: the way for programs of strangers.
@@ -42,10 +45,11 @@ export async function previewApart(
 }
 
 /**
- * Runs a person's own package here: as {@link previewApart}, and in this process where no provider could run, as on macOS.
+ * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on macOS or before
+ * the providers' Node is installed.
  *
  * @param pkg - Manifest and files.
- * @param signal - Ends the run, but in this process.
+ * @param signal - Ends the run.
  * @param isolated - Replaces the process of its own, for tests.
  * @returns What an honest provider would vote.
  */
@@ -58,18 +62,21 @@ export async function preview(
     return await previewApart(pkg, signal, isolated);
   } catch (error) {
     if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
-    return await endingAtOnce(() => previewPackage(pkg, { signal }));
+    return await inThread(pkg, signal);
   }
 }
 
-/** A program that runs in this process lets nobody hear Ctrl-C: the system ends the process then, as nothing was sent yet. */
-async function endingAtOnce<T>(body: () => Promise<T>): Promise<T> {
-  const signals = (["SIGINT", "SIGTERM"] as const).map((name) => [name, process.listeners(name)] as const);
-  for (const [name] of signals) process.removeAllListeners(name);
+/** A thread can have as much stack as a provider's process, and can be ended. */
+async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
+  const entry = new URL(`./preview-thread${extname(import.meta.url)}`, import.meta.url);
+  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb: STACK_MEBIBYTES } });
   try {
-    return await body();
+    return (await once(thread, "message", { signal }))[0] as RunResult;
+  } catch (error) {
+    signal.throwIfAborted();
+    throw error;
   } finally {
-    for (const [name, listeners] of signals) for (const listener of listeners) process.on(name, listener);
+    await thread.terminate();
   }
 }
 

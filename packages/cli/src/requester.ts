@@ -10,10 +10,9 @@ import {
   readJobs,
 } from "@quorate/sdk";
 import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
-import { isAddressEqual } from "viem";
 import type { Context } from "./context.ts";
 import { keptJob } from "./kept-jobs.ts";
-import { keyAddress, keyNames } from "./key-files.ts";
+import { findKey } from "./key-files.ts";
 import { relaysOf } from "./relay-client.ts";
 import { readTrust } from "./trust-file.ts";
 
@@ -35,7 +34,7 @@ export function jobStore(context: Pick<Context, "home" | "account">): FileKeySto
 
 /** The key file of an account that requested a job. */
 function keyNameOf(home: string, requester: Address): string {
-  const name = keyNames(home).find((key) => isAddressEqual(keyAddress(home, key), requester));
+  const name = findKey(home, requester);
   if (name !== undefined) return name;
   throw new FatalError(
     "JOB_KEY_MISSING",

@@ -416,6 +416,12 @@ test("a program is published and run for each line of a table, stopped, resumed 
   const checked = await ok(["check", jobs[0] as string, "--again"], stranger);
   assert.equal(checked.verdict, "accepted");
   await fails(["check", firstJob], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
+  writeFileSync(table, "side\n2\n2\n");
+  const twice = await quorate(
+    ["job", "map", "square@1.0", "--each", table, "--out", `${out} twice`, ...WISHES, "--no-preview"],
+    user,
+  );
+  assert.match(twice.stderr, /1 line of the table repeats an earlier one[\s\S]*USAGE_CONFIRM/);
 });
 
 test("a draw is repeated for each month that has a list, by a number nobody could know, and its page shows the month that was missed", async () => {

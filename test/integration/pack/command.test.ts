@@ -135,6 +135,8 @@ describe("the installed command line", () => {
     const { status, text } = quorate("job", "preview", "sum.js");
     assert.match(text, /^42$/m);
     assert.equal(status, 0);
+    writeFileSync(join(folder, "deep.js"), "const f = (n) => (n === 0 ? 0 : 1 + f(n - 1)); print(f(11000));\n");
+    assert.match(quorate("job", "preview", "deep.js").text, /^11000$/m);
     assert.match(quorate("package", "init", "own").text, /^own has .*quorate\.json/);
   });
 

@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action, lazyAction } from "../action.ts";
 import { rememberKey, writeConfig } from "../config.ts";
-import { keyAddress, keyFile, keyNames, newKeyFile } from "../key-files.ts";
+import { keyFile, keyNames, newKeyFile, readableKeys } from "../key-files.ts";
 
 const funds = () => import("../funds.ts");
 
@@ -51,10 +51,7 @@ export function accountCommand(command: Command): void {
     .description("list your keys")
     .action(
       action(async ({ config, home, output }) => {
-        const keys = keyNames(home).map((name) => ({
-          name,
-          address: keyAddress(home, name),
-        }));
+        const keys = readableKeys(home, output.warn);
         output.result(
           { default: config.account, keys },
           keys.length === 0

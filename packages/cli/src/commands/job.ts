@@ -116,7 +116,7 @@ export function jobCommand(command: Command): void {
     .option("-y, --yes", "start without asking first")
     .addHelpText(
       "after",
-      "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits. Here, --wall-time is 10m by default.",
+      "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
   map.setOptionValueWithSource("setVotes", true, "default");

@@ -13,7 +13,7 @@ export function withPackageOptions(command: Command): Command {
     .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
     .option("--column <name=column...>", "what a ready program's columns are called in your table")
     .option("--env <name=value...>", "environment variables for the program")
-    .option("--wall-time <duration>", "maximum time (default: 60s)")
+    .option("--wall-time <duration>", "maximum time (default: 60s, and 10m for job map)")
     .option("--memory <size>", "maximum memory (default: 256M, Python 512M)")
     .option("--output <size>", "maximum output (default: 4M)")
     .option("--fuel <units>", "maximum computing steps (default: what fits in the time)")

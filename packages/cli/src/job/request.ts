@@ -11,6 +11,7 @@ import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
 import { checkTypedNumber, laterNumber } from "./later-number.ts";
 import { type OutOptions, requireRoom } from "./save-result.ts";
+import { numberOf } from "./task-trial.ts";
 import { checkTerms } from "./terms.ts";
 
 export type RequestOptions = ProgramOptions &
@@ -90,7 +91,7 @@ export async function request(
     : pkg;
   const prepared = makePackage({ manifest, files });
   output.step(
-    `encrypted ${ownFiles({ manifest, files }).length} files into ${prepared.encrypted.blocks.length} blocks, ${prepared.encrypted.cid}`,
+    `encrypted ${numberOf(ownFiles({ manifest, files }).length, "file")} into ${numberOf(prepared.encrypted.blocks.length, "block")}, ${prepared.encrypted.cid}`,
   );
   output.progress("uploading the package and publishing the request");
   const { via, label = basename(program).slice(0, MAX_LABEL) } = options;

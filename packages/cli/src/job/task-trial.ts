@@ -65,6 +65,11 @@ export async function planJobs(
 ): Promise<{ readonly perJob: number; readonly seconds?: number }> {
   const tasks = wanted.map((number) => work.tasks[number] as MapTask);
   const most = options.perJob === undefined ? undefined : parseWhole(options.perJob, "--per-job", 1, MAX_TASKS);
+  const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
+  if (repeated > 0)
+    output.warn(
+      `${numberOf(repeated, "line")} of the table ${repeated === 1 ? "repeats" : "repeat"} an earlier one, and would get the same result, even with random numbers. For other samples, add a column that numbers the lines.`,
+    );
   if (options.preview === false) return { perJob: Math.min(tasks.length, most ?? MOST_PER_JOB) };
   const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${numberOf(numbers.length, "task")} here first`);
