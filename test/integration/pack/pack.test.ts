@@ -55,6 +55,9 @@ function installPacked(packed: Readonly<Record<string, string>>): void {
     join(project, "package-lock.json"),
     JSON.stringify({ ...consumer, lockfileVersion: 3, requires: true, packages }),
   );
+  // npm takes three times as long to unpack the largest as it takes to copy them, and removes those that aren't needed.
+  for (const name of ["viem", "ox", "zod", "ethers"].map((each) => join("node_modules", each)))
+    if (!existsSync(join(project, name))) run("cp", ["-R", "--parents", name, project], root);
   install(project);
 }
 

@@ -129,7 +129,8 @@ const STEP_TIMEOUT_MS = 120_000;
 
 /** Starts market and browser. */
 export async function setStage(): Promise<Stage> {
-  const launching = launchChromium();
+  // Each visitor would optimize the interpreters anew, which takes longer than the programs of these stories run.
+  const launching = launchChromium("--js-flags=--liftoff-only");
   // A browser that stays keeps the tests from ending.
   const market = await startWebMarket().catch(async (error: unknown) => {
     await (await launching).close();
