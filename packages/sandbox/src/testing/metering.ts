@@ -8,7 +8,7 @@ import { instrumentModule } from "../internal/wasm/instrument.ts";
 
 /** What a measurement takes at least: the system tells a thread's time in steps of some milliseconds. V8 improves its code in as long. */
 const ENOUGH_MICROSECONDS = 100_000;
-const MEASUREMENTS = 4;
+const PAIRS = 9;
 
 /** An interpreter is the program of many packages. */
 const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();
@@ -33,12 +33,11 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
   compiled.set(bytes, modules);
   const [metered, plain] = modules as [WebAssembly.Module, WebAssembly.Module];
   const runs = Math.max(await runsIn(metered, pkg), await runsIn(plain, pkg));
-  const times: { readonly metered: number; readonly plain: number }[] = [];
-  for (let count = 0; count < MEASUREMENTS; count += 1) {
-    times.push({ metered: await timeOf(metered, pkg, runs), plain: await timeOf(plain, pkg, runs) });
-  }
-  // Whatever else the machine does makes a run longer, never shorter.
-  return Math.min(...times.map(({ metered }) => metered)) / Math.min(...times.map(({ plain }) => plain));
+  // The machine's speed changes by a tenth within seconds, so only neighbors are compared.
+  const ratios: number[] = [];
+  for (let count = 0; count < PAIRS; count += 1)
+    ratios.push((await timeOf(metered, pkg, runs)) / (await timeOf(plain, pkg, runs)));
+  return ratios.sort((a, b) => a - b)[PAIRS >> 1];
 }
 
 /** How many runs take long enough to be measured. */
