@@ -12,6 +12,8 @@ import {
 } from "viem";
 import { privateKeyToAccount, publicKeyToAddress } from "viem/accounts";
 
+let loaded: Promise<typeof import("tiny-secp256k1") | undefined> | undefined;
+
 /** Undefined for what isn't a key, and where the platform lacks the curve. */
 function publicKeyOf(privateKey: Hex): Hex | undefined {
   if (!/^0x[0-9a-f]{64}$/i.test(privateKey)) return undefined;
@@ -35,7 +37,8 @@ export function fastAccount(privateKey: Hex): PrivateKeyAccount {
   if (publicKey === undefined) return privateKeyToAccount(privateKey);
   const viem = (): PrivateKeyAccount => privateKeyToAccount(privateKey);
   const sign = async ({ hash }: { readonly hash: Hex }): Promise<Hex> => {
-    const library = await import("tiny-secp256k1").catch(() => undefined);
+    loaded ??= import("tiny-secp256k1").catch(() => undefined);
+    const library = await loaded;
     if (library === undefined || hash.length !== 66) return viem().sign({ hash });
     const { signature, recoveryId } = library.signRecoverable(hexToBytes(hash), hexToBytes(privateKey));
     return bytesToHex(Uint8Array.of(...signature, recoveryId === 0 ? 27 : 28));
