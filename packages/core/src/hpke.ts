@@ -43,7 +43,7 @@ const LOW_ORDER: ReadonlySet<bigint> = new Set([
   0x57119fd0dd4e22d8868e1c58c45c44045bef839c55b1d0b1248c50a3bc959c5fn,
 ]);
 
-/** Node's own X25519 takes a tenth of the time. Before version 24 it warns of being experimental, and not every browser has one. */
+/** Node's own X25519 is faster. Before version 24 it warns of being experimental, and not every browser has one. */
 const hasPlatformCurve = Number.parseInt(globalThis.process?.versions?.node ?? "", 10) >= 24;
 
 /**
@@ -71,7 +71,7 @@ export function generateEncryptionKeyPair(): EncryptionKeyPair {
  * @param privateKey 32 bytes.
  */
 export function encryptionPublicKey(privateKey: Hex): Hex {
-  // `getPublicKey` first builds a table, which takes as long as fifty keys do this way.
+  // `getPublicKey` first builds a table, which most processes would use for only a few keys.
   return hex(x25519.scalarMult(key32(privateKey, "The private key"), x25519.GuBytes));
 }
 
