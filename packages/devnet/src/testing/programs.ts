@@ -28,7 +28,7 @@ export type ProgramsParts = {
       readonly options: Readonly<Record<string, string>>;
     };
   }[];
-  /** Of the sandbox: processor time with metering, as a multiple of that without; undefined where that can't be told. */
+  /** Of the sandbox: time with metering, as a multiple of that without; undefined where that can't be told. */
   readonly meteringRatio: (pkg: Package) => Promise<number | undefined>;
   /** The sandbox as it starts where it is installed. */
   readonly sandbox: typeof import("@quorate/sandbox/node");
@@ -88,7 +88,7 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
     const ratio = await parts.meteringRatio(pkg);
     if (ratio === undefined) continue;
     ratios.push(ratio);
-    console.log(`${name}: ${ratio.toFixed(2)} times the processor time of the same module without metering`);
+    console.log(`${name}: ${ratio.toFixed(2)} times the time of the same module without metering`);
   }
   return {
     count: trials.length,

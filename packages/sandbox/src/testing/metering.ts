@@ -6,15 +6,16 @@ import { WasiHost } from "../internal/wasi/host.ts";
 import { meteringOf } from "../internal/wasi/run.ts";
 import { instrumentModule } from "../internal/wasm/instrument.ts";
 
-/** What a measurement takes at least: the system tells a thread's time in steps of some milliseconds. V8 improves its code in as long. */
-const ENOUGH_MICROSECONDS = 100_000;
-const PAIRS = 9;
+/** V8 improves its code in the first of these times, and the second is measured. */
+const WARM_UP_MS = 400;
+const MEASURE_MS = 2_000;
+const LEAST_PAIRS = 9;
 
 /** An interpreter is the program of many packages. */
 const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();
 
 /**
- * Compares the processor time of a program with and without metering.
+ * Compares the time of a program with and without metering.
  *
  * @param pkg Manifest and files.
  * @returns Undefined for programs of QuickJS, which is metered before it comes here.
@@ -32,39 +33,29 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
     ));
   compiled.set(bytes, modules);
   const [metered, plain] = modules as [WebAssembly.Module, WebAssembly.Module];
-  const runs = Math.max(await runsIn(metered, pkg), await runsIn(plain, pkg));
   // The machine's speed changes by a tenth within seconds, so only neighbors are compared.
-  const ratios: number[] = [];
-  for (let count = 0; count < PAIRS; count += 1)
-    ratios.push((await timeOf(metered, pkg, runs)) / (await timeOf(plain, pkg, runs)));
-  return ratios.sort((a, b) => a - b)[PAIRS >> 1];
+  const ratiosIn = async (ms: number, leastPairs: number): Promise<number[]> => {
+    const ratios: number[] = [];
+    for (const end = performance.now() + ms; performance.now() < end || ratios.length < leastPairs; )
+      ratios.push((await timeOfRun(metered, pkg)) / (await timeOfRun(plain, pkg)));
+    return ratios.sort((a, b) => a - b);
+  };
+  await ratiosIn(WARM_UP_MS, 1);
+  const ratios = await ratiosIn(MEASURE_MS, LEAST_PAIRS);
+  return ratios[ratios.length >> 1];
 }
 
-/** How many runs take long enough to be measured. */
-async function runsIn(module: WebAssembly.Module, pkg: Package): Promise<number> {
-  let runs = 1;
-  while ((await timeOf(module, pkg, runs)) < ENOUGH_MICROSECONDS) runs *= 2;
-  return runs;
-}
-
-/** Processor time of some runs, microseconds, without that of the compiler's threads. */
-async function timeOf(module: WebAssembly.Module, pkg: Package, runs: number): Promise<number> {
-  let total = 0;
-  for (let run = 0; run < runs; run += 1) total += await timeOfRun(module, pkg);
-  return total;
-}
-
+/** By the clock: the system tells a thread's processor time in steps that are longer than many runs. */
 async function timeOfRun(module: WebAssembly.Module, pkg: Package): Promise<number> {
   const host = new WasiHost(pkg, await randomSeed(pkg));
   const { exports } = await WebAssembly.instantiate(module, { wasi_snapshot_preview1: host.imports() });
   const { memory, _start: start } = exports as { readonly memory: WebAssembly.Memory; readonly _start: () => void };
   host.connect({ memory: () => memory.buffer, charge: () => {}, hold: () => true });
-  const before = process.threadCpuUsage();
+  const before = performance.now();
   try {
     start();
   } catch (error) {
     if (!(error instanceof ProgramExit)) throw error;
   }
-  const { user, system } = process.threadCpuUsage(before);
-  return user + system;
+  return performance.now() - before;
 }
