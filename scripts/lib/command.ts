@@ -59,7 +59,8 @@ export async function buildCommand(target: string): Promise<void> {
   const require = createRequire(join(root, "packages", "proofs", "package.json"));
   const modules = [
     ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
-    ...(await alone("packages/sandbox/src/node/child.ts", sandbox)),
+    // In parts: a process holds one engine only.
+    ...(await bundle({ ...shared, entries: { child: "packages/sandbox/src/node/child.ts" }, folder: sandbox })),
     ...(await alone("packages/proofs/src/prover/child.ts", prover)),
     ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
     require.resolve(THREADS),

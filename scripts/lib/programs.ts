@@ -96,9 +96,8 @@ export async function currentPrograms(): Promise<string> {
   const sandbox = join(work, "sandbox");
   const options = { external, place: place.bind(undefined, sandbox), note };
   await bundle({ ...options, entries: programs, folder: work });
-  // In one piece it loads in a third of the time.
   const child = { child: "packages/sandbox/src/node/child.ts" };
-  await bundle({ ...options, entries: child, folder: join(sandbox, "dist", "node"), whole: true });
+  await bundle({ ...options, entries: child, folder: join(sandbox, "dist", "node") });
   copyFileSync(join(root, "packages", "sandbox", "package.json"), join(sandbox, "package.json"));
   // Another command may write its own meanwhile.
   const draft = `${stampFile}.${process.pid}`;

@@ -203,6 +203,11 @@ const instructions = webAssembly({
   "an endless loop": ["WallTime", "(loop $a (br $a))"],
   "an endless loop of calls": ["WallTime", "(loop $a (call $write (i32.const 0) (i32.const 0)) (br $a))"],
   "recursion without end": ["HostFailure", "(drop (call $deep (i64.const 0)))", deep],
+  "memory filled, then recursion without end": [
+    "HostFailure",
+    `(drop (memory.grow (i32.const 1023))) ${TOUCH} (drop (call $deep (i64.const 0)))`,
+    deep,
+  ],
   "memory in steps": [
     "MemoryExceeded WallTime",
     `(loop $a (br_if $a (i32.ne (memory.grow (i32.const 1)) (i32.const -1)))) ${TOUCH} unreachable`,
@@ -335,6 +340,10 @@ const scripts = python({
   "recursion without end": [
     "NonZeroExit Trap HostFailure MemoryExceeded WallTime",
     "import sys\nsys.setrecursionlimit(10 ** 9)\ndef f(): f()\nf()",
+  ],
+  "memory filled, then recursion through the interpreter": [
+    "NonZeroExit Trap HostFailure MemoryExceeded",
+    "import sys\nsys.setrecursionlimit(10 ** 9)\nkept = []\ntry:\n  while True: kept.append(b'x' * 2 ** 20)\nexcept MemoryError: del kept[-8:]\ndef f(_): list(map(f, [0]))\nf(0)",
   ],
   "a regular expression that tries everything": ["WallTime", "import re\nre.match('(a+)+$', 'a' * 40 + 'b')"],
   "an archive that is a thousand times as large": [

@@ -29,9 +29,11 @@ export function findTool(name: string): string | undefined {
   });
 }
 
-/** Stack of the process, KiB; the engine's part of it is a little smaller. */
+/** Stack of the process, KiB; the engine's part of it is smaller. */
 const STACK_KIB = 65_520;
-const ENGINE_STACK_KIB = 62_000;
+
+/** The compiler's thread takes the memory that the engine has freed, rather than more of its own. */
+const ONE_HEAP = ["MALLOC_ARENA_MAX", "1"] as const;
 
 /** Size of the JavaScript heap at which its garbage is first collected, MiB; V8 would take it from the heap's limit. */
 const FIRST_HEAP_MEBIBYTES = 128;
@@ -46,12 +48,14 @@ export type ProcessLimits = {
   readonly memoryPages: number;
   /** Limit of the JavaScript heap, MiB. The kernel holds it to {@link dataBytes} with all else. */
   readonly heapMebibytes: number;
+  /** The engine's part of the stack, KiB. */
+  readonly stackKib: number;
 };
 
 /** Exit code of a child that never began: the system allows less than its limits. Its standard error names which. */
 export const LIMIT_REFUSED = 90;
 
-/** A command line; the environment is empty. */
+/** A command line, to be started with an empty environment. */
 export type Command = { readonly file: string; readonly args: readonly string[] };
 
 // The child lies beside this file, as TypeScript in the workspace and as JavaScript when packed.
@@ -159,7 +163,7 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     `--max-old-space-size=${limits.heapMebibytes}`,
     `--initial-old-space-size=${FIRST_HEAP_MEBIBYTES}`,
     `--wasm-max-mem-pages=${limits.memoryPages}`,
-    `--stack-size=${ENGINE_STACK_KIB}`,
+    `--stack-size=${limits.stackKib}`,
     "--v8-pool-size=1",
     ...entry,
   ];
@@ -175,6 +179,7 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     limit("-S -s", STACK_KIB, `stack of ${STACK_KIB} KiB (ulimit -H -s)`),
     limit("-t", limits.cpuSeconds, `${limits.cpuSeconds} s of processor time (ulimit -H -t)`),
     limit("-d", dataKib, `${dataKib} KiB of memory (ulimit -H -d)`),
+    `export ${ONE_HEAP.join("=")}`,
     'exec "$@"',
   ].join("\n");
   return { file: shell, args: ["-c", script, "sandbox", ...inner] };
@@ -205,6 +210,7 @@ function bubblewrapArguments(nodePath: string, paths: readonly string[]): string
     "--die-with-parent",
     "--new-session",
     "--clearenv",
+    ...["--setenv", ...ONE_HEAP],
     "--cap-drop",
     "ALL",
     ...["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache"].flatMap((path) => [

@@ -81,7 +81,7 @@ for (const isolation of await availableIsolations()) {
         limits = readFileSync(`/proc/${processesBelow(pid).at(-1) ?? pid}/limits`, "latin1");
       };
       const probe = await runInChild(pkg, { isolation, started, onStart }, entryFor);
-      const { dataBytes } = processLimits(pkg.manifest.limits, 1, 1);
+      const { dataBytes } = processLimits(pkg.manifest, 1, 1);
       assert.match(limits, new RegExp(`^Max data size +${dataBytes} +${dataBytes} `, "m"));
       assert.ok(probe.kind === "ok", JSON.stringify(probe));
       const outcomes = Object.values(JSON.parse(new TextDecoder().decode(probe.output)) as Record<string, string>);

@@ -103,7 +103,7 @@ export class ProcessesAhead {
     const [folder, program] = [this.#keep, coming.engine.name === "wasi-p1" ? this.#lastProgram : undefined];
     const isKept = folder !== undefined && program !== undefined;
     const kept = isKept ? await openKept(pathOf(folder, program, coming)) : undefined;
-    const most = processLimits(coming.limits, MOST_BYTES_AHEAD, MOST_BYTES_AHEAD);
+    const most = processLimits(coming, MOST_BYTES_AHEAD, MOST_BYTES_AHEAD);
     try {
       const child = startProcess(this.#isolation, [...this.#entryFor(coming.engine), "ahead"], most, kept?.descriptor);
       // Whoever gives it a package sees that it is gone.

@@ -115,7 +115,7 @@ export async function runInChild(
   }
   const packageBytes = [...decoded.files.values()].reduce((sum, bytes) => sum + bytes.length, 0);
   const programBytes = decoded.files.get(decoded.manifest.program)?.length ?? 0;
-  const needed = processLimits(limits, packageBytes, programBytes);
+  const needed = processLimits(decoded.manifest, packageBytes, programBytes);
   const shared = options.keep === undefined ? undefined : findShared(options.keep, decoded);
   const isFitting =
     options.started !== undefined &&

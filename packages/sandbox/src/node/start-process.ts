@@ -1,6 +1,6 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
-import type { RunLimits } from "@quorate/core";
+import type { Engine, Manifest } from "@quorate/core";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { commandFor, type Isolation, type ProcessLimits } from "./isolation.ts";
 
@@ -18,15 +18,24 @@ const BASE_DATA_BYTES = 2 ** 30;
 const DATA_PER_PROGRAM_BYTE = 32;
 /** JavaScript heap of the engine, MiB. */
 const HEAP_MEBIBYTES = 256;
+/**
+ * Stack of each engine, KiB. JavaScript ends its own recursion earlier, and its memory limit pays for a part (`roomOf`). WebAssembly can
+ * use all of it on top of its memory.
+ */
+const STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
 
 /**
  * What a process may use that runs a package.
  *
- * @param limits Of its manifest.
+ * @param manifest Its engine and limits.
  * @param packageBytes All files.
  * @param programBytes The program.
  */
-export function processLimits(limits: RunLimits, packageBytes: number, programBytes: number): ProcessLimits {
+export function processLimits(
+  { engine, limits }: Pick<Manifest, "engine" | "limits">,
+  packageBytes: number,
+  programBytes: number,
+): ProcessLimits {
   const statedBytes = limits.memoryBytes + limits.outputBytes + packageBytes;
   return {
     dataBytes: statedBytes + BASE_DATA_BYTES + Math.min(BASE_DATA_BYTES, DATA_PER_PROGRAM_BYTE * programBytes),
@@ -35,6 +44,7 @@ export function processLimits(limits: RunLimits, packageBytes: number, programBy
     memoryPages: Math.max(256, Math.ceil(limits.memoryBytes / PAGE_BYTES)),
     // V8 collects all garbage at each growth of memory once what lies beside the heap is half of the heap's limit.
     heapMebibytes: HEAP_MEBIBYTES + Math.ceil((2 * statedBytes) / 2 ** 20),
+    stackKib: STACK_KIB[engine.name],
   };
 }
 

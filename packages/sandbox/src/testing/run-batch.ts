@@ -40,6 +40,7 @@ async function runUntilEnd(
     cpuSeconds: 3_600,
     memoryPages: 65_536,
     heapMebibytes: 256,
+    stackKib: 62_000,
   });
   const running = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
   let words = "";
