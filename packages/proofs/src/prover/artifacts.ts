@@ -3,7 +3,13 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError, readJson } from "@quorate/core";
-import { CIRCUITS, type Circuit, parseVerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
+import {
+  CIRCUITS,
+  type Circuit,
+  parseVerificationKey,
+  type VerificationKey,
+  verificationKeyOf,
+} from "@quorate/receipt-check/questions";
 import type { CircuitFiles } from "./messages.ts";
 
 /** Files of all circuits. */
@@ -45,6 +51,34 @@ async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> 
     );
   }
   return published === undefined ? files : { ...files, verificationKey: published };
+}
+
+/** The same files, each circuit with the verification key of this package where no ceremony's is named. */
+export function withVerificationKeys(artifacts: CircuitArtifacts): CircuitArtifacts {
+  const entries = CIRCUITS.map((circuit) => [
+    circuit,
+    { verificationKey: snarkjsKey(verificationKeyOf(circuit)), ...artifacts[circuit] },
+  ]);
+  return Object.fromEntries(entries) as CircuitArtifacts;
+}
+
+/** A verification key as snarkjs takes it. */
+function snarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): unknown {
+  const one = (point: readonly bigint[]): readonly string[] => [...point.map(String), "1"];
+  const two = (point: readonly (readonly bigint[])[]): unknown => [
+    ...point.map((pair) => pair.map(String)),
+    ["1", "0"],
+  ];
+  return {
+    protocol: "groth16",
+    curve: "bn128",
+    nPublic: signals.length - 1,
+    vk_alpha_1: one(alpha),
+    vk_beta_2: two(beta),
+    vk_gamma_2: two(gamma),
+    vk_delta_2: two(delta),
+    IC: signals.map(one),
+  };
 }
 
 /** The verification key that a ceremony publishes, with the hash of its proving key. */

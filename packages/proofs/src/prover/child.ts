@@ -1,12 +1,11 @@
 /// <reference path="./snarkjs.d.ts" />
 // The process that proves. It keeps calculators, keys and curve warm, does one thing at a time, and ends with its parent:
-// snarkjs' workers would keep any process alive that holds them.
+// snarkjs' workers would keep any process alive that holds them. It takes only types from our other packages, which load slowly.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Circuit } from "@quorate/receipt-check/questions";
-import { type VerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
 import { type WitnessCalculator, WitnessCalculatorBuilder } from "circom_runtime";
 import { groth16 } from "snarkjs";
 import type { CircuitInputs } from "../inputs.ts";
@@ -41,7 +40,7 @@ async function warmUp(circuit: Circuit): Promise<Warm> {
     wasm,
     curve: await loadCurve(),
     provingKey: keyFile === undefined ? undefined : readProvingKey(keyFile),
-    verificationKey: files.verificationKey ?? snarkjsKey(verificationKeyOf(circuit)),
+    verificationKey: files.verificationKey,
   };
   warm.set(circuit, fresh);
   return fresh;
@@ -106,25 +105,6 @@ async function proveOutside(
   } finally {
     await Promise.all([witnessFile, proofFile, publicFile].map((file) => rm(file, { force: true })));
   }
-}
-
-/** A verification key as snarkjs takes it. */
-function snarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): unknown {
-  const one = (point: readonly bigint[]): readonly string[] => [...point.map(String), "1"];
-  const two = (point: readonly (readonly bigint[])[]): unknown => [
-    ...point.map((pair) => pair.map(String)),
-    ["1", "0"],
-  ];
-  return {
-    protocol: "groth16",
-    curve: "bn128",
-    nPublic: signals.length - 1,
-    vk_alpha_1: one(alpha),
-    vk_beta_2: two(beta),
-    vk_gamma_2: two(gamma),
-    vk_delta_2: two(delta),
-    IC: signals.map(one),
-  };
 }
 
 /** Name of the template whose constraint failed; the rest of the message may be anything. */

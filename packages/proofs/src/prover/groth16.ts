@@ -2,7 +2,7 @@
 // evaluates the constraints. snarkjs crosses into WebAssembly for each coefficient, which is an eighth of its time for circuits with
 // wide hashes; here the rows are kept as numbers, and are evaluated while the workers already add points.
 // Whoever calls this verifies the proof: a mistake here can make a proof that is refused, never one that lies.
-import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
+import { bn254_Fr } from "@noble/curves/bn254.js";
 import type { Curve } from "./curve.ts";
 import { sumOfMultiples } from "./sum-of-multiples.ts";
 
@@ -50,6 +50,7 @@ export type ProvingKey = {
   readonly pointsH: Uint8Array;
 };
 
+const FIELD_MODULUS = bn254_Fr.ORDER;
 const WORD = 32;
 const G1_BYTES = 64;
 const G2_BYTES = 128;

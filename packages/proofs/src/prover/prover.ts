@@ -7,7 +7,7 @@ import { FatalError, type Logger, type QuorateError, RetryableError, silentLogge
 import type { ProofWords, Signals } from "@quorate/receipt-check/questions";
 import { CIRCUITS, type Circuit } from "@quorate/receipt-check/questions";
 import { assertFieldElements, type CircuitInputs } from "../inputs.ts";
-import { circuitArtifacts } from "./artifacts.ts";
+import { circuitArtifacts, withVerificationKeys } from "./artifacts.ts";
 import type { ChildReply, ChildRequest, ChildSettings, ProofPoints } from "./messages.ts";
 
 /** A proof with what it says. */
@@ -81,7 +81,7 @@ const HEAP_MIB = 512;
  */
 export async function createProver(options: ProverOptions = {}): Promise<Prover> {
   const { artifactsDir, executable, timeoutMs = DEFAULT_TIMEOUT_MS, logger = silentLogger } = options;
-  const files = await circuitArtifacts(artifactsDir);
+  const files = withVerificationKeys(await circuitArtifacts(artifactsDir));
   const scratch = executable === undefined ? undefined : await mkdtemp(join(tmpdir(), "quorate-prove-"));
   const settings: ChildSettings = {
     kind: "settings",
