@@ -36,11 +36,14 @@ export const commandLine: Readonly<Record<string, string>> = {
 };
 const programs = {
   ...commandLine,
-  // What tests kill and start again, many times over.
   // What benchmarks measure as people have it.
   sandbox: "packages/sandbox/src/node/index.ts",
+  // What tests kill and start again, many times over.
   ...Object.fromEntries(
-    ["agent/agent-process", "relay/relay-process"].map((name) => [name, `test/integration/${name}.ts`]),
+    ["agent/agent-process", "relay/relay-process", "chain/outbox-child", "domain/agent-process"].map((name) => [
+      name,
+      `test/integration/${name}.ts`,
+    ]),
   ),
 };
 /** Found in node_modules at run time: they load their own files, or are a compiler. */

@@ -76,6 +76,8 @@ export async function runProgram(
       NODE_TEST_CONTEXT: undefined,
       // Hundreds of test files load the same modules: types are stripped and code compiled once.
       NODE_COMPILE_CACHE: join(root, ".cache", "node"),
+      // The type checker and esbuild collect their garbage less often.
+      GOGC: "400",
     },
   });
   let output = "";
@@ -139,22 +141,13 @@ async function runTests(step: Step, scratch: string, run: Run): Promise<Outcome>
   if (work.kind === "commands") throw new Error("commands have no report");
   const files = work.kind === "node-test" ? work.files.map((file) => resolve(root, file)) : undefined;
   if (files?.length === 0) return { passed: [], failures: [] };
+  const here = (file: string): string => join(import.meta.dirname, file);
+  // Every core is busy, so collecting garbage on several threads only costs time.
+  const flags = ["--single-threaded-gc", `--test-timeout=${TEST_TIMEOUT_MS}`, "--require", here("untraced.cjs")];
   const argv =
     work.kind === "hardhat"
-      ? ["node", join(root, "scripts/test/run-hardhat.ts"), report, ...work.task]
-      : [
-          "node",
-          // Every core is busy, so collecting garbage on several threads only costs time.
-          "--single-threaded-gc",
-          "--test",
-          `--test-isolation=${work.isolation}`,
-          // One process takes no number of processes.
-          ...(work.isolation === "none" ? [] : ["--test-concurrency=1"]),
-          `--test-timeout=${TEST_TIMEOUT_MS}`,
-          `--test-reporter=${join(root, "scripts/test/reporter.ts")}`,
-          `--test-reporter-destination=${report}`,
-          ...(files ?? []),
-        ];
+      ? ["node", here("run-hardhat.ts"), report, ...work.task]
+      : ["node", ...flags, here("run-node-tests.ts"), report, work.isolation, ...(files ?? [])];
   const end = await run(argv);
   const lines = existsSync(report) ? parseReport(readFileSync(report, "utf8")) : [];
   return judgeReport(lines, { ...end, files, step: step.name });

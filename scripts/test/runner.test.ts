@@ -81,6 +81,13 @@ for (const isolation of ["process", "none"] as const) {
       assert.match(result.details, /no database/);
     });
 
+    it("fails for an error that nobody catches, and keeps the tests of a suite that awaits in it", async () => {
+      const stray = 'test("x", async () => { await null; void Promise.reject(new Error("stray")); });';
+      assert.match((await run("stray", stray, isolation)).details, /stray/);
+      const awaits = `${"describe"}("s", async () => { await null; it("a", () => assert.fail()); });`;
+      assert.deepEqual((await run("awaits", awaits, isolation)).failed, ["s > a"]);
+    });
+
     it("counts what a file does after its tests", async () => {
       const result = await run(
         "late",

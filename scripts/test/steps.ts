@@ -1,6 +1,7 @@
 // The steps of `npm test`, as data: add a step by a line. `scripts/test.ts` runs them, this table says what they are.
 import { globSync } from "node:fs";
 import { join, sep } from "node:path";
+import { TSC } from "../lib/compile.ts";
 import { packageNames, root } from "../lib/workspace.ts";
 
 /** One command of a step; counts as one test, passed when it exits with 0. */
@@ -43,23 +44,24 @@ export type Step = {
 /** Limit of steps that start chains and processes, on a machine that is busy with others as well. */
 const LONG_MS = 45 * 60_000;
 
-/** Folders of tests that aren't like the others, the longest first. */
-const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "none" }>> = {
+/** Folders of tests that aren't like the others, the longest first. Files with hooks that others mustn't get have a process each. */
+const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "process" }>> = {
   "e2e web": { load: 0.9, after: ["compile", "sizes"] },
-  "e2e start": { load: 0.5, after: ["packed"] },
+  "e2e start": { load: 0.5, after: ["packed"], isolation: "process" },
   "e2e cli": { load: 0.5 },
   "integration agent": { load: 0.4 },
   "e2e chaos": { load: 0.4 },
-  "integration sdk": { load: 0.4, isolation: "none" },
+  "integration sdk": { load: 0.4 },
   "e2e queries": { load: 0.4 },
   "integration attacks": { load: 0.4, after: ["compile"] },
-  "integration cluster": { load: 0.5, isolation: "none" },
+  "integration cluster": { load: 0.5 },
   "unit domain": { load: 0.4 },
   // Its programs have limits of time.
   "unit sandbox": { load: 0.9 },
-  "integration pack": { after: ["packed"] },
-  "integration contracts": { after: ["compile"], isolation: "none" },
-  "integration queries": { after: ["compile"], isolation: "none" },
+  "integration pack": { after: ["packed"], isolation: "process" },
+  "integration chain": { isolation: "process" },
+  "integration contracts": { after: ["compile"] },
+  "integration queries": { after: ["compile"] },
   "integration differential": { after: ["compile"] },
 };
 
@@ -69,14 +71,9 @@ function folders(): readonly Step[] {
   const found = new Set(files.map((file) => file.split(sep).slice(1, 3).join(" ")));
   const names = [...Object.keys(FOLDERS), ...[...found].sort()].filter((name) => found.has(name));
   return [...new Set(names)].map((name) => {
-    const { isolation = "process", ...step } = FOLDERS[name] ?? {};
-    return {
-      load: 1,
-      timeoutMs: LONG_MS,
-      ...step,
-      name,
-      work: tests(`test/${name.replace(" ", "/")}/**/*.test.ts`, isolation),
-    };
+    const { isolation = "none", ...step } = FOLDERS[name] ?? {};
+    const work = tests(`test/${name.replace(" ", "/")}/**/*.test.ts`, isolation);
+    return { load: 1, timeoutMs: LONG_MS, ...step, name, work };
   });
 }
 
@@ -86,7 +83,7 @@ const SOLHINT =
 
 /** A command of an installed tool; steps run in the root. */
 const tool = (command: string): readonly string[] => `node_modules/.bin/${command}`.split(" ");
-const tests = (pattern: string, isolation: "process" | "none" = "process"): Work => ({
+const tests = (pattern: string, isolation: "process" | "none" = "none"): Work => ({
   kind: "node-test",
   files: globSync(pattern, { cwd: root, exclude: (path) => path.includes("node_modules") }).sort(),
   isolation,
@@ -107,8 +104,7 @@ function step(name: string, claims: Readonly<Record<string, string | readonly st
  * @returns the table, with a step for each package that has tests
  */
 export function listSteps(): readonly Step[] {
-  // Several checkers at a time would each check what the others do, and other steps have use for the cores.
-  const tsc = ["node", join(root, "node_modules", "typescript-native", "bin", "tsc"), "--checkers", "1", "-p"];
+  const tsc = ["node", ...TSC];
   const all = folders();
   return [
     // Others wait for these three.
@@ -131,13 +127,7 @@ export function listSteps(): readonly Step[] {
       { "keys and verifiers of the circuits are current": "scripts/circuits.ts --check" },
       { timeoutMs: LONG_MS },
     ),
-    {
-      name: "circuits",
-      load: 1,
-      after: ["keys"],
-      timeoutMs: LONG_MS,
-      work: tests("test/circuits/**/*.test.ts", "none"),
-    },
+    { name: "circuits", load: 1, after: ["keys"], timeoutMs: LONG_MS, work: tests("test/circuits/**/*.test.ts") },
     step(
       "lint",
       {
@@ -183,9 +173,9 @@ export function listSteps(): readonly Step[] {
       },
       { after: ["compile"], timeoutMs: LONG_MS },
     ),
-    { name: "house", load: 1, work: tests("scripts/**/*.test.ts") },
+    { name: "house", load: 1, work: tests("scripts/**/*.test.ts", "process") },
     ...packageNames().flatMap((name): readonly Step[] => {
-      const work = tests(`packages/${name}/**/*.test.ts`, "none");
+      const work = tests(`packages/${name}/**/*.test.ts`);
       return work.kind === "node-test" && work.files.length === 0
         ? []
         : [{ load: 1, ...FOLDERS[`unit ${name}`], name: `unit ${name}`, work }];

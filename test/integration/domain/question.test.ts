@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
 import {
   poseidon2Artifact,
   queryMarketArtifact,
@@ -44,6 +43,7 @@ import { keyAccountFrom } from "@quorate/service";
 import { assertCode, until } from "@quorate/testkit";
 import { type Abi, type Address, type Hex, keccak256 } from "viem";
 import { generatePrivateKey } from "viem/accounts";
+import { currentPrograms } from "../../../scripts/lib/programs.ts";
 import { type Chain, startChain } from "../sdk/fixture.ts";
 
 const income: AttributeDefinition = {
@@ -111,7 +111,7 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
   }
 
   async function start(deadly = ""): Promise<Agent> {
-    const program = fileURLToPath(new URL("agent-process.ts", import.meta.url));
+    const program = join(await currentPrograms(), "domain", "agent-process.js");
     const child = spawn(process.execPath, [program, join(dir, "config.json"), deadly], {
       env: { ...process.env, AGENT_KEY: key },
       stdio: ["ignore", "pipe", "pipe"],

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
+import { TSC } from "../../../scripts/lib/compile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
 import { runExample } from "../sdk/guide.ts";
@@ -88,8 +89,9 @@ function recordedNames(name: string, subpath: string): readonly string[] {
 /** Errors that a compiler reports in the consumer and in our declarations; those of others are theirs. */
 function ourErrors(compiler: string, compilerOptions: Record<string, unknown>, file: string): readonly string[] {
   writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, files: [file] }));
-  const tsc = join(root, "node_modules", compiler, "bin", "tsc");
-  const { stdout } = spawnSync(process.execPath, [tsc, "-p", project, "--pretty", "false"], {
+  const tsc =
+    compiler === "typescript" ? [join(root, "node_modules/typescript/bin/tsc"), "--pretty", "false", "-p"] : TSC;
+  const { stdout } = spawnSync(process.execPath, [...tsc, project], {
     encoding: "utf8",
     cwd: project,
   });

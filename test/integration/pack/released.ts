@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { TSC } from "../../../scripts/lib/compile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
 
@@ -37,9 +38,7 @@ function compile(folder: string, files: readonly string[], more: object = {}): s
     ...more,
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
-  const tsc = join(root, "node_modules/typescript-native/bin/tsc");
-  return spawnSync(process.execPath, [tsc, "-p", folder, "--pretty", "false"], { cwd: folder, encoding: "utf8" })
-    .stdout;
+  return spawnSync(process.execPath, [...TSC, folder], { cwd: folder, encoding: "utf8" }).stdout;
 }
 
 /**

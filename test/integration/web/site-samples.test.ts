@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { build } from "esbuild";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
+import { TSC } from "../../../scripts/lib/compile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 
 const guide = readFileSync(join(root, "docs/guides/proofs.md"), "utf8");
@@ -60,8 +61,7 @@ describe("samples for sites", { timeout: 120_000 }, () => {
     const compilerOptions = { isolatedDeclarations: false, declaration: false };
     const config = { extends: "../../tsconfig.base.json", compilerOptions, files: ["tags.tsx"] };
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-    const tsc = join(root, "node_modules/typescript-native/bin/tsc");
-    const { stdout } = spawnSync(process.execPath, [tsc, "-p", folder, "--pretty", "false"], { encoding: "utf8" });
+    const { stdout } = spawnSync(process.execPath, [...TSC, folder], { encoding: "utf8" });
     assert.equal(stdout, "");
   });
 

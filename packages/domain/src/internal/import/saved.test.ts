@@ -135,8 +135,9 @@ function workbook(rows: readonly (readonly string[])[]): Uint8Array {
 const objects = people.map((cells) => Object.fromEntries(header.map((name, n) => [name, cells[n]])));
 const lines = objects.map((object) => JSON.stringify(object)).join("\n");
 
-describe("a file of records", async () => {
-  const clean = await take(csv());
+const clean = await take(csv());
+
+describe("a file of records", () => {
   it("that is clean is read", () => {
     assert.equal((clean as readonly unknown[]).length, people.length);
   });
