@@ -40,7 +40,7 @@ const programs = {
   sandbox: "packages/sandbox/src/node/index.ts",
   // What tests kill and start again, many times over.
   ...Object.fromEntries(
-    ["agent/agent-process", "relay/relay-process", "chain/outbox-child", "domain/agent-process"].map((name) => [
+    ["agent/agent-process", "relay/relay-process", "domain/agent-process"].map((name) => [
       name,
       `test/integration/${name}.ts`,
     ]),

@@ -5,17 +5,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import type { Address, Hex } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { outboxSteps } from "../../../packages/service/src/outbox/steps.ts";
-import { currentPrograms } from "../../../scripts/lib/programs.ts";
 import { type Anvil, deploy, emit, emitterDeployment, startAnvil } from "./anvil.ts";
 import { type ChildTask, work } from "./outbox-child.ts";
 
 let anvil: Anvil;
 let emitter: Address;
 const directory = mkdtempSync(join(tmpdir(), "quorate-kill-"));
-const script = join(await currentPrograms(), "chain", "outbox-child.js");
+const script = fileURLToPath(new URL("./outbox-child.ts", import.meta.url));
 
 before(async () => {
   anvil = await startAnvil();

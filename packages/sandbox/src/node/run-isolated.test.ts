@@ -260,9 +260,10 @@ for (const isolation of isolations) {
           ]) {
             assert.notEqual(outcomes[attempt], "done", `${attempt}: ${JSON.stringify(outcomes)}`);
           }
+          // The shell sets the first four, and the sandbox itself the last.
           assert.deepEqual(
-            outcomes.environment?.split(",").filter((name) => !["", "PWD", "OLDPWD", "SHLVL", "_"].includes(name)),
-            [],
+            outcomes.environment?.split(",").filter((name) => !["PWD", "OLDPWD", "SHLVL", "_"].includes(name)),
+            ["MALLOC_ARENA_MAX"],
           );
         } finally {
           server.close();

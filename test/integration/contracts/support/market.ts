@@ -23,7 +23,7 @@ import {
 import { buildRequest, testHash } from "@quorate/testkit";
 import { type ContractTransactionReceipt, type ContractTransactionResponse, Interface, id, Wallet } from "ethers";
 import { network } from "hardhat";
-import { parseEventLogs, type Log as ViemLog } from "viem";
+import { decodeFunctionResult, parseEventLogs, type Log as ViemLog } from "viem";
 import type { JobMarket, TestToken } from "../../../../types/ethers-contracts/index.js";
 
 type Connection = Awaited<ReturnType<typeof network.create>>;
@@ -66,6 +66,7 @@ export class TestMarket {
   /** Sixteen accounts with a deposit. */
   readonly providers: readonly Wallet[];
   #nonce = 0n;
+  #askAccounts: Hex | undefined;
 
   constructor(connection: Connection, market: JobMarket, token: TestToken, domain: MarketDomain) {
     this.connection = connection;
@@ -262,7 +263,18 @@ export class TestMarket {
   /** Balances of all actors, for comparisons. */
   async accounts(): Promise<Record<string, Balance>> {
     const owners = [this.requester, this.carrier, this.outsider, ...this.providers].map(({ address }) => address);
-    return Object.fromEntries(await Promise.all(owners.map(async (owner) => [owner, await this.account(owner)])));
+    // One call, encoded once: random schedules ask after every step.
+    this.#askAccounts ??= marketInterface.encodeFunctionData("multicall", [
+      owners.map((owner) => marketInterface.encodeFunctionData("accountOf", [this.token.target, owner])),
+    ]) as Hex;
+    const data = (await this.rpc("eth_call", { to: this.domain.market, data: this.#askAccounts }, "latest")) as Hex;
+    const answers = decodeFunctionResult({ abi: jobMarketAbi, functionName: "multicall", data });
+    return Object.fromEntries(
+      answers.map((data, place) => {
+        const { free, locked } = marketInterface.decodeFunctionResult("accountOf", data).toObject(true) as Balance;
+        return [owners[place], { free, locked }];
+      }),
+    );
   }
 
   /**
