@@ -99,7 +99,7 @@ function clientsOf(url: string): { chain: ViemChain; transport: ReturnType<typeo
     rpcUrls: { default: { http: [url] } },
   });
   const transport = http(url, { retryCount: 0 });
-  return { chain, transport, node: createPublicClient({ chain, transport, pollingInterval: 20, cacheTime: 0 }) };
+  return { chain, transport, node: createPublicClient({ chain, transport, pollingInterval: 50, cacheTime: 0 }) };
 }
 
 /** A chain that runs already, with its market and token. */
@@ -177,7 +177,7 @@ export function requesterOf(
       version: 1,
       allow: trusted.map((entry) => (typeof entry === "string" ? { provider: entry } : entry)),
     }),
-    pollIntervalMs: 25,
+    pollIntervalMs: 50,
     selfHelp: "off",
     ...options,
   });

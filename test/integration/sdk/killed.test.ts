@@ -139,7 +139,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     const transport = custom({ request: (args: Call) => between(args, send) }, { retryCount: 0 });
     const chainOf = chain.public.chain as NonNullable<typeof chain.public.chain>;
     return {
-      public: createPublicClient({ chain: chainOf, transport, pollingInterval: 20, cacheTime: 0 }),
+      public: createPublicClient({ chain: chainOf, transport, pollingInterval: 50, cacheTime: 0 }),
       wallet: createWalletClient({ account: chain.account(1), chain: chainOf, transport }),
       ...chain.domain,
     };

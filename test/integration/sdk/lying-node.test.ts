@@ -91,7 +91,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     const nodes = urls.map((url) => http(url, { retryCount: 0 }));
     const transport = nodes.length === 1 ? (nodes[0] as (typeof nodes)[number]) : fallback(nodes);
     const client: MarketClient = {
-      public: createPublicClient({ transport, pollingInterval: 20, cacheTime: 0 }) as PublicClient,
+      public: createPublicClient({ transport, pollingInterval: 50, cacheTime: 0 }) as PublicClient,
       wallet: createWalletClient({ account: chain.account(1), transport }),
       ...chain.domain,
       ...more,
@@ -104,7 +104,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
         version: 1,
         allow: providers.map(({ address }) => ({ provider: address, ...policy })),
       }),
-      pollIntervalMs: 25,
+      pollIntervalMs: 50,
       selfHelp: "off",
     });
   }

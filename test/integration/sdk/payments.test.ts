@@ -49,7 +49,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     const chainOf = chain.public.chain as NonNullable<typeof chain.public.chain>;
     const transport = http(chain.rpcUrl, { retryCount: 0 });
     return {
-      public: createPublicClient({ chain: chainOf, transport, pollingInterval: 20, cacheTime: 0 }),
+      public: createPublicClient({ chain: chainOf, transport, pollingInterval: 50, cacheTime: 0 }),
       wallet: createWalletClient({ account: chain.account(1), chain: chainOf, transport }),
       ...chain.domain,
       ...options,

@@ -71,7 +71,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
       ...changes,
     });
   const askerOf = (store: QueryStore, client: MarketClient = queries.client(1)): Asker =>
-    createAsker({ client, store, verifiers, pollIntervalMs: 25, fetch: domain.fetch });
+    createAsker({ client, store, verifiers, pollIntervalMs: 50, fetch: domain.fetch });
   const prepare = (asker: Asker, value = "100000", changes: { papers?: Papers } = {}): ReturnType<Asker["prepare"]> =>
     asker.prepare({
       providerUrl: domain.url,
@@ -575,7 +575,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
 function withoutBroadcast(node: PublicClient, onSend: () => never): PublicClient {
   return createPublicClient({
     ...(node.chain === undefined ? {} : { chain: node.chain }),
-    pollingInterval: 20,
+    pollingInterval: 50,
     transport: custom({
       request: (args: { method: string; params?: unknown }) =>
         args.method === "eth_sendRawTransaction" ? onSend() : node.request(args as never),
