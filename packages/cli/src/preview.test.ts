@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, type Package } from "@quorate/core";
+import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
 import { preview, previewApart, requireResult, tryProgram } from "./preview.ts";
 
@@ -18,6 +18,15 @@ test("requesters can look at their program on a machine where no provider could 
   };
   const result = await preview(pkg, signal, isolated);
   assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n");
+  const endless = await preview(
+    {
+      manifest: { ...pkg.manifest, limits: { ...limits, fuel: Number.MAX_SAFE_INTEGER, wallTimeMs: 100 } },
+      files: new Map([["sum.js", new TextEncoder().encode("for (;;);")]]),
+    },
+    signal,
+    isolated,
+  );
+  assert.equal(endless.kind === "report" && endless.code, ReportCode.WallTime);
   // A stranger's program isn't theirs.
   await assert.rejects(previewApart(pkg, signal, isolated), { code: "ISOLATION_UNAVAILABLE" });
   const broken = async (): Promise<never> => {

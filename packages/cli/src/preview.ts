@@ -22,7 +22,10 @@ import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
-const STACK_MEBIBYTES = 64;
+/** As much as a provider's process has for each engine. */
+const STACK_MEBIBYTES = { quickjs: 64, "wasi-p1": 32 } as const;
+/** A thread has to load the engine and compile the interpreter, which providers have ready. */
+const THREAD_START_MS = 5_000;
 
 /**
  * Runs a package in a process of its own, as providers do: the way for programs of strangers.
@@ -69,12 +72,18 @@ export async function preview(
 /** A thread can have as much stack as a provider's process, and can be ended. */
 async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL(`./preview-thread${extname(import.meta.url)}`, import.meta.url);
-  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb: STACK_MEBIBYTES } });
+  const { engine, limits } = pkg.manifest;
+  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb: STACK_MEBIBYTES[engine.name] } });
+  const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
+  const overdue = AbortSignal.timeout(elapsedMs);
   try {
-    return (await once(thread, "message", { signal }))[0] as RunResult;
+    return (await once(thread, "message", { signal: AbortSignal.any([signal, overdue]) }))[0] as RunResult;
   } catch (error) {
     signal.throwIfAborted();
-    throw error;
+    if (!overdue.aborted) throw error;
+    const detail = `The run took longer than its ${limits.wallTimeMs} ms.`;
+    const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs };
+    return { kind: "report", code: ReportCode.WallTime, detail, usage };
   } finally {
     await thread.terminate();
   }
