@@ -49,6 +49,8 @@ test("nobody pays for a program that fails, never ends or gives nothing", async 
     ["for (;;) {}", "JOB_FAILED", /--fuel/],
     ["quorate.exit(3)", "JOB_FAILED", /exit code 3/],
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],
+    ['console.log("InternalError: stack overflow"); quorate.exit(1)', "JOB_FAILED", /--memory/],
+    ['console.log("unreachable"); quorate.exit(1)', "JOB_FAILED", /nested too deeply/],
     // As Python says it: what lies here can come along, and so can a wheel.
     [
       `console.log("No such file or directory: '${import.meta.filename}'"); quorate.exit(1)`,

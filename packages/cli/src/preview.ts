@@ -141,7 +141,13 @@ function requireGood({ manifest: { limits } }: Package, result: RunResult): Good
 export function withAdvice(said: string): string {
   // The interpreter's own advice on modules doesn't know which one is missing.
   const shown = said.replace(/\nThe standard library is here.*/g, "");
-  return said === "" ? "" : `${forgottenFile(said)}${missingModule(said)} It said:\n${shown}`;
+  return said === "" ? "" : `${forgottenFile(said)}${missingModule(said)}${tooDeep(said)} It said:\n${shown}`;
+}
+
+function tooDeep(said: string): string {
+  if (said.includes("InternalError: stack overflow")) return " Below 256 MiB of --memory, JavaScript has less stack.";
+  // Ruby ends this way at some hundred levels.
+  return said.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
 }
 
 /** A file that the program misses and that lies here was left out of the command. */

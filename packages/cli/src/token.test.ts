@@ -73,6 +73,7 @@ test("a balance that is too low is named in the token's own digits", async () =>
   assert.match(await said("TOKEN_BALANCE_TOO_LOW", held), /wallet holds 5 USD, and 6 USD is needed/);
   assert.equal(await said("TOKEN_BALANCE_SHRANK", held), "in base units");
   const busy = new RetryableError("TOKEN_BALANCE_TOO_LOW", "", { details: held });
+  assert.match((await inTokens(context, busy, undefined, "ask")).message, /Nothing was paid.*account withdraw/);
   assert.ok((await inTokens(context, busy, undefined)) instanceof RetryableError);
   rmSync(home, { recursive: true });
 });

@@ -144,8 +144,8 @@ function isSilence(error: unknown): boolean {
 const tooLow: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
   INSUFFICIENT_FREE_BALANCE: (found, required, command) =>
     `The available balance in the market is ${found}, and ${required} is needed. ${command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."}`,
-  TOKEN_BALANCE_TOO_LOW: (found, required) =>
-    `The wallet holds ${found}, and ${required} is needed. Get more, or use less.`,
+  TOKEN_BALANCE_TOO_LOW: (found, required, command) =>
+    `The wallet holds ${found}, and ${required} is needed. ${command === "ask" ? "Nothing was paid. Get more, or take some out of the job market with quorate account withdraw. Then run this again." : "Get more, or use less."}`,
 };
 
 /**

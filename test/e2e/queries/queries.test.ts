@@ -18,7 +18,7 @@ import { until } from "@quorate/testkit";
 import { createDomainClient } from "@quorate/wire";
 import { type Abi, type Address, parseEther } from "viem";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
-import { fails, ok, type Running, startCommand } from "../cli/quorate.ts";
+import { fails, ok, quorate, type Running, startCommand } from "../cli/quorate.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 
 const HEX32 = /^0x[0-9a-f]{64}$/;
@@ -235,6 +235,10 @@ test("a statement that holds is answered true; killed on the way it is paid once
   first = (await prepare("100000", "request.json", SAME_PAPERS)).queryId as Hex;
   const request = readFileSync(file("request.json"), "utf8");
   assert.doesNotMatch(request, /"k"/, "the answer key stays with the lender");
+  assert.match(
+    String((await quorate(["query", "status"], lender)).stdout),
+    /prepared .*\n {2}Next: .*query ask 0x\w+ --consent/,
+  );
   const consent = ["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"];
   const given = await ok(consent, applicant);
   assert.equal(given.query, first);
@@ -243,7 +247,7 @@ test("a statement that holds is answered true; killed on the way it is paid once
 
   const asking = ["query", "ask", first.slice(0, 12), "--consent", file("consent.json"), "--yes"];
   const killed = startCommand(asking, lender);
-  await killed.says(/asking: the contract holds your payment/);
+  await killed.says(/asking: the contract will hold your payment/);
   killed.child.kill("SIGKILL");
   await killed.ended();
   await ok(["query", "ask", first, "--yes"], lender);

@@ -75,7 +75,10 @@ export function queryCommand(command: Command): void {
           { queries: views },
           views.length === 0
             ? ["This key has no questions yet. Start with: quorate query ask --help"]
-            : views.map(({ queryId, stage, statement }) => `${queryId}  ${stage.padEnd(8)}  ${statement}`),
+            : views.flatMap((view) => [
+                `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
+                ...(view.stage === "answered" ? [] : nextOf(context, view).map((next) => `  Next: ${next}`)),
+              ]),
         );
       }),
     );
@@ -243,7 +246,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       `the provider answers for ${token.format(quote.price)} within ${formatDuration(quote.window)}. Otherwise you get your payment back, and it loses ${token.format(quote.bond)}`,
     );
     if (stage === "quoted") await confirm(context, options.yes === true);
-    output.progress("asking: the contract holds your payment");
+    output.progress("asking: the contract will hold your payment");
     return context.sending(() => asker.ask(queryId, { signal }));
   });
   output.result(asked, [
@@ -341,8 +344,8 @@ async function tokenOf(context: Context, asker: Asker, queryId: Hex): Promise<To
   return readToken(context, record.offer.token);
 }
 
-function describeView(context: Context, view: QueryView): string[] {
-  const { queryId, stage, statement, provider, label, deadline } = view;
+/** The command that continues a question, if there is one. */
+function nextOf(context: Context, { queryId, stage }: QueryView): string[] {
   const id = queryId.slice(0, 10);
   const next: Readonly<Partial<Record<QueryView["stage"], string>>> = {
     prepared: `ask ${id} --consent FILE`,
@@ -354,12 +357,17 @@ function describeView(context: Context, view: QueryView): string[] {
     answered: `answer ${id}`,
   };
   const command = next[stage];
+  return command === undefined ? [] : [context.next(`query ${command}`)];
+}
+
+function describeView(context: Context, view: QueryView): string[] {
+  const { queryId, stage, statement, provider, label, deadline } = view;
   return [
     `Query     ${queryId}${label === undefined ? "" : `  ${label}`}`,
     `Statement ${statement}`,
     `Provider  ${provider}`,
     `Stage     ${stage}${deadline === undefined ? "" : `, until ${new Date(deadline * 1_000).toISOString()}`}`,
-    ...(command === undefined ? [] : [`Next      ${context.next(`query ${command}`)}`]),
+    ...nextOf(context, view).map((next) => `Next      ${next}`),
   ];
 }
 

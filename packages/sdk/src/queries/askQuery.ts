@@ -160,7 +160,7 @@ export function quoteOf(record: QueryRecord): NonNullable<QueryRecord["quote"]> 
  * @returns FatalError `QUERY_NOT_ASKED`
  */
 export function notAsked(queryId: Hex): FatalError {
-  return new FatalError("QUERY_NOT_ASKED", `Query ${queryId} was not asked on chain yet. Ask it with its quote first.`);
+  return new FatalError("QUERY_NOT_ASKED", `Query ${queryId} hasn't been asked and paid for yet. Ask it first.`);
 }
 
 /**

@@ -72,7 +72,9 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
   const unlocked = await unlock(content, passphrase);
   if (unlocked.kind === "damaged") throw invalid(file, unlocked.why);
   if (unlocked.kind === "wrong-passphrase")
-    throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}.`, { details: { file } });
+    throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}, or the file was changed.`, {
+      details: { file },
+    });
   let account: KeyAccount;
   try {
     account = keyAccountFrom(unlocked.privateKey);
