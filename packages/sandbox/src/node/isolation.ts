@@ -32,9 +32,6 @@ export function findTool(name: string): string | undefined {
 /** Stack of the process, KiB; the engine's part of it is smaller. */
 const STACK_KIB = 65_520;
 
-/** The compiler's thread takes the memory that the engine has freed, rather than more of its own. */
-const ONE_HEAP = ["MALLOC_ARENA_MAX", "1"] as const;
-
 /** Size of the JavaScript heap at which its garbage is first collected, MiB; V8 would take it from the heap's limit. */
 const FIRST_HEAP_MEBIBYTES = 128;
 
@@ -50,6 +47,8 @@ export type ProcessLimits = {
   readonly heapMebibytes: number;
   /** The engine's part of the stack, KiB. */
   readonly stackKib: number;
+  /** Whether all threads take memory from one pool: that saves some megabytes, and costs some milliseconds. */
+  readonly sharesMemory: boolean;
 };
 
 /** Exit code of a child that never began: the system allows less than its limits. Its standard error names which. */
@@ -167,8 +166,9 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     "--v8-pool-size=1",
     ...entry,
   ];
+  const setting = limits.sharesMemory ? ["MALLOC_ARENA_MAX", "1"] : [];
   const inner =
-    isolation === "bubblewrap" ? [...bubblewrapArguments(nodePath, paths), ...node] : [...tether(), ...node];
+    isolation === "bubblewrap" ? [...bubblewrapArguments(nodePath, paths, setting), ...node] : [...tether(), ...node];
   // The shell sets its own limits and becomes the child. Where the system allows less, it says of what.
   const limit = (option: string, value: number, what: string): string =>
     `ulimit ${option} ${value} 2>/dev/null || { echo "this system allows no ${what}" >&2; exit ${LIMIT_REFUSED}; }`;
@@ -179,7 +179,7 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     limit("-S -s", STACK_KIB, `stack of ${STACK_KIB} KiB (ulimit -H -s)`),
     limit("-t", limits.cpuSeconds, `${limits.cpuSeconds} s of processor time (ulimit -H -t)`),
     limit("-d", dataKib, `${dataKib} KiB of memory (ulimit -H -d)`),
-    `export ${ONE_HEAP.join("=")}`,
+    ...(setting.length === 0 ? [] : [`export ${setting.join("=")}`]),
     'exec "$@"',
   ].join("\n");
   return { file: shell, args: ["-c", script, "sandbox", ...inner] };
@@ -191,7 +191,7 @@ function tether(): string[] {
   return setpriv === undefined ? [] : [setpriv, "--pdeathsig", "KILL", "--no-new-privs", "--"];
 }
 
-function bubblewrapArguments(nodePath: string, paths: readonly string[]): string[] {
+function bubblewrapArguments(nodePath: string, paths: readonly string[], setting: readonly string[]): string[] {
   const bubblewrap = findTool("bwrap");
   if (bubblewrap === undefined) throw unavailable("bubblewrap", "`bwrap` is not installed (package `bubblewrap`)");
   const bind = (path: string): string[] => {
@@ -210,7 +210,7 @@ function bubblewrapArguments(nodePath: string, paths: readonly string[]): string
     "--die-with-parent",
     "--new-session",
     "--clearenv",
-    ...["--setenv", ...ONE_HEAP],
+    ...(setting.length === 0 ? [] : ["--setenv", ...setting]),
     "--cap-drop",
     "ALL",
     ...["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache"].flatMap((path) => [

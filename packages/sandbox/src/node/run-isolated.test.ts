@@ -260,10 +260,11 @@ for (const isolation of isolations) {
           ]) {
             assert.notEqual(outcomes[attempt], "done", `${attempt}: ${JSON.stringify(outcomes)}`);
           }
-          // The shell sets the first four, and the sandbox itself the last.
+          // The shell sets most of these, and the sandbox itself the last.
+          const own = ["", "PWD", "OLDPWD", "SHLVL", "_", "MALLOC_ARENA_MAX"];
           assert.deepEqual(
-            outcomes.environment?.split(",").filter((name) => !["PWD", "OLDPWD", "SHLVL", "_"].includes(name)),
-            ["MALLOC_ARENA_MAX"],
+            outcomes.environment?.split(",").filter((name) => !own.includes(name)),
+            [],
           );
         } finally {
           server.close();

@@ -45,6 +45,8 @@ export function processLimits(
     // V8 collects all garbage at each growth of memory once what lies beside the heap is half of the heap's limit.
     heapMebibytes: HEAP_MEBIBYTES + Math.ceil((2 * statedBytes) / 2 ** 20),
     stackKib: STACK_KIB[engine.name],
+    // Its parser's stack leaves the compiler's thread little room.
+    sharesMemory: engine.name === "quickjs",
   };
 }
 

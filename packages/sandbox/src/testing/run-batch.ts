@@ -41,6 +41,7 @@ async function runUntilEnd(
     memoryPages: 65_536,
     heapMebibytes: 256,
     stackKib: 62_000,
+    sharesMemory: false,
   });
   const running = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
   let words = "";
