@@ -1,12 +1,11 @@
 import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs";
 import { type Asker, createAsker, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
-import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/queryStores.ts";
-import { useMarket } from "../market/index.ts";
+import { useEachBlock } from "../market/index.ts";
 import { useSession } from "./SessionProvider.tsx";
 
 /**
@@ -52,7 +51,7 @@ export function useAsker(): Asker | undefined {
 export type OwnQuestion = { readonly record: QueryRecord; readonly view: QueryView };
 
 /** Counts changes of the records of questions, in all tabs. */
-export function useQuestionChanges(): number {
+function useQuestionChanges(): number {
   const [changes, setChanges] = useState(0);
   useEffect(
     () =>
@@ -71,13 +70,11 @@ export function useOwnQuestions(): {
 } {
   const asker = useAsker();
   const { network, networkKey } = useSession();
-  const { head } = useMarket("head");
   const changes = useQuestionChanges();
-  const query = useQuery({
-    queryKey: ["questions", networkKey, head?.number, changes],
+  const query = useEachBlock<readonly OwnQuestion[]>({
+    queryKey: ["questions", networkKey, changes],
     enabled: asker !== undefined,
     placeholderData: (before) => before,
-    gcTime: 10_000,
     queryFn: async (): Promise<readonly OwnQuestion[]> => {
       const records = (await (asker as Asker).list()).filter(
         ({ chainId, market }) =>
@@ -105,13 +102,11 @@ export function useOwnQuestion(queryId: Hex): {
 } {
   const asker = useAsker();
   const { networkKey } = useSession();
-  const { head } = useMarket("head");
   const changes = useQuestionChanges();
-  const query = useQuery({
-    queryKey: ["question", networkKey, queryId, head?.number, changes],
+  const query = useEachBlock<OwnQuestion | null>({
+    queryKey: ["question", networkKey, queryId, changes],
     enabled: asker !== undefined,
     placeholderData: (before) => before,
-    gcTime: 10_000,
     queryFn: async (): Promise<OwnQuestion | null> => {
       const record = await queryStore.get(queryId);
       if (record === undefined) return null;

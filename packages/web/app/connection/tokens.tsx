@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, erc20Abi, isAddressEqual } from "viem";
 import { formatAmount, type Unit } from "../lib/format.ts";
-import { useMarket } from "../market/index.ts";
+import { useEachBlock, useMarketIs } from "../market/index.ts";
 import { useSession } from "./SessionProvider.tsx";
 
 /** A token's unit. What its contract says is its own word: a stranger's token may call itself anything. */
@@ -59,14 +59,10 @@ export function useBalances(
   token: Address,
 ): { readonly balances: Balances | undefined; readonly error: unknown; readonly refetch: () => void } {
   const { jobs, questions, networkKey, publicClient } = useSession();
-  const { head } = useMarket("head");
-  const query = useQuery({
-    queryKey: ["balances", networkKey, account, token, head?.number],
-    enabled: account !== undefined && head !== undefined,
-    // The last block's balances stay on the page, but never those of another token or account.
-    placeholderData: (before, last) =>
-      [networkKey, account, token].every((part) => last?.queryKey.includes(part)) ? before : undefined,
-    gcTime: 10_000,
+  const hasHead = useMarketIs(({ head }) => head !== undefined);
+  const query = useEachBlock({
+    queryKey: ["balances", networkKey, account, token],
+    enabled: account !== undefined && hasHead,
     queryFn: async (): Promise<Balances> => {
       const owner = account as Address;
       const [wallet, inJobs, inQuestions] = await Promise.all([

@@ -1,5 +1,10 @@
+import { hashKey, type UseQueryOptions, type UseQueryResult, useQuery, useQueryClient } from "@tanstack/react-query";
 import { createContext, type ReactNode, use, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { readEachBlock } from "./eachBlock.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
+
+/** Between two ticks. */
+const SECONDS = { "each second": 1, calm: 10 } as const;
 
 const MarketContext = createContext<MarketHub | undefined>(undefined);
 
@@ -41,7 +46,37 @@ export function useMarket<Part extends keyof HubState>(...parts: readonly Part[]
   });
 }
 
-/** Time of the chain, ticking; unix s, undefined before the first block. */
-export function useChainTime(): number | undefined {
-  return useMarket("now").now;
+/**
+ * Whether something holds of the market.
+ *
+ * @param holds - Its component is drawn again when the answer changes.
+ */
+export function useMarketIs(holds: (state: HubState) => boolean): boolean {
+  const hub = useHub();
+  return useSyncExternalStore(hub.subscribe, () => holds(hub.state()));
+}
+
+/**
+ * A query that is read anew with each block. Its component is drawn again when the answer changes.
+ *
+ * @param options - As for `useQuery`.
+ */
+export function useEachBlock<Data>(options: UseQueryOptions<Data>): UseQueryResult<Data> {
+  const [hub, client] = [useHub(), useQueryClient()];
+  // What nobody shows isn't kept up, so it isn't kept.
+  const query = useQuery({ ...options, gcTime: 0 });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a key counts by its content
+  useEffect(() => readEachBlock(hub, client, options.queryKey), [hub, client, hashKey(options.queryKey)]);
+  return query;
+}
+
+/**
+ * Time of the chain, ticking; unix s, undefined before the first block.
+ *
+ * @param pace - How often its component is drawn again: `calm` is for what shows no seconds.
+ */
+export function useChainTime(pace: keyof typeof SECONDS = "each second"): number | undefined {
+  const hub = useHub();
+  useSyncExternalStore(hub.subscribe, () => Math.floor((hub.state().now ?? -1) / SECONDS[pace]));
+  return hub.state().now;
 }

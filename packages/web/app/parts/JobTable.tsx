@@ -10,7 +10,7 @@ import { useJobNames } from "./ownJobs.ts";
 
 /** Where a job stands, with the time that is left. */
 export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
-  const now = useChainTime();
+  const now = useChainTime(job.facts.settled === undefined ? "each second" : "calm");
   const { title, tone, until, waitsFor } = stageOf(job.facts, now ?? job.facts.openedAt);
   return (
     <div className="stack-tight">
@@ -28,7 +28,7 @@ export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
 
 /** How long ago, by the chain. */
 export function Age({ at }: { readonly at: number }): ReactNode {
-  return <Relative at={at} now={useChainTime()} />;
+  return <Relative at={at} now={useChainTime("calm")} />;
 }
 
 /** Link to a job by the name that its owner gave it here, else by its short id. */

@@ -62,7 +62,7 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
   const { model } = useMarket("model");
   const { profiles, isLoaded } = useProfiles();
   // Signs of life run out while nothing else changes.
-  useChainTime();
+  useChainTime("calm");
   const figures = useMemo(() => figuresOf(model), [model]);
   const money = useMemo(() => moneyOf(model, token), [model, token]);
   const { jobs, questions } = figures;
@@ -170,7 +170,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
 
 function Online({ token }: { readonly token: Address }): ReactNode {
   const { profiles, isLoaded, error } = useProfiles();
-  useChainTime();
+  useChainTime("calm");
   const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
   return (
     <Card title="Companies online" aside={<a href={routes.providers}>All of them</a>}>

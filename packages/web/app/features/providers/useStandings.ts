@@ -2,7 +2,7 @@ import { type GetStandingReturnType, getStanding } from "@quorate/sdk";
 import { useQueries, useQuery } from "@tanstack/react-query";
 import type { Address } from "viem";
 import { useSession } from "../../connection/index.ts";
-import { useMarket } from "../../market/index.ts";
+import { useMarket, useMarketIs } from "../../market/index.ts";
 
 /** Standing of a provider on chain, read anew when a job settles. */
 export function useStanding(provider: Address): {
@@ -25,11 +25,12 @@ export function useStandings(providers: readonly Address[]): readonly (GetStandi
 
 function useStandingQuery() {
   const { jobs, networkKey } = useSession();
-  const { cursor, model } = useMarket("cursor", "model");
+  const { model } = useMarket("model");
+  const hasBegun = useMarketIs(({ cursor }) => cursor >= 0);
   const settled = [...model.jobs.values()].filter(({ facts }) => facts.settled !== undefined).length;
   return (provider: Address) => ({
     queryKey: ["standing", networkKey, provider.toLowerCase(), settled],
-    enabled: cursor >= 0,
+    enabled: hasBegun,
     placeholderData: (before: GetStandingReturnType | undefined) => before,
     queryFn: () => getStanding(jobs, { provider }),
   });

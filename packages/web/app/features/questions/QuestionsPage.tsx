@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { type OwnQuestion, useOwnQuestions } from "../../connection/asker.ts";
 import { useDemo } from "../../connection/demo.ts";
 import { AddressName, Amount, useSession } from "../../connection/index.ts";
-import { useChainTime, useMarket } from "../../market/index.ts";
+import { useChainTime, useMarketIs } from "../../market/index.ts";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, Countdown, Empty, ErrorNote, Page, Relative, Wait } from "../../ui/index.ts";
 import { TryAlone } from "./demo/TryAlone.tsx";
@@ -62,10 +62,10 @@ export default function QuestionsPage(): ReactNode {
 
 function Own(): ReactNode {
   const { questions, error } = useOwnQuestions();
-  const { head } = useMarket("head");
+  const hasHead = useMarketIs(({ head }) => head !== undefined);
   if (questions === undefined) {
     if (error !== null && error !== undefined) return <ErrorNote error={error} />;
-    return <Wait>{head === undefined ? "Connecting to the chain" : "Loading your questions"}</Wait>;
+    return <Wait>{hasHead ? "Loading your questions" : "Connecting to the chain"}</Wait>;
   }
   return (
     <Card title="Your questions">

@@ -134,7 +134,7 @@ type Part = { readonly draft: TrustDraft; readonly onChange: (changes: Partial<T
 
 function AllowList({ draft, onChange }: Part): ReactNode {
   const { profiles } = useProfiles();
-  useChainTime();
+  useChainTime("calm");
   const { allow, deny } = draft;
   const listed = new Set([...allow, ...deny].map(({ provider }) => withoutSpaces(provider).toLowerCase()));
   const suggested = [...profiles.values()].filter(

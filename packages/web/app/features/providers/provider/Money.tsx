@@ -30,7 +30,7 @@ export function Money({
 }): ReactNode {
   const { model } = useMarket("model");
   const { jobs, networkKey } = useSession();
-  const now = useChainTime() ?? 0;
+  const now = useChainTime("calm") ?? 0;
   const { token, onChange } = useTokenChoice();
   const unit = useToken(token);
   const income = useMemo(() => incomeOf(model, record, agents), [model, record, agents]);

@@ -1,12 +1,11 @@
 import { getJob, type JobRecord, type JobView, jobViewOf, type Requester } from "@quorate/sdk";
-import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
 import type { Hex } from "viem";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { exclusively, onChange } from "../../../data/db.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { keepTrying } from "../../../lib/keepTrying.ts";
-import { type MarketJob, useChainTime, useMarket } from "../../../market/index.ts";
+import { type MarketJob, useEachBlock, useMarket } from "../../../market/index.ts";
 import { type ChainPhase, type JobStage, stageOf } from "./stage.ts";
 
 /** A job as its page knows it. */
@@ -61,14 +60,12 @@ export function useRecord(jobId: Hex): {
  */
 export function useKnownJob(jobId: Hex): KnownJob {
   const { jobs, network, networkKey } = useSession();
-  const { model, head } = useMarket("model", "head");
+  const { model } = useMarket("model");
   const { isRead, record, error } = useRecord(jobId);
   const job = model.jobs.get(jobId);
-  const phase = useQuery({
-    queryKey: ["phase", networkKey, jobId, head?.number],
+  const phase = useEachBlock<ChainPhase>({
+    queryKey: ["phase", networkKey, jobId],
     enabled: job === undefined,
-    placeholderData: (before: ChainPhase | undefined) => before,
-    gcTime: 10_000,
     queryFn: async () => (await getJob(jobs, { jobId })).phase,
   });
   return {
@@ -99,8 +96,8 @@ export function useJobView(
   { jobId, stage, record, job }: KnownJob,
   selfHelp: boolean,
 ): { readonly view: JobView | undefined; readonly error: unknown } {
-  const { head } = useMarket("head");
-  const now = useChainTime();
+  // Time changes nothing about a job that is over.
+  const { head, now } = useMarket(...(job?.facts.settled === undefined ? (["head", "now"] as const) : []));
   const requester = useRequester();
   const isWatched = record !== undefined && (stage === "open" || (stage === "settled" && job === undefined));
   const { watched, error } = useWatch(jobId, requester, isWatched, selfHelp);

@@ -7,7 +7,7 @@ import { eventWords } from "../words.ts";
 
 /** Every event of a job, newest first. */
 export function HistoryCard({ job }: { readonly job: MarketJob }): ReactNode {
-  const now = useChainTime();
+  const now = useChainTime("calm");
   const events = job.events.map((moment, index) => ({ ...moment, id: String(index) })).reverse();
   return (
     <Card title="What happened">

@@ -1,0 +1,29 @@
+import type { Query, QueryClient, QueryKey } from "@tanstack/react-query";
+import type { MarketHub } from "./hub.ts";
+
+/** Newest block that was known when each query was last read; components that show the same share a read. */
+const readAt = new WeakMap<Query, number | undefined>();
+
+/**
+ * Reads a query anew after each block. A read that takes longer than a block goes on to its end, and the next one follows.
+ *
+ * @param hub - Tells of blocks, and ticks between them.
+ * @param client - Has the query.
+ * @param queryKey - Of the query.
+ * @returns What ends it.
+ */
+export function readEachBlock(
+  hub: Pick<MarketHub, "subscribe" | "state">,
+  client: QueryClient,
+  queryKey: QueryKey,
+): () => void {
+  const query = client.getQueryCache().find({ queryKey });
+  if (query === undefined) return () => {};
+  if (!readAt.has(query)) readAt.set(query, hub.state().head?.number);
+  return hub.subscribe(() => {
+    const block = hub.state().head?.number;
+    if (block === readAt.get(query) || query.state.fetchStatus !== "idle") return;
+    readAt.set(query, block);
+    void client.refetchQueries({ queryKey, exact: true });
+  });
+}
