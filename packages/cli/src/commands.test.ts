@@ -189,6 +189,17 @@ test("a state folder that is a file is refused", async () => {
   assert.deepEqual([(value.error as { code: string }).code, code], ["CONFIG_INVALID", 2]);
 });
 
+test("a damaged key doesn't become the default", async () => {
+  const state = join(folder, "damaged");
+  mkdirSync(join(state, "keys"), { recursive: true });
+  writeFileSync(join(state, "keys", "whole.json"), JSON.stringify({ address: testAddress(7) }));
+  writeFileSync(join(state, "keys", "cut.json"), '{"address": "0x');
+  assert.equal((await call(["account", "use", "whole"], state)).code, 0);
+  const { value } = await call(["account", "use", "cut"], state);
+  assert.equal((value.error as { code: string }).code, "KEYSTORE_INVALID");
+  assert.equal((await call(["account", "list"], state)).value.default, "whole");
+});
+
 test("a network keeps its query market and the verifiers that a person compared", async () => {
   const hash = `0x${"ab".repeat(32)}`;
   const other = `0x${"CD".repeat(32)}`;

@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action, lazyAction } from "../action.ts";
 import { rememberKey, writeConfig } from "../config.ts";
-import { keyFile, keyNames, newKeyFile, readableKeys } from "../key-files.ts";
+import { keyAddress, keyFile, keyNames, newKeyFile, readableKeys } from "../key-files.ts";
 
 const funds = () => import("../funds.ts");
 
@@ -72,8 +72,9 @@ export function accountCommand(command: Command): void {
             `There is no key "${name}". Known: ${keyNames(home).join(", ") || "none"}. Use one of them, or make it with quorate account new ${name}.`,
           );
         }
+        const address = keyAddress(home, name);
         writeConfig(home, { ...config, account: name });
-        output.result({ account: name }, [`Commands now sign with ${name}.`]);
+        output.result({ account: name }, [`Commands now sign with ${name} (${address}).`]);
       }),
     );
 
