@@ -13,7 +13,7 @@ import {
   type RunLimits,
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { availableIsolations, runIsolated } from "@quorate/sandbox/node";
+import { availableIsolations, runIsolated, STACK_KIB } from "@quorate/sandbox/node";
 import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
 import { isFolder } from "./find-files.ts";
@@ -22,8 +22,6 @@ import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
-/** As much as a provider's process has for each engine. */
-const STACK_MEBIBYTES = { quickjs: 64, "wasi-p1": 32 } as const;
 /** A thread has to load the engine and compile the interpreter, which providers have ready. */
 const THREAD_START_MS = 5_000;
 
@@ -73,7 +71,8 @@ export async function preview(
 async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL(`./preview-thread${extname(import.meta.url)}`, import.meta.url);
   const { engine, limits } = pkg.manifest;
-  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb: STACK_MEBIBYTES[engine.name] } });
+  const stackSizeMb = Math.ceil(STACK_KIB[engine.name] / 1_024);
+  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb } });
   const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
   const overdue = AbortSignal.timeout(elapsedMs);
   try {

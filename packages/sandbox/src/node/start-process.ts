@@ -22,7 +22,7 @@ const HEAP_MEBIBYTES = 256;
  * Stack of each engine, KiB. JavaScript ends its own recursion earlier, and its memory limit pays for a part (`roomOf`). WebAssembly can
  * use all of it on top of its memory.
  */
-const STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
+export const STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
 
 /**
  * What a process may use that runs a package.

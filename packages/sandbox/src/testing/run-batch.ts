@@ -5,11 +5,12 @@ import type { Package } from "@quorate/core";
 import { type EngineResult, hostFailure, NO_USAGE } from "../internal/engine.ts";
 import { decodeResult, encodeInput, frameLength, PREFIX_BYTES } from "../internal/frames.ts";
 import { commandFor, type Isolation } from "../node/isolation.ts";
+import { STACK_KIB } from "../node/start-process.ts";
 
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
 /**
- * Runs packages one after the other in one fresh process, started like the one that runs a single package. A process that
+ * Runs packages one after the other in a fresh process for each engine, started like the one that runs a single package. A process that
  * dies takes its package with it, which is a report, and another one goes on with the rest.
  *
  * @param packages What to run.
@@ -21,26 +22,32 @@ export async function runBatch(
   isolation: Isolation,
   flags: readonly string[] = [],
 ): Promise<readonly EngineResult[]> {
-  const results: EngineResult[] = [];
-  while (results.length < packages.length) {
-    const { answers, words } = await runUntilEnd(packages.slice(results.length), isolation, flags);
-    results.push(...answers);
-    if (results.length < packages.length) results.push(hostFailure(new Error(words), NO_USAGE));
+  const byEngine = new Map<string, EngineResult[]>();
+  for (const [engine, stackKib] of Object.entries(STACK_KIB)) {
+    const own = packages.filter(({ manifest }) => manifest.engine.name === engine);
+    const results: EngineResult[] = [];
+    while (results.length < own.length) {
+      const { answers, words } = await runUntilEnd(own.slice(results.length), isolation, flags, stackKib);
+      results.push(...answers);
+      if (results.length < own.length) results.push(hostFailure(new Error(words), NO_USAGE));
+    }
+    byEngine.set(engine, results);
   }
-  return results;
+  return packages.map(({ manifest }) => byEngine.get(manifest.engine.name)?.shift() as EngineResult);
 }
 
 async function runUntilEnd(
   packages: readonly Package[],
   isolation: Isolation,
   flags: readonly string[],
+  stackKib: number,
 ): Promise<{ readonly answers: readonly EngineResult[]; readonly words: string }> {
   const { file, args } = commandFor(isolation, [...flags, child], {
     dataBytes: 4 * 2 ** 30,
     cpuSeconds: 3_600,
     memoryPages: 65_536,
     heapMebibytes: 256,
-    stackKib: 62_000,
+    stackKib,
     sharesMemory: false,
   });
   const running = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
