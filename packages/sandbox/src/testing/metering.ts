@@ -6,8 +6,11 @@ import { WasiHost } from "../internal/wasi/host.ts";
 import { meteringOf } from "../internal/wasi/run.ts";
 import { instrumentModule } from "../internal/wasm/instrument.ts";
 
-/** V8 improves its code in the first of these times, and the second is measured. */
+/** V8 improves its code on other threads, for an interpreter over many seconds. Rounds of this time go by until they rest. */
 const WARM_UP_MS = 400;
+const MOST_WARM_UPS = 40;
+/** Processor time of a round, as a multiple of its duration. Collecting garbage adds a third, compiling a whole core. */
+const AT_REST = 1.5;
 const MEASURE_MS = 2_000;
 const LEAST_PAIRS = 9;
 
@@ -40,7 +43,12 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
       ratios.push((await timeOfRun(metered, pkg)) / (await timeOfRun(plain, pkg)));
     return ratios.sort((a, b) => a - b);
   };
-  await ratiosIn(WARM_UP_MS, 1);
+  for (let round = 0; round < MOST_WARM_UPS; round += 1) {
+    const [began, used] = [performance.now(), process.cpuUsage()];
+    await ratiosIn(WARM_UP_MS, 1);
+    const { user, system } = process.cpuUsage(used);
+    if ((user + system) / 1_000 < AT_REST * (performance.now() - began)) break;
+  }
   const ratios = await ratiosIn(MEASURE_MS, LEAST_PAIRS);
   return ratios[ratios.length >> 1];
 }

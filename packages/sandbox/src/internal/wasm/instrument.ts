@@ -36,7 +36,7 @@ export type InstrumentPolicy = {
   readonly isEarlier?: boolean;
   /**
    * Lets each function count in a local of its own, which takes half of the time that counting takes. The counts are the same, but for what
-   * a trap finds: not yet what the function spent since its last call or jump out.
+   * a trap finds: not yet what the function spent since its last call or jump out. Floats are followed through locals too.
    */
   readonly inLocals?: boolean;
 };

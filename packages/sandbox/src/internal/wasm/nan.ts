@@ -98,12 +98,12 @@ export class ArithmeticResults {
   }
 }
 
-const ABS_AND_NEG: readonly number[] = [0x8b, 0x8c, 0x99, 0x9a];
-const COPYSIGN: readonly number[] = [0x98, 0xa6];
-const REINTERPRET: readonly number[] = [0xbc, 0xbd];
+export const ABS_AND_NEG: readonly number[] = [0x8b, 0x8c, 0x99, 0x9a];
+export const COPYSIGN: readonly number[] = [0x98, 0xa6];
+export const REINTERPRET: readonly number[] = [0xbc, 0xbd];
 
 /** How many values an instruction takes that pushes one; undefined for all others. */
-function operandsOf(op: number): 0 | 1 | 2 | undefined {
+export function operandsOf(op: number): 0 | 1 | 2 | undefined {
   // Locals, globals and constants; local.tee and loads.
   if (op === 0x20 || op === 0x23 || (op >= 0x41 && op <= 0x44)) return 0;
   if (op === 0x22 || (op >= 0x28 && op <= 0x35)) return 1;

@@ -1,7 +1,8 @@
 import { type ByteReader, ByteWriter, ModuleRefused } from "./bytes.ts";
+import { FloatFlow } from "./float-flow.ts";
 import { limit, moduleLimits } from "./limits.ts";
 import { ArithmeticResults, type CanonicalNan, nanOfVector } from "./nan.ts";
-import { I32, I64, referenceType, valueType } from "./types.ts";
+import { F32, F64, I32, I64, referenceType, valueType } from "./types.ts";
 
 /** Bits of the exported state. */
 export const StateBit = {
@@ -37,6 +38,9 @@ const TABLE_GROWTH: GrowthPrice = { call: 20_000, shift: FUEL_PER_ENTRY_SHIFT };
 
 /** Bulk operations cost a unit for so many bytes, as a power of two. */
 const FUEL_BULK_BYTES_SHIFT = 3;
+
+/** The floats of a longer function aren't followed through its locals, which takes memory for each instruction. */
+const FOLLOWED_BYTES = 2 ** 17;
 const BLOCK = 0x02;
 const END = 0x0b;
 
@@ -62,6 +66,9 @@ export class FunctionRewriter {
   /** Instructions since the last charge. */
   #pending = 0;
   readonly #results = new ArithmeticResults();
+  #flow: FloatFlow | undefined;
+  /** Where the body makes a NaN canonical, by the end of the instruction that gives it. */
+  #guards: { readonly result: number; readonly start: number; readonly end: number }[] = [];
   #temporaries: number[] = [];
   #localCount = 0;
 
@@ -86,11 +93,19 @@ export class FunctionRewriter {
     const groupCount = reader.u32();
     const groupsStart = reader.pos;
     let locals = parameters;
+    const floats: number[] = [];
+    const bytes = reader.end - reader.pos;
+    const isFollowed = this.#module.inLocals && bytes <= FOLLOWED_BYTES;
     for (let group = 0; group < groupCount; group += 1) {
+      const first = locals;
       locals += reader.u32();
       limit(locals, moduleLimits.locals, "locals");
-      valueType(reader);
+      const type = valueType(reader);
+      if (!isFollowed || (type !== F32 && type !== F64)) continue;
+      for (let local = first; local < locals && floats.length < bytes; local += 1) floats.push(local);
     }
+    this.#flow = floats.length > 0 ? new FloatFlow(floats) : undefined;
+    this.#guards = [];
     const groupsEnd = reader.pos;
     this.#localCount = locals;
     this.#temporaries = this.#module.inLocals ? [I64] : [];
@@ -110,10 +125,17 @@ export class FunctionRewriter {
       header.byte(temporary);
     }
     limit(locals + this.#temporaries.length, moduleLimits.locals, "locals");
+    // With all guards, so that every build of an engine refuses the same functions.
     const size = limit(header.length + body.length, moduleLimits.bodyBytes, "bytes of a function");
-    out.u32(size);
+    const needless = this.#guards.filter(({ result }) => !this.#flow?.isSeen(result));
+    out.u32(needless.reduce((rest, { start, end }) => rest - (end - start), size));
     out.raw(header.view());
-    out.raw(body.view());
+    let from = 0;
+    for (const { start, end } of needless) {
+      out.copy(body.view(), from, start);
+      from = end;
+    }
+    out.copy(body.view(), from, body.length);
   }
 
   /** Index of a local of this type that only the instrumentation uses; `which` tells several apart. */
@@ -189,7 +211,9 @@ export class FunctionRewriter {
     this.#results.takeSeen((resultEnd, canonical) => {
       this.#body.copy(source, this.#written, resultEnd);
       this.#written = resultEnd;
+      const start = this.#body.length;
       this.#canonicalize(canonical);
+      if (this.#flow !== undefined) this.#guards.push({ result: resultEnd, start, end: this.#body.length });
     });
     this.#body.copy(source, this.#written, end);
     this.#written = end;
@@ -314,6 +338,7 @@ export class FunctionRewriter {
     while (depth > 0) {
       const start = reader.pos;
       const op = reader.byte();
+      let local = -1;
       if (this.#module.isEarlier || (op !== BLOCK && op !== END)) this.#pending += 1;
       switch (op) {
         case BLOCK:
@@ -385,7 +410,8 @@ export class FunctionRewriter {
         case 0x20: // local.get
         case 0x21: // local.set
         case 0x22: // local.tee
-          if (reader.u32() >= this.#localCount) throw new ModuleRefused("unknown local");
+          local = reader.u32();
+          if (local >= this.#localCount) throw new ModuleRefused("unknown local");
           break;
         case 0x23: // global.get
         case 0x24: // global.set
@@ -443,6 +469,7 @@ export class FunctionRewriter {
           }
       }
       this.#results.follow(op, reader.pos);
+      this.#flow?.follow(op, reader.pos, local);
       // Earlier engines refuse a function that gets too long with a canonical NaN for each result.
       if (this.#module.isEarlier) this.#writeTo(source, reader.pos);
     }
