@@ -13,16 +13,22 @@ export const P = 218882428718392752222464057452572750885483644004160343436982041
 export type Value = bigint | readonly Value[];
 export type Inputs = Readonly<Record<string, Value>>;
 
-type Calculator = { calculateWitness(inputs: Inputs, sanityCheck: boolean): Promise<bigint[]> };
+type Calculator = {
+  /** How many wires are read out after a run, which takes longer than the run. */
+  witnessSize: number;
+  calculateWitness(inputs: Inputs, sanityCheck: boolean): Promise<bigint[]>;
+};
 
 /** A compiled circuit that can be run again and again. */
 export class Circuit {
   readonly compiled: Compiled;
+  readonly header: ReturnType<typeof readR1csHeader>;
   readonly #calculator: Calculator;
   #system: R1cs | undefined;
 
   private constructor(compiled: Compiled, calculator: Calculator) {
     this.compiled = compiled;
+    this.header = readR1csHeader(compiled.r1cs);
     this.#calculator = calculator;
   }
 
@@ -45,12 +51,14 @@ export class Circuit {
   /**
    * Runs the circuit. The calculator writes its complaints to the console; they are in the error as well.
    *
+   * @param wires How many of the first are wanted
    * @throws Error when a constraint does not hold, RangeError for an input that is no field element
    */
-  async witness(inputs: Inputs): Promise<readonly bigint[]> {
+  async witness(inputs: Inputs, wires: number = this.header.wires): Promise<readonly bigint[]> {
     for (const [name, value] of Object.entries(inputs)) assertField(name, value);
     const { error } = console;
     console.error = () => {};
+    this.#calculator.witnessSize = wires;
     try {
       return await this.#calculator.calculateWitness(inputs, true);
     } finally {
@@ -60,12 +68,13 @@ export class Circuit {
 
   /** As {@link witness}, without the check of the inputs: what a careless caller gets. */
   uncheckedWitness(inputs: Inputs): Promise<readonly bigint[]> {
+    this.#calculator.witnessSize = this.header.wires;
     return this.#calculator.calculateWitness(inputs, true);
   }
 
   /** Public outputs, in order. */
   async outputs(inputs: Inputs): Promise<readonly bigint[]> {
-    return (await this.witness(inputs)).slice(1, 1 + this.header.publicOutputs);
+    return (await this.witness(inputs, 1 + this.header.publicOutputs)).slice(1);
   }
 
   /** Asserts that the inputs have no witness; `where` is the template whose constraint fails. */
@@ -75,10 +84,6 @@ export class Circuit {
       assert.match(error.message, where);
       return true;
     });
-  }
-
-  get header(): ReturnType<typeof readR1csHeader> {
-    return this.#system ?? readR1csHeader(this.compiled.r1cs);
   }
 
   get system(): R1cs {

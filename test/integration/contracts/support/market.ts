@@ -21,10 +21,11 @@ import {
   type Vote,
 } from "@quorate/core";
 import { buildRequest, testHash } from "@quorate/testkit";
-import { type ContractTransactionReceipt, type ContractTransactionResponse, Interface, id, Wallet } from "ethers";
+import { type ContractTransactionReceipt, type ContractTransactionResponse, Interface, id, type Wallet } from "ethers";
 import { network } from "hardhat";
 import { decodeFunctionResult, parseEventLogs, type Log as ViemLog } from "viem";
 import type { JobMarket, TestToken } from "../../../../types/ethers-contracts/index.js";
+import { Actor } from "./actor.ts";
 
 type Connection = Awaited<ReturnType<typeof network.create>>;
 
@@ -73,7 +74,7 @@ export class TestMarket {
     this.market = market;
     this.token = token;
     this.domain = domain;
-    const actor = (name: string): Wallet => new Wallet(actorKey(name), connection.ethers.provider);
+    const actor = (name: string): Wallet => new Actor(actorKey(name), connection.ethers.provider);
     this.requester = actor("requester");
     this.carrier = actor("carrier");
     this.outsider = actor("outsider");

@@ -24,6 +24,7 @@ import type {
   SealedAnswerVerifier,
   TestToken,
 } from "../../../../types/ethers-contracts/index.js";
+import { Actor } from "../../contracts/support/actor.ts";
 import {
   ASKER,
   actorKey,
@@ -155,7 +156,7 @@ export class TestQueryMarket {
     this.poseidon1 = contractAddress("Poseidon1");
     this.poseidon6 = contractAddress("Poseidon6");
     this.domain = { chainId: CHAIN_ID, market: contractAddress("QueryMarket") as Address };
-    const actor = (name: string): Wallet => new Wallet(actorKey(name), provider);
+    const actor = (name: string): Wallet => new Actor(actorKey(name), provider);
     this.asker = actor("lender");
     this.provider = actor("payroll");
     this.rival = actor("rival payroll");

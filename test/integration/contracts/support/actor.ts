@@ -1,0 +1,32 @@
+// Somebody with a key on Hardhat's in-process network.
+import { type TransactionRequest, type TransactionResponse, toQuantity, Wallet } from "ethers";
+import type { network } from "hardhat";
+
+type Provider = Awaited<ReturnType<typeof network.create>>["ethers"]["provider"];
+
+/** The most that a transaction may take. */
+const MOST_GAS = 2 ** 24;
+
+/**
+ * A wallet whose transactions the node sends in its name. Signing them, recovering the sender and searching for the least gas would take
+ * longer than the contracts do. As with an estimate, a call that fails makes no block unless its gas is named.
+ */
+export class Actor extends Wallet {
+  readonly #node: Provider;
+  #isKnown = false;
+
+  constructor(key: string, node: Provider) {
+    super(key, node);
+    this.#node = node;
+  }
+
+  override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
+    const { to, data, value, gasLimit } = await this.populateCall(request);
+    const gas = toQuantity(gasLimit ?? MOST_GAS);
+    const call = { from: this.address, to: to ?? undefined, data, value: toQuantity(value ?? 0), gas };
+    this.#isKnown ||= await this.#node.send("hardhat_impersonateAccount", [this.address]);
+    if (gasLimit === undefined) await this.#node.send("eth_call", [call, "pending"]);
+    const hash = await this.#node.send("eth_sendTransaction", [call]);
+    return (await this.#node.getTransaction(hash)) as TransactionResponse;
+  }
+}
