@@ -4,7 +4,7 @@ import { readEachBlock } from "./eachBlock.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 
 /** Between two ticks. */
-const SECONDS = { "each second": 1, calm: 10 } as const;
+const SECONDS = { exact: 1, calm: 10 } as const;
 
 const MarketContext = createContext<MarketHub | undefined>(undefined);
 
@@ -75,7 +75,7 @@ export function useEachBlock<Data>(options: UseQueryOptions<Data>): UseQueryResu
  *
  * @param pace - How often its component is drawn again: `calm` is for what shows no seconds.
  */
-export function useChainTime(pace: keyof typeof SECONDS = "each second"): number | undefined {
+export function useChainTime(pace: keyof typeof SECONDS = "exact"): number | undefined {
   const hub = useHub();
   useSyncExternalStore(hub.subscribe, () => Math.floor((hub.state().now ?? -1) / SECONDS[pace]));
   return hub.state().now;

@@ -5,6 +5,7 @@ import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quora
 import { testAddress, testHash } from "@quorate/testkit";
 import { followerStore, type HistoryOrigin, historySetting } from "../data/followerStore.ts";
 import { readSetting } from "../data/settings.ts";
+import { whenChainIsBack } from "../lib/chainIsBack.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 import { BEGIN, jobLog, markets } from "./testing.ts";
 
@@ -165,6 +166,33 @@ describe("a tab follows the market", () => {
     assert.match(problem?.message ?? "", /no route/);
     isDown = false;
     assert.equal((await until(hub, upTo(60))).problem, undefined);
+  });
+
+  test("tells of the end of an outage once, however long it takes to catch up", async (t) => {
+    const chain = new Chain(60);
+    let isDown = false;
+    let slowReads = 0;
+    const node = chain.source("node.example", {
+      latest: async () => {
+        if (isDown) throw new Error("no route to the node");
+        return chain.header(chain.height) as BlockHeader;
+      },
+      logsRange: async (from, to) => {
+        if (ends.mock.callCount() > 0 && slowReads++ === 0) await new Promise((done) => setTimeout(done, 1_300));
+        return chain.logs(from, to);
+      },
+    });
+    const ends = t.mock.fn();
+    t.after(whenChainIsBack(ends));
+    const hub = open(network(chain, { sources: [node] }));
+    await until(hub, upTo(60));
+    isDown = true;
+    await until(hub, (state) => state.problem !== undefined);
+    chain.height = 3_000;
+    isDown = false;
+    await until(hub, upTo(3_000));
+    assert.ok(slowReads > 0);
+    assert.equal(ends.mock.callCount(), 1);
   });
 });
 

@@ -21,6 +21,7 @@ import {
   writeBatch,
 } from "../data/followerStore.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
+import { tellChainIsBack } from "../lib/chainIsBack.ts";
 import { explain } from "../lib/explain.ts";
 import { type HistoryProgress, readHistory } from "./history.ts";
 import { emptyModel, foldLogs, type MarketModel } from "./model.ts";
@@ -121,6 +122,8 @@ export class MarketHub {
   readonly #channel: BroadcastChannel;
   readonly #end = new AbortController();
   #isLeader = false;
+  /** The follower's error of before its last batch: it names that until its poll is over. */
+  #overcome: unknown;
   /** Reads of the index run one after the other: two at a time would fold a log twice. */
   #reading: Promise<void> = Promise.resolve();
 
@@ -255,7 +258,7 @@ export class MarketHub {
     const chain = chainOf(chainId);
     const pollMs = chain === undefined ? POLL_MS : pollMsOf(chain);
     let batch: Batch | undefined;
-    const follower = createFollower<IndexTransaction>({
+    const follower: Follower = createFollower<IndexTransaction>({
       sources,
       chainId,
       fromBlock,
@@ -269,7 +272,10 @@ export class MarketHub {
         load: () => store.load(),
         commit: async (update, deliver) => {
           await store.commit(update, deliver);
-          if (batch !== undefined) this.#take(batch);
+          if (batch !== undefined) {
+            this.#overcome = follower.status().lastError;
+            this.#take(batch);
+          }
           batch = undefined;
         },
       },
@@ -292,6 +298,7 @@ export class MarketHub {
   /** The follower waits failures out and says so in its status alone. */
   #look(follower: Follower): void {
     const { lastError } = follower.status();
+    if (lastError !== undefined && lastError === this.#overcome) return;
     const { problem } = this.#state;
     if (lastError === undefined ? problem === undefined : problem?.code === lastError.code) return;
     this.#set({
@@ -378,9 +385,11 @@ export class MarketHub {
   #set(change: Partial<HubState>): void {
     const state = { ...this.#state, ...change };
     const { head } = state;
+    const isBack = this.#state.problem !== undefined && state.problem === undefined;
     const now = head && head.timestamp + Math.floor((performance.now() - head.heardAt) / 1_000);
     this.#state = { ...state, now };
     for (const listener of this.#listeners) listener();
+    if (isBack) tellChainIsBack();
   }
 }
 

@@ -10,7 +10,7 @@ import { useJobNames } from "./ownJobs.ts";
 
 /** Where a job stands, with the time that is left. */
 export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
-  const now = useChainTime(job.facts.settled === undefined ? "each second" : "calm");
+  const now = useChainTime(job.facts.settled === undefined ? "exact" : "calm");
   const { title, tone, until, waitsFor } = stageOf(job.facts, now ?? job.facts.openedAt);
   return (
     <div className="stack-tight">

@@ -1,6 +1,7 @@
 import { CircleAlert, CircleCheck, Info, TriangleAlert } from "lucide-react";
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect } from "react";
 import { ProgressBar } from "react-aria-components";
+import { whenChainIsBack } from "../lib/chainIsBack.ts";
 import { explain } from "../lib/explain.ts";
 import { Button } from "./Button.tsx";
 import styles from "./Note.module.css";
@@ -21,7 +22,7 @@ export function Note({ tone = "info", children }: { readonly tone?: Tone; readon
   );
 }
 
-/** An error in words, with its code and the way out. */
+/** An error in words, with its code and the way out. What failed for want of the chain is tried again once that is back. */
 export function ErrorNote({
   error,
   onRetry,
@@ -35,6 +36,7 @@ export function ErrorNote({
   readonly children?: ReactNode;
 }): ReactNode {
   const { code, message, isRejection } = explain(error);
+  useEffect(() => (code === "NODE_UNREACHABLE" && onRetry ? whenChainIsBack(onRetry) : undefined), [code, onRetry]);
   return (
     <Note tone={isRejection ? "warn" : "bad"}>
       <p>{message}</p>

@@ -33,12 +33,22 @@ export async function otherBrowser(stage: Stage): Promise<void> {
   await work.page.getByRole("region", { name: "Result: stocks" }).waitFor();
 
   // On the road, from the account page.
-  const road = await stage.visitor({ wallet, dollars: 0 });
+  const road = await stage.visitor({ wallet, dollars: 0, expectsConsole: /ERR_FAILED/ });
   await road.open("#/account");
   await road.connect();
   await road.page.getByRole("button", { name: "Derive keys from my wallet" }).click();
   await road.page.getByText("1 job is in this browser now.").waitFor();
   await road.open(`#/jobs/${jobId}`);
+  await road.page.getByRole("region", { name: "Result: stocks" }).waitFor();
+
+  // In a tunnel. The result comes by itself once the chain answers again.
+  const isNode = (url: URL): boolean => url.href.startsWith(stage.market.network.rpc[0] as string);
+  await road.open("#/jobs");
+  await road.page.route(isNode, (route) => route.abort());
+  await road.open(`#/jobs/${jobId}`);
+  await road.page.getByRole("button", { name: "Look again" }).waitFor();
+  await road.page.getByText("The app keeps trying.").waitFor();
+  await road.page.unroute(isNode);
   await road.page.getByRole("region", { name: "Result: stocks" }).waitFor();
 
   // Nobody filled in a form here: program and data come from the relays.

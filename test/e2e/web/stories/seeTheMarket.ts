@@ -92,7 +92,7 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await second.getByText("300 tUSD", { exact: true }).first().waitFor();
   await page.getByRole("textbox", { name: "Amount to deposit" }).fill("120.5");
   await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
-  await page.getByText("120.5 tUSD are in the job market now.").waitFor();
+  await page.getByText("120.5 tUSD went into the job market.").waitFor();
   assert.deepEqual((await prompts()).slice(-2), ["eth_signTypedData_v4", "eth_sendTransaction"]);
   for (const place of [page, second]) {
     await place.getByText("179.5 tUSD", { exact: true }).first().waitFor();
@@ -102,7 +102,7 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
   await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
   await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
-  await page.getByText("120.5 tUSD are in your wallet now.").waitFor();
+  await page.getByText("120.5 tUSD went to your wallet.").waitFor();
   await page.getByText("300 tUSD", { exact: true }).first().waitFor();
 }
 

@@ -105,7 +105,7 @@ function Transfer({
           ? pay(target, token, value, setStep)
           : take(target, token, account.address, value, setStep),
       );
-      const moved = action === "deposit" ? `are in the ${place} now` : "are in your wallet now";
+      const moved = action === "deposit" ? `went into the ${place}` : "went to your wallet";
       setDone({ words: `${formatAmount(value, unit)} ${moved}.`, hash });
       setText("");
       refetch();

@@ -46,7 +46,7 @@ const seatColumns: readonly Column<ProviderSeat>[] = [
 ];
 
 function Verdict({ seat: { job, place } }: { readonly seat: ProviderSeat }): ReactNode {
-  const now = useChainTime(job.facts.settled === undefined ? "each second" : "calm");
+  const now = useChainTime(job.facts.settled === undefined ? "exact" : "calm");
   const { title, tone, why } = seatEndOf(job.facts, place, now ?? job.facts.openedAt);
   return (
     <div className="stack-tight">
@@ -59,7 +59,7 @@ function Verdict({ seat: { job, place } }: { readonly seat: ProviderSeat }): Rea
 }
 
 function Bond({ seat: { job, place } }: { readonly seat: ProviderSeat }): ReactNode {
-  const now = useChainTime(job.facts.settled === undefined ? "each second" : "calm");
+  const now = useChainTime(job.facts.settled === undefined ? "exact" : "calm");
   const { terms } = job.facts;
   const { bond } = seatEndOf(job.facts, place, now ?? job.facts.openedAt);
   return (

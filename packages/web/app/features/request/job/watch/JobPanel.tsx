@@ -10,7 +10,7 @@ import { bondFates, bondWords, outcomeWords, seatWord } from "../words.ts";
 
 /** Who has a place, and how it goes or went. */
 export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly isSettled: boolean }): ReactNode {
-  const now = useChainTime(isSettled ? "calm" : "each second");
+  const now = useChainTime(isSettled ? "calm" : "exact");
   const { terms, panel, messages } = view;
   if (terms === undefined) return;
   const fates = bondFates(panel);

@@ -1,0 +1,16 @@
+const listeners = new Set<() => void>();
+
+/** Says that the chain answers again after an outage. */
+export function tellChainIsBack(): void {
+  for (const listener of [...listeners]) listener();
+}
+
+/**
+ * Hears of the end of each outage.
+ *
+ * @returns What ends it.
+ */
+export function whenChainIsBack(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
+}
