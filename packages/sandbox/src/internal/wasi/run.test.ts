@@ -463,7 +463,7 @@ describe("modules that are refused", () => {
     ],
     [
       "a function of WASI with another signature",
-      /fd_read has another signature/,
+      /fd_read has another signature than \(i32, i32, i32, i32\) -> i32/,
       command("", "", '(import "wasi_snapshot_preview1" "fd_read" (func (param i64))) (memory (export "memory") 1)'),
     ],
     [

@@ -88,7 +88,8 @@ function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8
     throw error;
   }
   if ((module.initialPages ?? 0) > metering.maxMemoryPages) {
-    return failed("MemoryExceeded", `the program begins with ${module.initialPages} pages of memory`);
+    const mebibytes = Math.ceil(((module.initialPages ?? 0) * PAGE_BYTES) / 2 ** 20);
+    return failed("MemoryExceeded", `the program begins with ${mebibytes} MiB of memory`);
   }
   onMetered?.(module.bytes);
   return module.bytes;
@@ -113,7 +114,9 @@ function checkInterface(module: InstrumentedModule): void {
     const expected = [...signature].map((letter) => (letter === "i" ? I32 : I64));
     const returned = name === "proc_exit" ? [] : [I32];
     if (params.join() !== expected.join() || results.join() !== returned.join()) {
-      throw new ModuleRefused(`import ${from}.${name} has another signature`);
+      const takes = [...signature].map((letter) => (letter === "i" ? "i32" : "i64")).join(", ");
+      const gives = returned.length === 0 ? "" : " -> i32";
+      throw new ModuleRefused(`import ${from}.${name} has another signature than (${takes})${gives}`);
     }
   }
   if (module.exports.get("memory") !== "memory") throw new ModuleRefused("no memory is exported");

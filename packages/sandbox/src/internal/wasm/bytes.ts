@@ -1,6 +1,8 @@
 /** The bytes are not a module of the accepted subset of WebAssembly. */
 export class ModuleRefused extends Error {}
 
+const CUT_OFF = "unexpected end: the file is empty, cut off or damaged";
+
 /** Reads the WebAssembly binary format; every read checks its bounds. */
 export class ByteReader {
   readonly bytes: Uint8Array;
@@ -18,12 +20,12 @@ export class ByteReader {
   }
 
   byte(): number {
-    if (this.pos >= this.end) throw new ModuleRefused("unexpected end");
+    if (this.pos >= this.end) throw new ModuleRefused(CUT_OFF);
     return this.bytes[this.pos++] as number;
   }
 
   skip(count: number): void {
-    if (count > this.end - this.pos) throw new ModuleRefused("unexpected end");
+    if (count > this.end - this.pos) throw new ModuleRefused(CUT_OFF);
     this.pos += count;
   }
 

@@ -99,7 +99,10 @@ class Instrumenter {
     limit(source.length, moduleLimits.moduleBytes, "module bytes");
     const reader = new ByteReader(source);
     for (const expected of [0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00]) {
-      if (reader.byte() !== expected) throw new ModuleRefused("not a WebAssembly module of version 1");
+      if (reader.byte() !== expected)
+        throw new ModuleRefused(
+          "not a WebAssembly module of version 1: assemble text first, and build for wasip1 in place of a component",
+        );
     }
     this.#out.copy(source, 0, 8);
     let lastOrder = 0;

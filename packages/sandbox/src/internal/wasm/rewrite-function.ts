@@ -124,7 +124,7 @@ export class FunctionRewriter {
       header.byte(1);
       header.byte(temporary);
     }
-    limit(locals + this.#temporaries.length, moduleLimits.locals, "locals");
+    limit(locals + this.#temporaries.length, moduleLimits.locals, "locals with those that metering adds");
     // With all guards, so that every build of an engine refuses the same functions.
     const size = limit(header.length + body.length, moduleLimits.bodyBytes, "bytes of a function");
     const needless = this.#guards.filter(({ result }) => !this.#flow?.isSeen(result));
