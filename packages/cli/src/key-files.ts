@@ -58,7 +58,9 @@ export function keyAddress(home: string, name: string): Address {
   try {
     const { address } = openPart.parse(parseFile(file));
     return getAddress(address.startsWith("0x") ? address : `0x${address}`);
-  } catch {
+  } catch (error) {
+    if (error instanceof SyntaxError)
+      throw new FatalError("KEYSTORE_INVALID", `The key file ${file} is damaged. Restore it from a backup.`);
     throw new FatalError(
       "KEYSTORE_INVALID",
       `${file} is damaged, or doesn't name its address. Restore it from a backup, or add "address": "0x…" to it.`,

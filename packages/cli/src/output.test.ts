@@ -86,6 +86,14 @@ test("an error shows code, message, causes and where to read on", () => {
   }
 });
 
+test("a cause that says nothing new isn't shown", () => {
+  const { output, err } = streams(false);
+  const findings = Object.assign(new Error("[\n  {}\n]"), { issues: [] });
+  const cause = new FatalError("STATEMENT_INVALID", "It has no value.", { cause: findings });
+  output.failure(new FatalError("STATEMENT_INVALID", "a.json, line 1: It has no value.", { cause }));
+  assert.deepEqual(err, ["STATEMENT_INVALID: a.json, line 1: It has no value.\n"]);
+});
+
 test("with json an error is the one line, with details; after a result it goes to standard error", () => {
   const first = streams(false, { json: true });
   first.output.failure(new FatalError("JOB_FAILED", "It failed.", { details: { exitCode: 3 } }));

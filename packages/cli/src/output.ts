@@ -160,12 +160,13 @@ function describeError(error: unknown): ErrorView {
   };
 }
 
-/** Causes below an error, the nearest first; the file system's own words repeat what is said already. */
+/** Causes below an error, the nearest first; not what is said already, nor a schema's list of findings. */
 function causesOf(error: unknown): string[] {
   const causes: string[] = [];
   let cause = error instanceof Error ? error.cause : undefined;
   while (cause instanceof Error && causes.length < 4) {
-    causes.push(isQuorateError(cause) ? `${cause.code}: ${cause.message}` : firstLine(cause.message));
+    if (!("issues" in cause) && !(error as Error).message.includes(cause.message))
+      causes.push(isQuorateError(cause) ? `${cause.code}: ${cause.message}` : firstLine(cause.message));
     cause = cause.cause;
   }
   return [...new Set(causes.filter((text) => text !== ""))];

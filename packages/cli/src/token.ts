@@ -168,7 +168,8 @@ export async function inTokens(
   if (say === undefined || found === undefined || required === undefined) return error;
   try {
     const { format } = await chooseToken(context, token === undefined ? undefined : String(token));
-    const message = say(format(BigInt(found)), format(BigInt(required)), command);
+    const isFree = error.code === "TOKEN_BALANCE_TOO_LOW" && isLocal(context.network().network);
+    const message = `${say(format(BigInt(found)), format(BigInt(required)), command)}${isFree ? " Test money is free: quorate devnet fund" : ""}`;
     // What the node said adds nothing but the same in hex.
     const { details = {} } = error;
     return new (error instanceof RetryableError ? RetryableError : FatalError)(error.code, message, { details });

@@ -113,12 +113,19 @@ function siteOf(
   );
 }
 
-/** A statement whose day does not matter, so that the file needs none. */
+/** A statement, or a request or receipt that has one. Its day does not matter, so that the file needs none. */
 function expectedStatement(
   file: string,
   proofs: typeof import("@quorate/proofs"),
 ): ReturnType<typeof proofs.parseStatement> {
-  return readJsonFile(file, "statement", (json) =>
-    proofs.parseStatement(typeof json === "object" ? { ...json, asOf: 0 } : json),
-  );
+  return readJsonFile(file, "statement", (json) => {
+    if (typeof json !== "object" || json === null) return proofs.parseStatement(json);
+    const { statement = json } = json as { readonly statement?: object };
+    const expected: Readonly<Record<string, unknown>> = { ...statement, asOf: 0 };
+    if (typeof (expected.attribute ?? expected.scorecard) !== "string") return proofs.parseStatement(expected);
+    throw new FatalError(
+      "STATEMENT_INVALID",
+      "A name alone doesn't say the unit, so a receipt can't be held against it. Give the whole definition, or a request or receipt of the same question.",
+    );
+  });
 }

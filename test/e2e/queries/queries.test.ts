@@ -240,6 +240,8 @@ test("a statement that holds is answered true; killed on the way it is paid once
     /prepared .*\n {2}Next: .*query ask 0x\w+ --consent/,
   );
   const consent = ["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"];
+  const unconfirmed = await quorate(consent.slice(0, -1), applicant);
+  assert.match(unconfirmed.stderr, /Asked by .*Harbor Mortgage[\s\S]*USAGE_CONFIRM/);
   const given = await ok(consent, applicant);
   assert.equal(given.query, first);
   assert.match((given.words as { learns: string }).learns, /yearly income is at least 100\u202f000/);
@@ -263,10 +265,22 @@ test("its receipt is verified with the chain and without, by whom it should be, 
   const trusted = ["--provider", provider.address];
   const relying = { home: applicant.home };
   const anchored = await ok(
-    [...verify, ...trusted, ...SAME_PAPERS, ...words, "--signature", String(made.signature)],
+    [
+      ...verify,
+      ...trusted,
+      "--expect",
+      file("request.json"),
+      ...SAME_PAPERS,
+      ...words,
+      "--signature",
+      String(made.signature),
+    ],
     relying,
   );
-  assert.deepEqual([anchored.answer, anchored.anchored, anchored.askerPresent], [true, true, true]);
+  assert.deepEqual([anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent], [true, true, true, true]);
+  writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "yearly income" }));
+  const named = [...verify, ...trusted, "--expect", file("named.json")];
+  assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
   const offline = await ok([...verify, ...trusted, "--offline"], relying);
   assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
   assert.match(offline.words as string, /Unanchored/);

@@ -129,7 +129,10 @@ export function queryCommand(command: Command): void {
   withPapersOptions(command.command("verify <file>"))
     .description("check a receipt that someone shows you")
     .requiredOption("--provider <address...>", "data providers you trust")
-    .option("--expect <file>", "question it must be about, as JSON. Its day doesn't matter")
+    .option(
+      "--expect <file>",
+      "question it must be about: a statement, a request or an earlier receipt. Its day doesn't matter",
+    )
     .option("--max-age <duration>", "how old the answer may be", "30d")
     .option("--as <name>", "your name. Makes a phrase for the asker to sign, or checks that it names you")
     .option("--challenge <text>", "phrase the asker signed, with --signature")

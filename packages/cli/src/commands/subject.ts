@@ -163,15 +163,15 @@ async function consent(
   const { output } = context;
   const { proofs, sdk } = await loadQueries();
   const request = readJsonFile(file, "consent request", proofs.parseConsentRequest);
-  if (options.yes !== true && (!process.stdin.isTTY || output.json)) {
-    throw new FatalError("USAGE_CONFIRM", "You can't take back a consent. Add --yes to confirm.");
-  }
+  const unconfirmed = new FatalError("USAGE_CONFIRM", "You can't take back a consent. Add --yes to confirm.");
+  if (options.yes !== true && output.json) throw unconfirmed;
   const domain = await domainOf(context, { ...options, provider: options.provider ?? request.provider });
   const subject = await subjectOf(context, { ...domain, dataset: request.dataset });
   const review = await subject.review(request);
   if (!output.json) for (const line of describeReview(review)) output.step(line);
   for (const warning of review.warnings) output.warn(warning.text);
   if (options.yes !== true) {
+    if (!process.stdin.isTTY) throw unconfirmed;
     const terminal = { input: process.stdin, output: process.stderr };
     const answer = await askTerminal(terminal, "Do you agree to this question? [y/N] ", context.signal);
     if (!/^y(es)?$/i.test(answer.trim())) {
