@@ -2,7 +2,7 @@
  * Entry of the process that runs one program. It reads the package from standard input, answers on standard output and
  * ends. It loads everything before it says that it is ready, because the parent then takes its right to open anything.
  */
-import { writeSync } from "node:fs";
+import { readSync, writeSync } from "node:fs";
 import type { MeteredProgram } from "../internal/engine.ts";
 import { engines, isEarlier } from "../internal/engines.ts";
 import { decodeInput, encodeMetered, encodeResult, frameLength, PREFIX_BYTES, READY } from "../internal/frames.ts";
@@ -35,37 +35,34 @@ async function loadKept(): Promise<Omit<MeteredProgram, "sha256"> | undefined> {
   }
 }
 
-/** Reads the package into one piece of memory of its length: large ones are not held twice. */
-async function readInput(): Promise<Uint8Array> {
-  let start: Uint8Array = new Uint8Array(0);
-  let whole: Uint8Array | undefined;
-  let length = 0;
-  for await (const chunk of process.stdin as AsyncIterable<Uint8Array>) {
-    if (whole === undefined) {
-      start = Buffer.concat([start, chunk]);
-      if (start.length < PREFIX_BYTES) continue;
-      whole = new Uint8Array(frameLength(start));
-      whole.set(start);
-      length = start.length;
-    } else {
-      whole.set(chunk, length);
-      length += chunk.length;
-    }
-  }
-  return whole ?? start;
-}
-
-function writeAll(bytes: Uint8Array): void {
+/** Reads or writes all of these bytes, without a stream: loading and running one takes longer than a small program. */
+function transfer(bytes: Uint8Array, step: (from: number) => number): void {
   let offset = 0;
   while (offset < bytes.length) {
     try {
-      offset += writeSync(1, bytes, offset);
+      const count = step(offset);
+      if (count === 0) throw new Error("The other side has left.");
+      offset += count;
     } catch (error) {
-      // The pipe is full and does not wait.
+      // The pipe is full or empty, and does not wait.
       if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     }
   }
+}
+
+const readAll = (bytes: Uint8Array): void =>
+  transfer(bytes, (from) => readSync(0, bytes, from, Math.min(bytes.length - from, 2 ** 30), null));
+const writeAll = (bytes: Uint8Array): void => transfer(bytes, (from) => writeSync(1, bytes, from));
+
+/** Reads the package into one piece of memory of its length: large ones are not held twice. */
+function readInput(): Uint8Array {
+  const prefix = new Uint8Array(PREFIX_BYTES);
+  readAll(prefix);
+  const whole = new Uint8Array(frameLength(prefix));
+  whole.set(prefix);
+  readAll(whole.subarray(PREFIX_BYTES));
+  return whole;
 }
 
 const [, , name, version, ...notes] = process.argv;
@@ -73,9 +70,8 @@ await warmUp(name, version);
 const kept = notes.includes("kept") ? await loadKept() : undefined;
 // Nobody waits for a process that was started ahead. What it has compiled already comes with no metering.
 if (notes.includes("ahead") && name === "wasi-p1" && kept === undefined) await rehearse();
-const input = readInput();
 writeAll(Uint8Array.of(READY));
-const { metered, keeps, ...given } = decodeInput(await input);
+const { metered, keeps, ...given } = decodeInput(readInput());
 const result = await runEngine({
   ...given,
   // What couldn't be made ready says why when it runs.

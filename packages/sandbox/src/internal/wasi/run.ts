@@ -28,6 +28,8 @@ import { WasiHost } from "./host.ts";
 const WASI_MODULE = "wasi_snapshot_preview1";
 /** Bits of the state below the pages that files take. */
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
+/** A module up to this size is compiled in less time than it would wait for another thread. */
+const AT_ONCE_BYTES = 2 ** 18;
 const I32 = 0x7f;
 const I64 = 0x7e;
 
@@ -56,7 +58,8 @@ async function compile(program: Uint8Array, input: EngineInput): Promise<WebAsse
   const metered = input.metered === undefined ? meter(program, input) : program;
   if (!(metered instanceof Uint8Array)) return metered;
   try {
-    return await WebAssembly.compile(metered as Uint8Array<ArrayBuffer>);
+    const bytes = metered as Uint8Array<ArrayBuffer>;
+    return bytes.length <= AT_ONCE_BYTES ? new WebAssembly.Module(bytes) : await WebAssembly.compile(bytes);
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) return hostFailure(error, NO_USAGE);
     if (!hasVectors()) {
