@@ -205,6 +205,8 @@ function mod(value: bigint): bigint {
 
 function invert(value: bigint): bigint {
   let [result, square, left] = [1n, mod(value), P - 2n];
+  // Nearly all of them.
+  if (square === 1n || square === P - 1n) return square;
   while (left > 0n) {
     if (left & 1n) result = (result * square) % P;
     square = (square * square) % P;

@@ -97,7 +97,7 @@ it("one process waits for many packages, and none when none is expected", async 
   const { manifest } = quickjsPackage("1");
   const [first, second, third] = [ahead.expect(manifest), ahead.expect(manifest), ahead.expect(manifest)];
   await Promise.all([first.ready, second.ready]);
-  assert.equal(processesBelow(process.pid).length, 1);
+  assert.equal(processesBelow(process.pid).length, 2, "it, and what will set its limits");
   const started = (await first.take(manifest)) as StartedProcess;
   const next = (await second.take(manifest)) as StartedProcess;
   assert.notEqual(started.child.pid, next.child.pid);
@@ -108,6 +108,15 @@ it("one process waits for many packages, and none when none is expected", async 
   }
   assert.equal(await third.take(manifest), undefined);
   for (const pid of processesBelow(process.pid)) await ended(pid);
+});
+
+it("a process whose limits can't be set any more gets no package, and another one does", async () => {
+  const pkg = saying("done");
+  const expected = new ProcessesAhead({ isolation: "process" }).expect(pkg.manifest);
+  const started = (await expected.take(pkg.manifest)) as StartedProcess;
+  started.limiter?.end();
+  assert.equal((await runIsolated(pkg, { isolation: "process", started })).kind, "ok");
+  assert.equal(started.child.stdin.writableEnded, false);
 });
 
 it("a process that waits ends with its parent", async () => {

@@ -1,6 +1,7 @@
 import type { Engine, Manifest, RunLimits } from "@quorate/core";
 import { isKnownEngine } from "../internal/engines.ts";
 import { childEntry, findTool, type Isolation } from "./isolation.ts";
+import { type Limiter, startLimiter } from "./limiter.ts";
 import { type KeptProgram, openKept, pathOf } from "./metered-programs.ts";
 import { type Child, killProcess, processLimits, startProcess } from "./start-process.ts";
 
@@ -14,6 +15,8 @@ export type StartedProcess = {
   readonly coming: Coming;
   /** The interpreter that it has ready. */
   readonly kept: KeptProgram | undefined;
+  /** Waits for the package's own limits. */
+  readonly limiter?: Limiter | undefined;
 };
 
 /** A package that is on its way. */
@@ -104,12 +107,18 @@ export class ProcessesAhead {
     const isKept = folder !== undefined && program !== undefined;
     const kept = isKept ? await openKept(pathOf(folder, program, coming)) : undefined;
     const most = processLimits(coming, MOST_BYTES_AHEAD, MOST_BYTES_AHEAD);
+    let limiter: Limiter | undefined;
     try {
+      limiter = startLimiter();
       const child = startProcess(this.#isolation, [...this.#entryFor(coming.engine), "ahead"], most, kept?.descriptor);
       // Whoever gives it a package sees that it is gone.
       child.on("error", () => {});
       child.stdin.on("error", () => {});
-      return { child, coming, kept };
+      for (const event of ["exit", "error"]) child.once(event, () => limiter?.end());
+      return { child, coming, kept, limiter };
+    } catch (error) {
+      limiter?.end();
+      throw error;
     } finally {
       void kept?.check();
     }

@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import {
   type Clock,
   decodePackage,
@@ -21,7 +20,8 @@ import {
 } from "../internal/frames.ts";
 import type { RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
-import { childEntry, findTool, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
+import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
+import { type Limiter, startLimiter } from "./limiter.ts";
 import { findShared, openKept } from "./metered-programs.ts";
 import { peakMemory, processesBelow } from "./peak-memory.ts";
 import { endProcess, isAlike, isAlive, MOST_BYTES_AHEAD, type StartedProcess } from "./processes-ahead.ts";
@@ -136,7 +136,7 @@ export async function runInChild(
   }
   const run = new ChildRun(child, decoded, {
     // What was started ahead has room for larger packages.
-    takes: { isolation, dataBytes: started === undefined ? undefined : needed.dataBytes },
+    takes: { isolation, dataBytes: started === undefined ? undefined : needed.dataBytes, limiter: started?.limiter },
     metered: kept && shared?.check(kept),
     mayKeep: mayKeep && shared !== undefined,
     onStart: options.onStart,
@@ -179,6 +179,8 @@ type TakenRights = {
   readonly isolation: Isolation;
   /** Writable memory beyond this. */
   readonly dataBytes: number | undefined;
+  /** What takes them, if it was started ahead. */
+  readonly limiter: Limiter | undefined;
 };
 
 type Ending =
@@ -349,16 +351,12 @@ class ChildRun {
         : []),
       ...(dataBytes === undefined ? [] : [`--data=${dataBytes}:${dataBytes}`]),
     ];
-    const prlimit = findTool("prlimit");
-    if (limits.length === 0 || prlimit === undefined) return dataBytes === undefined;
+    const limiter = limits.length === 0 ? undefined : (this.#takes.limiter ?? startLimiter());
+    if (limiter === undefined) return dataBytes === undefined;
     const { pid = 0 } = this.#child;
     // Bubblewrap starts the engine from a process of its own.
     const engine = isolation === "process" ? pid : processesBelow(pid).at(-1);
-    const tool = spawn(prlimit, ["--pid", String(engine), ...limits], { stdio: "ignore", env: {} });
-    return await new Promise((resolve) => {
-      tool.on("error", () => resolve(false));
-      tool.on("close", (code) => resolve(code === 0));
-    });
+    return await limiter.set(["--pid", String(engine), ...limits]);
   }
 
   /** Decides how the run ended and ends the child; the first decision stands. */
