@@ -31,7 +31,8 @@ export async function runInPage(packages: readonly Package[]): Promise<readonly 
     response.setHeader("content-type", url === "/run.js" ? "text/javascript" : "text/html");
     response.end(url === "/run.js" ? outputFiles[0]?.text : "<!doctype html><title>Trials</title>");
   }).listen(0, "127.0.0.1");
-  const browser = await launchChromium();
+  // Debian's headless shell crashes on any address out of bounds that is left to the processor to notice.
+  const browser = await launchChromium("--js-flags=--wasm-enforce-bounds-checks");
   try {
     const page = await browser.newPage();
     await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
