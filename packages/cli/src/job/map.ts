@@ -119,7 +119,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     if (problems.size > 0) {
       throw new RetryableError(
         "MAP_UNFINISHED",
-        `${summary}. ${[...problems].join(" ")} You paid ${token.format(cost)} for the jobs that are done. Run the same command again for the rest.`,
+        `${summary}. ${[...problems].join(" ")} You have paid at least ${token.format(cost)} so far. Run the same command again for the rest.`,
       );
     }
     output.result(
