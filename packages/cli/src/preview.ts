@@ -13,7 +13,7 @@ import {
   type RunLimits,
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { availableIsolations, runIsolated, STACK_KIB } from "@quorate/sandbox/node";
+import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
 import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
 import { isFolder } from "./find-files.ts";
@@ -71,7 +71,7 @@ export async function preview(
 async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL(`./preview-thread${extname(import.meta.url)}`, import.meta.url);
   const { engine, limits } = pkg.manifest;
-  const stackSizeMb = Math.ceil(STACK_KIB[engine.name] / 1_024);
+  const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
   const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb } });
   const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
   const overdue = AbortSignal.timeout(elapsedMs);

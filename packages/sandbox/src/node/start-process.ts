@@ -22,7 +22,7 @@ const HEAP_MEBIBYTES = 256;
  * Stack of each engine, KiB. JavaScript ends its own recursion earlier, and its memory limit pays for a part (`roomOf`). WebAssembly can
  * use all of it on top of its memory.
  */
-export const STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
+export const ENGINE_STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
 
 /**
  * What a process may use that runs a package.
@@ -44,7 +44,7 @@ export function processLimits(
     memoryPages: Math.max(256, Math.ceil(limits.memoryBytes / PAGE_BYTES)),
     // V8 collects all garbage at each growth of memory once what lies beside the heap is half of the heap's limit.
     heapMebibytes: HEAP_MEBIBYTES + Math.ceil((2 * statedBytes) / 2 ** 20),
-    stackKib: STACK_KIB[engine.name],
+    stackKib: ENGINE_STACK_KIB[engine.name],
     // Its parser's stack leaves the compiler's thread little room.
     sharesMemory: engine.name === "quickjs",
   };

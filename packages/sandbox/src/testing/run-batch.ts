@@ -5,7 +5,7 @@ import type { Package } from "@quorate/core";
 import { type EngineResult, hostFailure, NO_USAGE } from "../internal/engine.ts";
 import { decodeResult, encodeInput, frameLength, PREFIX_BYTES } from "../internal/frames.ts";
 import { commandFor, type Isolation } from "../node/isolation.ts";
-import { STACK_KIB } from "../node/start-process.ts";
+import { ENGINE_STACK_KIB } from "../node/start-process.ts";
 
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
@@ -23,7 +23,7 @@ export async function runBatch(
   flags: readonly string[] = [],
 ): Promise<readonly EngineResult[]> {
   const byEngine = new Map<string, EngineResult[]>();
-  for (const [engine, stackKib] of Object.entries(STACK_KIB)) {
+  for (const [engine, stackKib] of Object.entries(ENGINE_STACK_KIB)) {
     const own = packages.filter(({ manifest }) => manifest.engine.name === engine);
     const results: EngineResult[] = [];
     while (results.length < own.length) {
