@@ -306,9 +306,11 @@ test("opening is asked for, survives a kill, and pays once when two do it at the
   killed.child.kill("SIGKILL");
   await killed.ended();
 
-  const both = await Promise.all([1, 2].map(() => ok(["job", "open", firstJob, "--yes"], user)));
+  const ended = await Promise.all([1, 2].map(() => quorate(["job", "open", firstJob, "--yes", "--json"], user)));
+  for (const { code, stderr } of ended) assert.equal(code, 0, stderr);
+  const both = ended.map(oneLine) as { jobId: string; escrow: string; hash: string; resumed?: boolean }[];
   assert.ok(both.some(({ resumed }) => resumed === true));
-  const [first, second] = both as { jobId: string; escrow: string; hash: string }[];
+  const [first, second] = both;
   assert.equal(first?.jobId, firstJob);
   assert.equal(first?.hash, second?.hash, "one transaction opened it");
   escrow = first?.escrow as string;

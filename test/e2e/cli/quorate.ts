@@ -1,8 +1,12 @@
 // The real command line in child processes, as a person or a script starts it.
 import assert from "node:assert/strict";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { until } from "@quorate/testkit";
+import { createOutput } from "../../../packages/cli/src/output.ts";
+import { run } from "../../../packages/cli/src/program.ts";
 
 const binary = fileURLToPath(new URL("../../../packages/cli/bin/quorate.mjs", import.meta.url));
 
@@ -92,6 +96,35 @@ export function quorate(args: readonly string[], options: CliOptions = {}): Prom
   return startCommand(args, options).ended();
 }
 
+/** Runs a command in this process, which has loaded its code already. */
+async function runHere(args: readonly string[], home: string, passphrase: string): Promise<Ended> {
+  const file = `${home}.${randomUUID()}`;
+  writeFileSync(file, `${passphrase}\n`, { mode: 0o600 });
+  const printed = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
+  const into = (chunks: Buffer[]) => ({ write: (text: string | Uint8Array) => chunks.push(Buffer.from(text)) });
+  const code = await run(["--home", home, "--passphrase-file", file, ...args], (json) =>
+    createOutput({ json, stdout: into(printed.stdout), stderr: into(printed.stderr) }),
+  ).finally(() => rmSync(file));
+  return { code, stdout: Buffer.concat(printed.stdout), stderr: Buffer.concat(printed.stderr).toString("utf8") };
+}
+
+/** Commands that have run as a process, each with the exit code that it ended with. */
+const hasRun = new Set<string>();
+
+/**
+ * Runs a command with `--json`. A start costs more than most commands do, so only the first time for each command and exit code is a
+ * process: that shows that it starts, prints nothing else, and ends by itself. What needs a process each time takes {@link quorate}.
+ */
+async function runWithJson(args: readonly string[], exit: number, options: CliOptions): Promise<Ended> {
+  const { home, env: { QUORATE_PASSPHRASE: passphrase, ...env } = {}, ...rest } = options;
+  const kind = [...args.slice(0, args[1] === "agent" ? 3 : 2), exit].join(" ");
+  const isPlain = home !== undefined && passphrase !== undefined && Object.keys({ ...env, ...rest }).length === 0;
+  if (isPlain && hasRun.has(kind)) return await runHere([...args, "--json"], home, passphrase);
+  const ended = await quorate([...args, "--json"], options);
+  if (ended.code === exit && options.program === undefined) hasRun.add(kind);
+  return ended;
+}
+
 /** Parses exactly one JSON line. */
 export function oneLine({ stdout, stderr }: Ended): unknown {
   const text = stdout.toString("utf8");
@@ -101,7 +134,7 @@ export function oneLine({ stdout, stderr }: Ended): unknown {
 
 /** Runs a command with `--json` that has to end well, and gives what its one line says. */
 export async function ok(args: readonly string[], options: CliOptions = {}): Promise<Record<string, unknown>> {
-  const ended = await quorate([...args, "--json"], options);
+  const ended = await runWithJson(args, 0, options);
   assert.equal(ended.code, 0, `quorate ${args.join(" ")}: ${ended.stdout.toString("utf8")}${ended.stderr}`);
   return oneLine(ended) as Record<string, unknown>;
 }
@@ -112,7 +145,7 @@ export async function fails(
   expected: { readonly code: string; readonly exit: number },
   options: CliOptions = {},
 ): Promise<{ readonly message: string; readonly details?: Record<string, unknown> }> {
-  const ended = await quorate([...args, "--json"], options);
+  const ended = await runWithJson(args, expected.exit, options);
   const line = oneLine(ended) as { error?: { code: string; message: string; details?: Record<string, unknown> } };
   assert.equal(line.error?.code, expected.code, `quorate ${args.join(" ")}: ${JSON.stringify(line)}`);
   assert.equal(ended.code, expected.exit, JSON.stringify(line));

@@ -107,7 +107,7 @@ describe("every page, in light and dark, on a phone and on a desk, is accessible
     test(picture.name, async () => {
       const fragment = fragmentOf(picture, stage);
       if (eyes === undefined || eyes.as !== picture.as) {
-        await eyes?.visitor.context.close();
+        await eyes?.visitor.leave();
         const owner = picture.as === undefined ? undefined : stage.kept[picture.as];
         const visitor = await (owner === undefined
           ? stage.visitor({ stays: true })

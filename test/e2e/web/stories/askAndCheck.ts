@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ExpectedStatement, personOf } from "@quorate/proofs";
 import { returnedConsent } from "@quorate/sdk/queries";
@@ -102,11 +103,16 @@ export async function askAndCheck(stage: Stage): Promise<void> {
   );
   const downloading = page.waitForEvent("download");
   await page.getByRole("button", { name: "Download the receipt" }).click();
-  const file = await (await downloading).path();
+  const file = join(stage.market.folder, "receipt.json");
+  await (await downloading).saveAs(file);
 
   // The subject sees who asked.
   await subject.open("#/records");
   await subject.page.getByText("Answered", { exact: true }).waitFor();
+  assert.ok(asker.privateKey !== undefined && subject.privateKey !== undefined);
+  stage.kept.asker = { storage: await asker.storage(), privateKey: asker.privateKey };
+  stage.kept.subject = { storage: await subject.storage(), privateKey: subject.privateKey };
+  await Promise.all([asker.leave(), subject.leave()]);
 
   // Whoever is shown the receipt needs no wallet.
   const stranger = await stage.visitor();
@@ -145,9 +151,6 @@ export async function askAndCheck(stage: Stage): Promise<void> {
   // A relying party's own page embeds the same check.
   await checkEmbedded(stage, stranger, readFileSync(file, "utf8"));
 
-  assert.ok(asker.privateKey !== undefined && subject.privateKey !== undefined);
-  stage.kept.asker = { storage: await asker.storage(), privateKey: asker.privateKey };
-  stage.kept.subject = { storage: await subject.storage(), privateKey: subject.privateKey };
   stage.kept.answeredQuestion = queryId as `0x${string}`;
   stage.kept.consentLink = request;
   stage.kept.receiptLink = receiptLink;

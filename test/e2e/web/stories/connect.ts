@@ -9,10 +9,10 @@ import type { Stage } from "../support/stage.ts";
  * @param stage - Where it is played.
  */
 export async function connect(stage: Stage): Promise<void> {
-  await rejectedThenSwitched(stage);
-  await burner(stage);
-  await nodeDownAndBack(stage);
-  await chainBeganAnew(stage);
+  for (const scene of [rejectedThenSwitched, burner, nodeDownAndBack, chainBeganAnew]) {
+    await scene(stage);
+    await stage.endStory();
+  }
 }
 
 async function rejectedThenSwitched(stage: Stage): Promise<void> {

@@ -22,7 +22,7 @@ const linkTo = (name: string, text: string): string => `#/request?code=${toDense
  * @param folder - For pictures; none are written without it.
  */
 export async function failAndMend(stage: Stage, folder: string | undefined): Promise<void> {
-  const { page, context, open, connect, tab } = await stage.visitor({ wallet: "funded" });
+  const { page, context, open, connect, tab } = await stage.visitor({ wallet: "funded", isFirstVisit: true });
   const look = async (name: string): Promise<void> => {
     if (folder !== undefined) await lookAtPage(page, name, { folder, isThorough: false });
   };

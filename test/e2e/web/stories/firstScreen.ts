@@ -23,7 +23,7 @@ type TraceEvent = {
  * @param stage - Where it is played.
  */
 export async function firstScreen(stage: Stage): Promise<void> {
-  const { page } = await stage.visitor();
+  const { page } = await stage.visitor({ isFirstVisit: true });
   await page.addInitScript(() => {
     const look = (): void => {
       const isThere = [...document.querySelectorAll("button")].some((each) => each.textContent === "Draw the winners");

@@ -83,6 +83,7 @@ export async function manyInputs(stage: Stage): Promise<void> {
   await page.getByRole("button", { name: "Run these again" }).click();
   await page.getByText("failed.csv").waitFor();
   await page.getByText("analysis.py rate=much name=typo").waitFor();
+  await visitor.leave();
   await findMoney(stage, requester.privateKey);
 }
 

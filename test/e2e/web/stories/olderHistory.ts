@@ -27,6 +27,7 @@ export async function olderHistory(stage: Stage): Promise<void> {
   await page.getByText(/from the index at localhost/).waitFor({ state: "detached" });
   await page.locator(job).waitFor();
   assert.equal(honest.asked(), asked);
+  await honest.visitor.leave();
 
   const lying = await visit(stage, () => []);
   const other = lying.visitor.page;

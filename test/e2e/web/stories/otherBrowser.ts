@@ -20,6 +20,7 @@ export async function otherBrowser(stage: Stage): Promise<void> {
   await page.getByText(CHOSEN).waitFor();
   await page.getByRole("button", { name: "Pay and start" }).click();
   await page.getByText(AGREED).waitFor({ timeout: SETTLED_TIMEOUT_MS });
+  await home.leave();
 
   // At work, on the page of the job. The wallet there ends its signatures in another way.
   const wallet = { privateKey, endsWithParity: true } as const;
@@ -31,6 +32,7 @@ export async function otherBrowser(stage: Stage): Promise<void> {
   stage.kept.derivedJob = jobId;
   await work.page.getByRole("button", { name: "Open it with my wallet" }).click();
   await work.page.getByRole("region", { name: "Result: stocks" }).waitFor();
+  await work.leave();
 
   // On the road, from the account page.
   const road = await stage.visitor({ wallet, dollars: 0, expectsConsole: /ERR_FAILED/ });
@@ -56,6 +58,7 @@ export async function otherBrowser(stage: Stage): Promise<void> {
   await road.page.getByRole("heading", { name: "New job" }).waitFor();
   await road.page.getByText("stocks.csv").first().waitFor();
   await road.page.getByRole("region", { name: "Result: stocks" }).waitFor();
+  await road.leave();
 
   // Another wallet has no such keys, and is not asked for them.
   const stranger = await stage.visitor({ wallet: "funded" });

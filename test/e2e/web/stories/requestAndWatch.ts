@@ -137,6 +137,7 @@ export async function requestAndWatch(stage: Stage): Promise<void> {
   await stranger.open(`#/jobs/${jobId}`);
   await stranger.page.getByText(AGREED).waitFor();
   await stranger.page.getByText("Only whoever requested this job can read the result.").waitFor();
+  await stranger.leave();
 
   // The next job: whom one chose is known already. Without having chosen, the offers are looked at first.
   await visitor.open("#/request");

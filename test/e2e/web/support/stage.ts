@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { testTokenAbi } from "@quorate/abi";
-import type { Browser, BrowserContext, Page } from "playwright-core";
+import type { Browser, BrowserContext, ConsoleMessage, Page, WebError } from "playwright-core";
 import {
   type Abi,
   type Address,
@@ -19,8 +19,9 @@ import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { launchChromium } from "../../../../scripts/lib/chromium.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
 import { startWebMarket, type WebMarket } from "./local-market.ts";
-import { walletScript } from "./wallet.ts";
+import { walletScripts } from "./wallet.ts";
 import type { WalletSettings } from "./wallet-page.ts";
+import { windowsOf } from "./windows.ts";
 
 /** Who comes to the app. */
 export type VisitorOptions = {
@@ -32,6 +33,8 @@ export type VisitorOptions = {
   readonly size?: keyof typeof sizes;
   /** What the browser asks for; English unless told. */
   readonly language?: string;
+  /** Has a browser that has never loaded the app. A story that adds scripts or listeners to it needs that. */
+  readonly isFirstVisit?: boolean;
   /** What an earlier visitor had in its browser. */
   readonly storage?: Storage;
   /** Messages of the console that belong to the story; anything else on it fails the story. */
@@ -58,6 +61,8 @@ export type Visitor = {
   tab(fragment: string): Promise<Page>;
   /** What the wallet was asked to confirm so far. */
   prompts(): Promise<readonly string[]>;
+  /** Goes before the story ends, so that an app that nobody looks at doesn't follow the chain meanwhile. */
+  leave(): Promise<void>;
 };
 
 /** What a visitor's browser holds: cookies, local storage, IndexedDB. */
@@ -124,9 +129,6 @@ export const sizes = {
   desktop: { width: 1280, height: 900 },
 } as const;
 
-/** For one step of a story: real agents, real proofs and a busy machine lie behind it. */
-const STEP_TIMEOUT_MS = 120_000;
-
 /** Starts market and browser. */
 export async function setStage(): Promise<Stage> {
   // Each visitor would optimize the interpreters anew, which takes longer than the programs of these stories run.
@@ -139,7 +141,9 @@ export async function setStage(): Promise<Stage> {
   const browser = await launching;
   const [rpc] = market.network.rpc;
   const client = createPublicClient({ transport: http(rpc), pollingInterval: 250 }) as PublicClient;
-  let visitors: readonly { context: BrowserContext; complaints: string[]; stays: boolean }[] = [];
+  const windows = windowsOf(browser, market.url);
+  let visitors: readonly { context: BrowserContext; complaints: string[]; stays: boolean; leave(): Promise<void> }[] =
+    [];
 
   const fund = async (account: Address, dollars: number): Promise<void> => {
     const [from] = (await client.request({ method: "eth_accounts" as never })) as unknown as Address[];
@@ -170,27 +174,36 @@ export async function setStage(): Promise<Stage> {
   };
 
   const visitor = async (options: VisitorOptions = {}): Promise<Visitor> => {
-    const context = await browser.newContext({
-      viewport: sizes[options.size ?? "desktop"],
-      colorScheme: options.colorScheme ?? "light",
-      reducedMotion: "reduce",
-      timezoneId: "UTC",
-      locale: options.language ?? "en-GB",
-      permissions: ["clipboard-read", "clipboard-write"],
-      ...(options.storage === undefined ? {} : { storageState: options.storage }),
-    });
-    context.setDefaultTimeout(STEP_TIMEOUT_MS);
+    const isOwn = options.isFirstVisit === true || options.language !== undefined;
+    const { context, page } = await (isOwn ? windows.unused(options.language) : windows.take());
+    await page.setViewportSize(sizes[options.size ?? "desktop"]);
+    await page.emulateMedia({ colorScheme: options.colorScheme ?? "light" });
+    if (options.storage !== undefined) await context.setStorageState(options.storage);
     const complaints: string[] = [];
-    visitors = [...visitors, { context, complaints, stays: options.stays ?? false }];
     const complain = (text: string): void => {
       // Chromium says this by the clock, whenever a busy machine starts the app late.
       if (text.includes("preloaded using link preload but not used within a few seconds")) return;
       if (options.expectsConsole?.test(text) !== true) complaints.push(text);
     };
-    context.on("console", (message) => {
+    const onConsole = (message: ConsoleMessage): void => {
       if (["error", "warning"].includes(message.type())) complain(`${message.type()}: ${message.text()}`);
-    });
-    context.on("weberror", (error) => complain(`uncaught: ${error.error().stack ?? error.error().message}`));
+    };
+    const onError = (error: WebError): void => complain(`uncaught: ${error.error().stack ?? error.error().message}`);
+    context.on("console", onConsole).on("weberror", onError);
+    const scripts: { dispose(): Promise<void> }[] = [];
+    let leaving: Promise<void> | undefined;
+    const clearOut = async (): Promise<void> => {
+      context.off("console", onConsole).off("weberror", onError);
+      // A route that is still answering would fail the next story.
+      await context.unrouteAll({ behavior: "ignoreErrors" });
+      for (const script of scripts) await script.dispose();
+      await (isOwn ? context.close() : windows.giveBack({ context, page }));
+    };
+    const leave = (): Promise<void> => {
+      leaving ??= clearOut();
+      return leaving;
+    };
+    visitors = [...visitors, { context, complaints, stays: options.stays ?? false, leave }];
     let account: Address | undefined;
     let walletKey: Hex | undefined;
     if (options.wallet !== undefined) {
@@ -202,9 +215,8 @@ export async function setStage(): Promise<Stage> {
       if (given.contract !== undefined) await fund(address, 0);
       if (options.dollars !== 0) await fund(account, options.dollars ?? 5_000);
       const settings: WalletSettings = { rpc: rpc as string, chainId: market.network.chainId, ...given, privateKey };
-      await context.addInitScript({ content: await walletScript(settings) });
+      for (const content of await walletScripts(settings)) scripts.push(await context.addInitScript({ content }));
     }
-    const page = await context.newPage();
     const openAt = async (target: Page, fragment: string): Promise<void> => {
       const address = new URL(fragment, market.url).href;
       const [path, before] = [address, target.url()].map((url) => url.split("?")[0]);
@@ -232,6 +244,7 @@ export async function setStage(): Promise<Stage> {
         return second;
       },
       prompts: () => page.evaluate(() => window.testWallet.prompts()),
+      leave,
     };
   };
 
@@ -268,15 +281,7 @@ export async function setStage(): Promise<Stage> {
     async endStory() {
       const all = visitors;
       visitors = all.filter(({ stays }) => stays);
-      await Promise.all(
-        all
-          .filter(({ stays }) => !stays)
-          .map(async ({ context }) => {
-            // A route that is still answering would fail the next story.
-            await context.unrouteAll({ behavior: "ignoreErrors" });
-            await context.close();
-          }),
-      );
+      await Promise.all(all.filter(({ stays }) => !stays).map(({ leave }) => leave()));
       const complaints = all.flatMap((visitor) => visitor.complaints.splice(0));
       assert.deepEqual(complaints, [], "the console of a browser");
     },

@@ -11,6 +11,7 @@ async function bundle(): Promise<string> {
     write: false,
     platform: "browser",
     format: "iife",
+    minify: true,
     logLevel: "silent",
   });
   const [file] = result.outputFiles;
@@ -19,12 +20,15 @@ async function bundle(): Promise<string> {
 }
 
 /**
- * Script that puts a test wallet into a page before anything else runs.
+ * Scripts that put a test wallet into a page before anything else runs. The long one is the same for all, and compiled once.
  *
  * @param settings its key, its chain, its manners
  */
-export async function walletScript(settings: WalletSettings): Promise<string> {
+export async function walletScripts(settings: WalletSettings): Promise<readonly string[]> {
   bundled ??= bundle();
   // A blank page has no storage, and no app either.
-  return `if (location.protocol === "http:") {\nwindow.testWalletSettings = ${JSON.stringify(settings)};\n${await bundled}}`;
+  return [
+    `window.testWalletSettings = ${JSON.stringify(settings)};`,
+    `if (location.protocol === "http:") {${await bundled}}`,
+  ];
 }
