@@ -1,22 +1,20 @@
-import { grainGenConstants, type PoseidonFn, poseidon } from "@noble/curves/abstract/poseidon.js";
-import { bn254 } from "@noble/curves/bn254.js";
 import { FatalError } from "@quorate/core";
+import { poseidon } from "./internal/poseidon.ts";
 
 /** Modulus of the scalar field of BN254: every number of a circuit lies below it. */
 export const FIELD_MODULUS = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;
 
 /** Rounds over one element only, by the number of inputs; eight full ones surround them. */
 const PARTIAL_ROUNDS = [56, 57, 56, 60, 60, 63, 64, 63] as const;
-const permutations: PoseidonFn[] = [];
+const permutations: ReturnType<typeof poseidon>[] = [];
 
 /** The permutation for so many inputs. Its constants are computed when it is first needed: they would be the larger part of a bundle. */
-function permutationOf(inputs: number): PoseidonFn {
+function permutationOf(inputs: number): ReturnType<typeof poseidon> {
   const known = permutations[inputs];
   if (known !== undefined) return known;
   const roundsPartial = PARTIAL_ROUNDS[inputs - 1];
   if (roundsPartial === undefined) throw new RangeError(`Poseidon takes 1 to 8 inputs, not ${inputs}`);
-  const options = { Fp: bn254.fields.Fr, t: inputs + 1, roundsFull: 8, roundsPartial, sboxPower: 5 };
-  const made = poseidon({ ...options, ...grainGenConstants(options) });
+  const made = poseidon(inputs + 1, roundsPartial);
   permutations[inputs] = made;
   return made;
 }

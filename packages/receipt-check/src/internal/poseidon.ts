@@ -1,0 +1,88 @@
+// Poseidon as circomlib has it. Most of its rounds raise one element to the fifth power and only mix the others. Those are kept in
+// another basis meanwhile, where a round takes 2t products in place of t² (https://eprint.iacr.org/2019/458, appendix B).
+import { grainGenConstants } from "@noble/curves/abstract/poseidon.js";
+import { bn254_Fr as Fr } from "@noble/curves/bn254.js";
+
+type Vector = readonly bigint[];
+/** Row by row. */
+type Matrix = readonly Vector[];
+
+/** Rounds that raise every element, before the partial ones and again after them. */
+const FULL_ROUNDS = 4;
+const P = Fr.ORDER;
+
+function dot(left: Vector, right: Vector): bigint {
+  let sum = 0n;
+  for (let n = 0; n < left.length; n++) sum += (left[n] ?? 0n) * (right[n] ?? 0n);
+  return sum;
+}
+
+function fifthPower(x: bigint): bigint {
+  const square = (x * x) % P;
+  return (square * square * x) % P;
+}
+
+const plus = (left: Vector, right: Vector): Vector => left.map((x, n) => x + (right[n] ?? 0n));
+const times = (matrix: Matrix, vector: Vector): Vector => matrix.map((row) => dot(row, vector) % P);
+const transposed = (matrix: Matrix): Matrix => matrix.map((_, n) => matrix.map((row) => row[n] ?? 0n));
+const identity = (like: Matrix): Matrix => like.map((row, m) => row.map((_, n) => (m === n ? 1n : 0n)));
+
+/** By Gauss and Jordan. No minor of an MDS matrix is zero, so no rows are swapped. */
+function inverseOf(matrix: Matrix): Matrix {
+  const unit = identity(matrix);
+  let rows: Matrix = matrix.map((row, n) => [...row, ...(unit[n] ?? [])]);
+  for (const step of matrix.keys()) {
+    const factor = Fr.inv(rows[step]?.[step] ?? 0n);
+    const pivot = (rows[step] ?? []).map((x) => Fr.mul(x, factor));
+    rows = rows.map((row, m) =>
+      m === step ? pivot : row.map((x, n) => Fr.sub(x, (row[step] ?? 0n) * (pivot[n] ?? 0n))),
+    );
+  }
+  return rows.map((row) => row.slice(matrix.length));
+}
+
+/**
+ * All partial rounds as one function. With the matrix split into `[[corner, top], [left, inner]]`, the elements but the first are
+ * `innerⁱ · rest + offset` before round i, and `rest` is what is kept.
+ */
+function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants: Matrix): (state: Vector) => Vector {
+  const inner = lower.map((row) => row.slice(1));
+  const [undo, byColumns] = [inverseOf(inner), transposed(inner)];
+  let left: Vector = lower.map(([x = 0n]) => x);
+  let offset: Vector = top.map(() => 0n);
+  let power = identity(inner);
+  const rounds = constants.map(([before = 0n, ...others]) => {
+    const shifted = plus(offset, others);
+    const read = times(transposed(power), top);
+    left = times(undo, left);
+    offset = times(inner, shifted);
+    power = power.map((row) => times(byColumns, row));
+    return { before, read, write: left, after: dot(top, shifted) % P };
+  });
+  return ([start = 0n, ...others]) => {
+    let first = start;
+    // Sums are reduced only where they would grow further: a division costs several products.
+    let rest: Vector = others;
+    for (const { before, read, write, after } of rounds) {
+      const raised = fifthPower(first + before);
+      first = (corner * raised + dot(read, rest) + after) % P;
+      rest = rest.map((x, n) => x + (write[n] ?? 0n) * raised);
+    }
+    return [first, ...plus(times(power, rest), offset)];
+  };
+}
+
+/**
+ * Makes the permutation over BN254's scalar field, with its constants.
+ *
+ * @param width Elements of the state.
+ * @param roundsPartial Rounds that raise the first element only.
+ * @returns A function from field elements to field elements.
+ */
+export function poseidon(width: number, roundsPartial: number): (state: Vector) => Vector {
+  const { mds, roundConstants } = grainGenConstants({ Fp: Fr, t: width, roundsFull: 2 * FULL_ROUNDS, roundsPartial });
+  const [opening, closing] = [roundConstants.slice(0, FULL_ROUNDS), roundConstants.slice(-FULL_ROUNDS)];
+  const partial = partialRounds(mds, roundConstants.slice(FULL_ROUNDS, -FULL_ROUNDS));
+  const full = (state: Vector, constants: Vector): Vector => times(mds, plus(state, constants).map(fifthPower));
+  return (state) => closing.reduce(full, partial(opening.reduce(full, state)));
+}
