@@ -47,6 +47,8 @@ export type ProcessLimits = {
   readonly heapMebibytes: number;
   /** The engine's part of the stack, KiB. */
   readonly stackKib: number;
+  /** Whether V8 may inline functions. Their frames grow then, by an amount that depends on when it compiles what. */
+  readonly inlines: boolean;
   /** Whether all threads take memory from one pool: that saves some megabytes, and costs some milliseconds. */
   readonly sharesMemory: boolean;
 };
@@ -163,6 +165,7 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     `--initial-old-space-size=${FIRST_HEAP_MEBIBYTES}`,
     `--wasm-max-mem-pages=${limits.memoryPages}`,
     `--stack-size=${limits.stackKib}`,
+    ...(limits.inlines ? [] : ["--no-wasm-inlining"]),
     "--v8-pool-size=1",
     ...entry,
   ];

@@ -25,6 +25,15 @@ const HEAP_MEBIBYTES = 256;
 export const ENGINE_STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
 
 /**
+ * What decides how deep a program gets. JavaScript's own limit comes first only as long as the frames of its parser keep their size.
+ *
+ * @param engine Its name.
+ */
+export function stackOf(engine: Engine["name"]): Pick<ProcessLimits, "stackKib" | "inlines"> {
+  return { stackKib: ENGINE_STACK_KIB[engine], inlines: engine !== "quickjs" };
+}
+
+/**
  * What a process may use that runs a package.
  *
  * @param manifest Its engine and limits.
@@ -44,7 +53,7 @@ export function processLimits(
     memoryPages: Math.max(256, Math.ceil(limits.memoryBytes / PAGE_BYTES)),
     // V8 collects all garbage at each growth of memory once what lies beside the heap is half of the heap's limit.
     heapMebibytes: HEAP_MEBIBYTES + Math.ceil((2 * statedBytes) / 2 ** 20),
-    stackKib: ENGINE_STACK_KIB[engine.name],
+    ...stackOf(engine.name),
     // Its parser's stack leaves the compiler's thread little room.
     sharesMemory: engine.name === "quickjs",
   };

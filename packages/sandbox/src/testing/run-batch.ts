@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import type { Package } from "@quorate/core";
+import type { Engine, Package } from "@quorate/core";
 import { type EngineResult, hostFailure, NO_USAGE } from "../internal/engine.ts";
 import { decodeResult, encodeInput, frameLength, PREFIX_BYTES } from "../internal/frames.ts";
 import { commandFor, type Isolation } from "../node/isolation.ts";
-import { ENGINE_STACK_KIB } from "../node/start-process.ts";
+import { stackOf } from "../node/start-process.ts";
 
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
@@ -23,11 +23,11 @@ export async function runBatch(
   flags: readonly string[] = [],
 ): Promise<readonly EngineResult[]> {
   const byEngine = new Map<string, EngineResult[]>();
-  for (const [engine, stackKib] of Object.entries(ENGINE_STACK_KIB)) {
+  for (const engine of new Set(packages.map(({ manifest }) => manifest.engine.name))) {
     const own = packages.filter(({ manifest }) => manifest.engine.name === engine);
     const results: EngineResult[] = [];
     while (results.length < own.length) {
-      const { answers, words } = await runUntilEnd(own.slice(results.length), isolation, flags, stackKib);
+      const { answers, words } = await runUntilEnd(own.slice(results.length), isolation, flags, engine);
       results.push(...answers);
       if (results.length < own.length) results.push(hostFailure(new Error(words), NO_USAGE));
     }
@@ -40,14 +40,14 @@ async function runUntilEnd(
   packages: readonly Package[],
   isolation: Isolation,
   flags: readonly string[],
-  stackKib: number,
+  engine: Engine["name"],
 ): Promise<{ readonly answers: readonly EngineResult[]; readonly words: string }> {
   const { file, args } = commandFor(isolation, [...flags, child], {
     dataBytes: 4 * 2 ** 30,
     cpuSeconds: 3_600,
     memoryPages: 65_536,
     heapMebibytes: 256,
-    stackKib,
+    ...stackOf(engine),
     sharesMemory: false,
   });
   const running = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
