@@ -217,6 +217,7 @@ async function pay(client: MarketClient, token: Address, amount: bigint, say: (s
         say("Waiting for your wallet: this token needs two transactions, first the approval");
       else say("Waiting for your wallet: the deposit itself");
     },
+    onSent: () => say("Waiting for the chain"),
   });
   return hash;
 }
@@ -228,8 +229,8 @@ async function take(
   amount: bigint,
   say: (step: string) => void,
 ): Promise<Hex> {
-  say("Waiting for your wallet to confirm the withdrawal, then for the block");
-  const { hash } = await withdraw(client, { token, to, amount });
+  say("Waiting for your wallet. Look for its window");
+  const { hash } = await withdraw(client, { token, to, amount, onSent: () => say("Waiting for the chain") });
   return hash;
 }
 

@@ -75,6 +75,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
         {opening.isRunning ? (
           <Wait>{isSent ? "Waiting for the chain" : "Waiting for your wallet. Look for its window"}</Wait>
         ) : undefined}
+        {opening.isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
         {waiting !== undefined && waiting.sentAt >= opening.since && canSend && (opening.isRunning || isUnknown) ? (
           <SlowTransaction
             sentAt={waiting.sentAt}
@@ -104,7 +105,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
         ) : (
           <div className="row">
             <Button
-              kind="primary"
+              kind={opening.isPaid ? "secondary" : "primary"}
               isDisabled={!canSend}
               onPress={() => void opening.run(undefined, { onlyLook: isSent && isUnknown })}
             >
