@@ -46,7 +46,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     chainId: network.chainId,
     providers: options.provider.map((text) => parseAddress(text, "--provider")),
     ...(await trustedProofs(network)),
-    statement: options.expect === undefined ? undefined : expectedStatement(options.expect, proofs),
+    statement: options.expect === undefined ? undefined : expectedStatement(options.expect, receipt, proofs),
     person: papers === undefined ? undefined : proofs.personLike(papers, receipt.person),
     maxAge: parseDuration(options.maxAge, "--max-age"),
     challenge:
@@ -116,10 +116,17 @@ function siteOf(
 /** A statement, or a request or receipt that has one. Its day does not matter, so that the file needs none. */
 function expectedStatement(
   file: string,
+  shown: Receipt,
   proofs: typeof import("@quorate/proofs"),
 ): ReturnType<typeof proofs.parseStatement> {
   return readJsonFile(file, "statement", (json) => {
     if (typeof json !== "object" || json === null) return proofs.parseStatement(json);
+    if ("proof" in json && proofs.parseReceipt(json).nullifier === shown.nullifier) {
+      throw new FatalError(
+        "USAGE_EXPECT",
+        "--expect is the receipt you're checking, so it would match whatever it says. Name your own request, or write the statement you expect.",
+      );
+    }
     const { statement = json } = json as { readonly statement?: object };
     const expected: Readonly<Record<string, unknown>> = { ...statement, asOf: 0 };
     if (typeof (expected.attribute ?? expected.scorecard) !== "string") return proofs.parseStatement(expected);

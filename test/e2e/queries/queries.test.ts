@@ -281,6 +281,7 @@ test("its receipt is verified with the chain and without, by whom it should be, 
   writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "yearly income" }));
   const named = [...verify, ...trusted, "--expect", file("named.json")];
   assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
+  await fails([...verify, ...trusted, "--expect", file("receipt.json")], { code: "USAGE_EXPECT", exit: 2 }, relying);
   const offline = await ok([...verify, ...trusted, "--offline"], relying);
   assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
   assert.match(offline.words as string, /Unanchored/);

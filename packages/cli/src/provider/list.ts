@@ -33,6 +33,7 @@ export async function list(context: Context, options: { readonly token?: string 
       const price = from === undefined ? `no price in ${token.symbol}` : `from ${token.format(from)}`;
       return `${provider}  ${describeLimits(terms)}, ${price}  ${name}`;
     }),
+    "After each address: the longest run and the most memory it allows, its lowest price, and its name.",
     "Providers choose their own names. To choose one: quorate trust allow ADDRESS",
   ]);
 }
