@@ -233,8 +233,9 @@ export async function tryWays(
   const script = join(import.meta.dirname, "servers.ts");
   const child = spawn(process.execPath, [script, JSON.stringify(relays)], { stdio: ["pipe", "pipe", "inherit"] });
   const results: Record<string, number> = {};
+  const exit = once(child, "exit");
   try {
-    const ended = once(child, "exit").then(() => Promise.reject(new Error("the servers ended")));
+    const ended = exit.then(() => Promise.reject(new Error("the servers ended")));
     ended.catch(() => {});
     const [line] = (await Promise.race([once(createInterface({ input: child.stdout }), "line"), ended])) as [string];
     const servers = JSON.parse(line) as Servers;
@@ -258,6 +259,8 @@ export async function tryWays(
     return results;
   } finally {
     child.stdin.end();
+    // What's measured next counts the memory of every child.
+    await exit;
   }
 }
 
