@@ -1,4 +1,4 @@
-// The real command line in child processes, as a person or a script starts it.
+// The real command line: in child processes, as a person or a script starts it, and in this process where a command is repeated.
 import assert from "node:assert/strict";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";

@@ -91,7 +91,14 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await second.getByRole("button", { name: "Connect Test Wallet" }).click();
   await second.getByText("300 tUSD", { exact: true }).first().waitFor();
   await page.getByRole("textbox", { name: "Amount to deposit" }).fill("120.5");
+  // While a slow node keeps the receipt back, nobody is sent to their wallet.
+  const told = Promise.withResolvers<void>();
+  await page.route(network.rpc[0] as string, async (route) => {
+    if (route.request().postData()?.includes("eth_getTransactionReceipt")) await told.promise;
+    await route.continue();
+  });
   await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
+  await page.getByText("Waiting for the chain").waitFor().finally(told.resolve);
   await page.getByText("120.5 tUSD went into the job market.").waitFor();
   assert.deepEqual((await prompts()).slice(-2), ["eth_signTypedData_v4", "eth_sendTransaction"]);
   for (const place of [page, second]) {

@@ -26,7 +26,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
   const isUnknown = isQuorateError(opening.error, "TRANSACTION_UNKNOWN");
   const isReplaced = isQuorateError(opening.error, "TRANSACTION_REPLACED");
   const waiting = transactions.findLast(({ purpose }) => purpose === "open");
-  const steps = openingSteps({ record, isOpen: false, hasFailed: opening.error !== undefined });
+  const steps = openingSteps({ record, isOpen: opening.isPaid, hasFailed: opening.error !== undefined });
   // What was sent is only looked for, and nothing is sent anew: this needs nobody's word.
   const isSent = waiting !== undefined;
   const hasLooked = useRef(opening.isRunning);

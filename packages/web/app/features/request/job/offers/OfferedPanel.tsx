@@ -156,7 +156,7 @@ export function OfferedPanel({
           {failure === undefined ? undefined : <ErrorNote error={failure} />}
           {opening.error === undefined ? undefined : <ErrorNote error={opening.error} />}
           {isLooking ? <Wait>Checking these offers once more</Wait> : undefined}
-          {opening.isRunning ? <Wait>Waiting for your wallet to pay</Wait> : undefined}
+          {opening.isRunning ? <Wait>Preparing the payment. Your wallet will ask you to confirm</Wait> : undefined}
           {account !== undefined && !isOwner ? (
             <Note tone="warn">
               <p>
