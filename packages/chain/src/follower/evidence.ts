@@ -29,7 +29,7 @@ export type GathererOptions = {
   readonly agreement: number;
   /** `check`: blooms prove absence and expose omissions; `ignore`: the chain's blooms mean nothing. */
   readonly bloom: "check" | "ignore";
-  /** Times a lone source without receipts must repeat "no logs" against its bloom before it is believed. */
+  /** Times that sources without receipts must repeat "no logs" against a bloom before they are believed. */
   readonly patience: number;
   /** Deep blocks are read by their logs alone. */
   readonly sparse: boolean;
@@ -66,7 +66,7 @@ const sameLogs = (a: readonly RawLog[], b: readonly RawLog[]): boolean =>
 export function createGatherer(options: GathererOptions): Gatherer {
   const { pool, filter, agreement, logger } = options;
   const counters: EvidenceCounters = { omissions: 0, bloomFalsePositives: 0 };
-  /** How often a lone source insisted that a block has no logs. */
+  /** How often sources insisted that a block has no logs. */
   const insisted = new Map<Hex, number>();
   const mayMatch = (header: BlockHeader): boolean =>
     options.bloom === "ignore" || bloomMayMatch(header.logsBloom, filter);
@@ -182,6 +182,14 @@ export function createGatherer(options: GathererOptions): Gatherer {
     return logs;
   }
 
+  /** A bloom can be wrong, and nodes can be late: "no logs" is believed once it was said on several polls. */
+  function hasInsisted({ hash }: BlockHeader): boolean {
+    const times = (insisted.get(hash) ?? 0) + 1;
+    insisted.set(hash, times);
+    if (insisted.size > 1024) insisted.delete(insisted.keys().next().value as Hex);
+    return times >= options.patience;
+  }
+
   /**
    * Decides what a block holds when a source's answer and the bloom, or two sources, contradict each other.
    *
@@ -200,7 +208,6 @@ export function createGatherer(options: GathererOptions): Gatherer {
     const ranged = byHash ? [] : [...said.keys()];
     for (const entry of ranged) said.delete(entry);
     const conclude = (logs: readonly RawLog[]): readonly RawLog[] => {
-      insisted.delete(header.hash);
       for (const [entry, answer] of said) {
         if (answer.length < logs.length)
           lie(entry, `${answer.length} of ${logs.length} logs of block ${header.number}`);
@@ -214,33 +221,36 @@ export function createGatherer(options: GathererOptions): Gatherer {
         (logs) => [...said.values()].filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement),
       );
     const others = [...ranged, ...pool.usable().filter((entry) => !said.has(entry) && !ranged.includes(entry))];
-    const early = agreed();
-    if (early !== undefined) return conclude(early);
     for (const entry of others) {
+      if (agreed() !== undefined) break;
       try {
         said.set(entry, await logsByHash(entry, header, signal));
       } catch (error) {
         signal.throwIfAborted();
         logger.debug("evidence.no-second-word", { source: entry.source.name, error });
-        continue;
       }
-      const logs = agreed();
-      if (logs !== undefined) return conclude(logs);
     }
     const [only] = said.size === 1 && agreement === 1 ? said.values() : [];
+    const shared = agreed();
+    // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't enough.
+    const isAnnounced =
+      options.bloom === "check" && mayMatch(header) && chanceOfBloom(header.logsBloom, filter) <= COMMON;
+    if (shared !== undefined && (shared.length > 0 || !isAnnounced)) return conclude(shared);
     if (only?.length === 0 && chanceOfBloom(header.logsBloom, filter) > COMMON) return conclude(only);
-    const proven = await firstDefined([...said.keys()], (entry) => fromReceipts(entry, header, signal));
-    if (proven !== undefined) return conclude(proven);
-    if (said.size === 1 && agreement === 1) {
-      const [[entry, logs] = []] = [...said];
-      if (entry !== undefined && logs !== undefined) {
-        if (logs.length > 0) return conclude(logs);
-        // A lone source without receipts: a bloom can be wrong, a node can be late. Ask on several polls, then believe.
-        const times = (insisted.get(header.hash) ?? 0) + 1;
-        insisted.set(header.hash, times);
-        if (insisted.size > 1024) insisted.delete(insisted.keys().next().value as Hex);
-        if (times >= options.patience) return conclude(logs);
-      }
+    for (const entry of [...said.keys()]) {
+      const proven = await fromReceipts(entry, header, signal);
+      if (proven === undefined) continue;
+      if (shared === undefined || proven.length === 0) return conclude(proven);
+      // Receipts can be forged to fit a bloom, so they don't outweigh two nodes. They replace what their own node said.
+      said.set(entry, proven);
+      const corrected = agreed() ?? [];
+      if (corrected.length > 0) return conclude(corrected);
+    }
+    if (shared !== undefined) {
+      // Blocks that are read by range are too old for two nodes to be late with.
+      if (!byHash || hasInsisted(header)) return conclude(shared);
+    } else if (only !== undefined) {
+      if (only.length > 0 || hasInsisted(header)) return conclude(only);
     } else if (agreement === 1) {
       // Two words against each other and no proof: logs that are in the bloom exist more likely than not.
       const longest = [...said.values()].sort((a, b) => b.length - a.length)[0];
@@ -420,15 +430,4 @@ export function createGatherer(options: GathererOptions): Gatherer {
       throw last;
     },
   };
-}
-
-async function firstDefined<T, R>(
-  items: readonly T[],
-  ask: (item: T) => Promise<R | undefined>,
-): Promise<R | undefined> {
-  for (const item of items) {
-    const found = await ask(item);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }

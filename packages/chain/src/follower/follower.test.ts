@@ -221,6 +221,53 @@ test("a lone node without receipts that leaves out logs for a while is asked aga
   assert.deepEqual(consumer.blocks, chain.expected(0));
 });
 
+test("nodes that all show a block before its logs are asked again, though they agree", async () => {
+  for (const receipts of ["honest", "missing"] as const) {
+    for (const count of [2, 3]) {
+      const chain = new FakeChain();
+      chain.mine(0, 0, 0, 0, 0, 0, 1);
+      const nodes = Array.from({ length: count }, (_, i) => {
+        let omit = 2;
+        return fakeSource(chain, `n${i}`, { receipts, logs: (logs) => (logs.length > 0 && omit-- > 0 ? [] : logs) });
+      });
+      const { follower, consumer } = setUp(nodes);
+      await follower.sync(never());
+      assert.deepEqual(consumer.blocks, chain.expected(0), `${count} nodes, receipts ${receipts}`);
+    }
+  }
+});
+
+test("against two nodes that have no logs, the receipts of two count, and those of one don't", async () => {
+  for (const withReceipts of [1, 2]) {
+    const chain = new FakeChain();
+    chain.mine(0, 0, 0, 0, 0, 0, 1);
+    const nodes = [0, 1].map((i) =>
+      fakeSource(chain, `n${i}`, { receipts: i < withReceipts ? "honest" : "missing", logs: () => [] }),
+    );
+    const { counters } = await setUp(nodes).follower.sync(never());
+    assert.equal(counters.logs, withReceipts - 1);
+  }
+});
+
+test("nodes that insist on no logs are believed after five polls for each block", async () => {
+  for (const count of [1, 2]) {
+    const chain = new FakeChain();
+    chain.mine(0, 0, 0, 0, 1, 1, 1);
+    let asked = 0;
+    const none = (logs: readonly unknown[]): [] => {
+      if (logs.length > 0) asked += 1;
+      return [];
+    };
+    const nodes = Array.from({ length: count }, (_, i) =>
+      fakeSource(chain, `n${i}`, { receipts: "missing", logs: none }),
+    );
+    const status = await setUp(nodes).follower.sync(never());
+    assert.equal(status.counters.blocks, chain.expected(0).length);
+    // Every poll asks about all three, and none begins to count anew.
+    assert.ok(asked <= count * 3 * 3 * 5, `${count} nodes were asked ${asked} times`);
+  }
+});
+
 test("blooms that announce logs which do not exist do not wedge the follower", async () => {
   for (const [receipts, sources] of [
     ["honest", 1],

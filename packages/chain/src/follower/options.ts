@@ -53,7 +53,7 @@ export type FollowerOptions<T> = {
    * question for logs covers. What lies below is left out if it wasn't read before. The poll waits for the answer.
    */
   readonly readFrom?: (head: number, logRange: number) => number | Promise<number>;
-  /** Polls on which a lone source without receipts must repeat "no logs" against a bloom; 5 by default. */
+  /** Polls on which sources without receipts must repeat "no logs" against a bloom; 5 by default. */
   readonly patience?: number;
   readonly clock?: Clock;
   readonly logger?: Logger;
