@@ -53,6 +53,9 @@ export type Gatherer = {
   gather(request: BlockRequest, supporters: readonly PoolEntry[], signal: AbortSignal): Promise<FollowedBlock[]>;
 };
 
+/** The logs of one block, by the source that gave them. */
+type Answers = Map<PoolEntry, readonly RawLog[]>;
+
 const keyOf = (log: RawLog): string =>
   `${log.logIndex}:${log.transactionHash}:${log.address}:${log.topics.join()}:${log.data}`;
 const sameLogs = (a: readonly RawLog[], b: readonly RawLog[]): boolean =>
@@ -70,6 +73,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
   const insisted = new Map<Hex, number>();
   const mayMatch = (header: BlockHeader): boolean =>
     options.bloom === "ignore" || bloomMayMatch(header.logsBloom, filter);
+  const announces = (header: BlockHeader): boolean => options.bloom === "check" && mayMatch(header);
 
   function lie(entry: PoolEntry, what: string): SourceLiedError {
     const error = new SourceLiedError(entry.source.name, what);
@@ -190,77 +194,91 @@ export function createGatherer(options: GathererOptions): Gatherer {
     return times >= options.patience;
   }
 
+  /** What two sources at least, and as many as have to, said alike. */
+  function agreedOn(said: Answers): readonly RawLog[] | undefined {
+    const answers = [...said.values()];
+    return answers.find((logs) => answers.filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement));
+  }
+
+  /** What the receipts of the sources prove. They can be forged to fit a bloom, so against a shared answer they only correct their own node's. */
+  async function byReceipts(
+    header: BlockHeader,
+    said: Answers,
+    signal: AbortSignal,
+  ): Promise<readonly RawLog[] | undefined> {
+    const isShared = agreedOn(said) !== undefined;
+    for (const entry of [...said.keys()]) {
+      const proven = await fromReceipts(entry, header, signal);
+      if (proven === undefined) continue;
+      if (!isShared || proven.length === 0) return proven;
+      const corrected = agreedOn(said.set(entry, proven)) ?? [];
+      if (corrected.length > 0) return corrected;
+    }
+    return undefined;
+  }
+
+  /**
+   * What to believe of the answers for a block's hash; nothing while it's too early to tell.
+   *
+   * @param isRecent Whether several nodes may still be late with the block's logs.
+   */
+  async function weigh(
+    header: BlockHeader,
+    said: Answers,
+    isRecent: boolean,
+    signal: AbortSignal,
+  ): Promise<readonly RawLog[] | undefined> {
+    const isTelling = chanceOfBloom(header.logsBloom, filter) <= COMMON;
+    const shared = agreedOn(said);
+    if (shared !== undefined) {
+      // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't enough.
+      if (shared.length > 0 || !isTelling || !announces(header)) return shared;
+      return (await byReceipts(header, said, signal)) ?? (!isRecent || hasInsisted(header) ? shared : undefined);
+    }
+    if (agreement > 1) return await byReceipts(header, said, signal);
+    // One word, or words against each other: logs that are in the bloom exist more likely than not.
+    const [longest] = [...said.values()].sort((a, b) => b.length - a.length);
+    if (longest === undefined || (longest.length === 0 && !isTelling)) return longest;
+    return (
+      (await byReceipts(header, said, signal)) ?? (longest.length > 0 || hasInsisted(header) ? longest : undefined)
+    );
+  }
+
   /**
    * Decides what a block holds when a source's answer and the bloom, or two sources, contradict each other.
    *
-   * @param said The answers so far, by source.
-   * @param byHash Whether they were given for the block's hash.
+   * @param first The answers so far.
+   * @param byHash Whether they were given for the block's hash, as they are near the head.
    */
   async function settle(
     header: BlockHeader,
-    said: Map<PoolEntry, readonly RawLog[]>,
+    first: Answers,
     byHash: boolean,
     signal: AbortSignal,
   ): Promise<readonly RawLog[]> {
     // What a node says about a range may stem from a moment at which it did not have the block yet; by hash it either
-    // knows the block or fails. Only such answers count, those of the first sources included.
-    const first = new Map(said);
-    const ranged = byHash ? [] : [...said.keys()];
-    for (const entry of ranged) said.delete(entry);
-    const conclude = (logs: readonly RawLog[]): readonly RawLog[] => {
-      for (const [entry, answer] of said) {
-        if (answer.length < logs.length)
-          lie(entry, `${answer.length} of ${logs.length} logs of block ${header.number}`);
-      }
-      if ([...first.values(), ...said.values()].some((answer) => answer.length < logs.length)) counters.omissions += 1;
-      if (logs.length === 0) counters.bloomFalsePositives += 1;
-      return logs;
-    };
-    const agreed = (): readonly RawLog[] | undefined =>
-      [...said.values()].find(
-        (logs) => [...said.values()].filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement),
-      );
-    const others = [...ranged, ...pool.usable().filter((entry) => !said.has(entry) && !ranged.includes(entry))];
-    for (const entry of others) {
-      if (agreed() !== undefined) break;
+    // knows the block or fails. Only such answers count, so the first sources are asked again.
+    const said: Answers = new Map(byHash ? first : []);
+    for (const entry of new Set([...first.keys(), ...pool.usable()])) {
+      if (agreedOn(said) !== undefined) break;
       try {
-        said.set(entry, await logsByHash(entry, header, signal));
+        if (!said.has(entry)) said.set(entry, await logsByHash(entry, header, signal));
       } catch (error) {
         signal.throwIfAborted();
         logger.debug("evidence.no-second-word", { source: entry.source.name, error });
       }
     }
-    const [only] = said.size === 1 && agreement === 1 ? said.values() : [];
-    const shared = agreed();
-    // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't enough.
-    const isAnnounced =
-      options.bloom === "check" && mayMatch(header) && chanceOfBloom(header.logsBloom, filter) <= COMMON;
-    if (shared !== undefined && (shared.length > 0 || !isAnnounced)) return conclude(shared);
-    if (only?.length === 0 && chanceOfBloom(header.logsBloom, filter) > COMMON) return conclude(only);
-    for (const entry of [...said.keys()]) {
-      const proven = await fromReceipts(entry, header, signal);
-      if (proven === undefined) continue;
-      if (shared === undefined || proven.length === 0) return conclude(proven);
-      // Receipts can be forged to fit a bloom, so they don't outweigh two nodes. They replace what their own node said.
-      said.set(entry, proven);
-      const corrected = agreed() ?? [];
-      if (corrected.length > 0) return conclude(corrected);
+    const logs = await weigh(header, said, byHash, signal);
+    if (logs === undefined) {
+      const what = `the logs of block ${header.number}, whose bloom says that there are some`;
+      throw new SourceUnavailableError("enough endpoints", what, undefined);
     }
-    if (shared !== undefined) {
-      // Blocks that are read by range are too old for two nodes to be late with.
-      if (!byHash || hasInsisted(header)) return conclude(shared);
-    } else if (only !== undefined) {
-      if (only.length > 0 || hasInsisted(header)) return conclude(only);
-    } else if (agreement === 1) {
-      // Two words against each other and no proof: logs that are in the bloom exist more likely than not.
-      const longest = [...said.values()].sort((a, b) => b.length - a.length)[0];
-      if (longest !== undefined && longest.length > 0) return conclude(longest);
-    }
-    throw new SourceUnavailableError(
-      "enough endpoints",
-      `the logs of block ${header.number}, whose bloom says that there are some`,
-      undefined,
-    );
+    const isShort = (answer: readonly RawLog[]): boolean => answer.length < logs.length;
+    for (const [entry, answer] of said)
+      if (isShort(answer)) lie(entry, `${answer.length} of ${logs.length} logs of block ${header.number}`);
+    if ([...first.values(), ...said.values()].some(isShort)) counters.omissions += 1;
+    if (logs.length === 0) counters.bloomFalsePositives += 1;
+    return logs;
   }
 
   /** A second source must have the same blocks, and gives its own logs of them. */
@@ -386,8 +404,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
       const said = new Map([...answers].map(([source, lists]) => [source, lists[i] ?? []] as const));
       let [logs = []] = said.values();
       const unanimous = [...said.values()].every((other) => sameLogs(other, logs));
-      const suspicious = logs.length === 0 && options.bloom === "check" && mayMatch(header);
-      if (!unanimous || suspicious) logs = await settle(header, said, !deep, signal);
+      if (!unanimous || (logs.length === 0 && announces(header))) logs = await settle(header, said, !deep, signal);
       blocks.push({
         number: header.number,
         hash: header.hash,
