@@ -117,7 +117,7 @@ export function listSteps(): readonly Step[] {
     step("sizes", { "no page of the web app is above its limit": "scripts/web.ts --sizes" }, { fast: true, load: 0.9 }),
     step(
       "packed",
-      { "every package is packed": "test/integration/pack/packed.ts" },
+      { "every package is packed, and npm installs from git": "test/integration/pack/packed.ts" },
       { after: ["sizes"], timeoutMs: LONG_MS },
     ),
     // What waits comes early, and the rest runs beside it.

@@ -15,6 +15,7 @@ import {
   signedCommitmentTypes,
   typedDomain,
 } from "./typed-data.ts";
+import { typedDigest } from "./typed-digest.ts";
 
 /** A vote of one provider in one job, with the salt that hides it. */
 export type Vote = {
@@ -42,12 +43,7 @@ export type SignedCommitment = {
  * @param domain Market that counts it.
  */
 export function commitmentOf(vote: Vote, domain: MarketDomain): Hex {
-  return hashTypedData({
-    domain: typedDomain(domain),
-    types: commitmentTypes,
-    primaryType: "Commitment",
-    message: vote,
-  });
+  return typedDigest("Commitment", commitmentTypes.Commitment, vote, domain);
 }
 
 /**
@@ -57,12 +53,7 @@ export function commitmentOf(vote: Vote, domain: MarketDomain): Hex {
  * @param domain Market that counts it.
  */
 export function signedCommitmentDigest(message: SignedCommitment, domain: MarketDomain): Hex {
-  return hashTypedData({
-    domain: typedDomain(domain),
-    types: signedCommitmentTypes,
-    primaryType: "SignedCommitment",
-    message,
-  });
+  return typedDigest("SignedCommitment", signedCommitmentTypes.SignedCommitment, message, domain);
 }
 
 /** The commitments of a job that its seats, and shadows that take part, vote by together. */
@@ -113,7 +104,7 @@ export function packSetSignature(signature: Hex): SetSignature {
  * @param domain Market that it is for.
  */
 export function offerDigest(offer: Offer, domain: MarketDomain): Hex {
-  return hashTypedData({ domain: typedDomain(domain), types: offerTypes, primaryType: "Offer", message: offer });
+  return typedDigest("Offer", offerTypes.Offer, offer, domain);
 }
 
 /**

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { Chacha20Poly1305 } from "@hpke/chacha20poly1305";
 import { CipherSuite, HkdfSha256 } from "@hpke/core";
 import { DhkemX25519HkdfSha256 } from "@hpke/dhkem-x25519";
+import { x25519 } from "@noble/curves/ed25519.js";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Hex, hexToBytes } from "viem";
 import { hex, utf8 } from "./bytes.ts";
@@ -53,6 +54,13 @@ test("opening reads the bytes of RFC 9180 A.2.1", async () => {
     rfc.pt,
   );
   assert.equal(encryptionPublicKey(rfc.skRm), rfc.pkRm);
+});
+
+test("Node's curve gives the public keys that browsers compute, also for secrets that aren't clamped", () => {
+  for (const byte of [0x00, 0x07, 0x80, 0xff, 0x5a]) {
+    const secret = new Uint8Array(32).fill(byte);
+    assert.equal(encryptionPublicKey(hex(secret)), hex(x25519.getPublicKey(secret)));
+  }
 });
 
 test("Node's curve and that of browsers open what the other sealed", async () => {

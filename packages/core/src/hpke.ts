@@ -2,7 +2,7 @@ import { Chacha20Poly1305 } from "@hpke/chacha20poly1305";
 import { CipherSuite, HkdfSha256, DhkemX25519HkdfSha256 as PlatformKem } from "@hpke/core";
 import { DhkemX25519HkdfSha256 } from "@hpke/dhkem-x25519";
 import { x25519 } from "@noble/curves/ed25519.js";
-import type { Address, Hex } from "viem";
+import { type Address, type Hex, hexToBytes } from "viem";
 import { bigEndian, concatBytes, hex, key32, utf8 } from "./bytes.ts";
 import { FatalError } from "./errors.ts";
 import { MIN_MESSAGE_BYTES, pad, unpad } from "./padding.ts";
@@ -46,6 +46,9 @@ const LOW_ORDER: ReadonlySet<bigint> = new Set([
 /** Node's own X25519 is faster. Before version 24 it warns of being experimental, and not every browser has one. */
 const hasPlatformCurve = Number.parseInt(globalThis.process?.versions?.node ?? "", 10) >= 24;
 
+/** What stands before the 32 bytes of a private key in PKCS #8: RFC 8410, section 7. */
+const PKCS8_X25519 = /* @__PURE__ */ hexToBytes("0x302e020100300506032b656e04220420");
+
 /**
  * Key encapsulation; exported for the test vectors of RFC 9180.
  *
@@ -71,8 +74,16 @@ export function generateEncryptionKeyPair(): EncryptionKeyPair {
  * @param privateKey 32 bytes.
  */
 export function encryptionPublicKey(privateKey: Hex): Hex {
+  const scalar = key32(privateKey, "The private key");
+  const platform = hasPlatformCurve ? globalThis.process.getBuiltinModule?.("node:crypto") : undefined;
   // `getPublicKey` first builds a table, which most processes would use for only a few keys.
-  return hex(x25519.scalarMult(key32(privateKey, "The private key"), x25519.GuBytes));
+  if (platform === undefined) return hex(x25519.scalarMult(scalar, x25519.GuBytes));
+  const key = platform.createPrivateKey({
+    key: concatBytes(PKCS8_X25519, scalar) as never,
+    format: "der",
+    type: "pkcs8",
+  });
+  return hex(platform.createPublicKey(key).export({ format: "der", type: "spki" }).subarray(-32));
 }
 
 /**

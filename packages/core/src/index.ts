@@ -51,6 +51,7 @@ export * from "./task-results.ts";
 export * from "./terms.ts";
 export * from "./typed-data.ts";
 export * from "./typed-days.ts";
+export * from "./typed-digest.ts";
 export * from "./typed-numbers.ts";
 export * from "./typed-text.ts";
 export * from "./waiting.ts";

@@ -1,6 +1,7 @@
-import { type Address, encodeAbiParameters, type Hex, hashTypedData, keccak256 } from "viem";
+import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import type { StructOf } from "./struct.ts";
-import { type MarketDomain, questionKeyTypes, quoteTypes, sealedQuestionTypes, typedDomain } from "./typed-data.ts";
+import { type MarketDomain, questionKeyTypes, quoteTypes, sealedQuestionTypes } from "./typed-data.ts";
+import { typedDigest } from "./typed-digest.ts";
 
 /**
  * What a domain provider signs: it will answer this query for this price. The struct of `contracts/types/Question.sol`;
@@ -26,7 +27,7 @@ export type QuestionStatus = (typeof QuestionStatus)[keyof typeof QuestionStatus
  * @param domain Query market that it is for.
  */
 export function quoteDigest(quote: Quote, domain: MarketDomain): Hex {
-  return hashTypedData({ domain: typedDomain(domain), types: quoteTypes, primaryType: "Quote", message: quote });
+  return typedDigest("Quote", quoteTypes.Quote, quote, domain);
 }
 
 /**
@@ -36,12 +37,7 @@ export function quoteDigest(quote: Quote, domain: MarketDomain): Hex {
  * @param domain Query market that it is for.
  */
 export function questionKeyDigest(key: QuestionKey, domain: MarketDomain): Hex {
-  return hashTypedData({
-    domain: typedDomain(domain),
-    types: questionKeyTypes,
-    primaryType: "QuestionKey",
-    message: key,
-  });
+  return typedDigest("QuestionKey", questionKeyTypes.QuestionKey, key, domain);
 }
 
 /**
@@ -51,12 +47,7 @@ export function questionKeyDigest(key: QuestionKey, domain: MarketDomain): Hex {
  * @param domain Query market that it is for.
  */
 export function sealedQuestionDigest(question: SealedQuestion, domain: MarketDomain): Hex {
-  return hashTypedData({
-    domain: typedDomain(domain),
-    types: sealedQuestionTypes,
-    primaryType: "SealedQuestion",
-    message: question,
-  });
+  return typedDigest("SealedQuestion", sealedQuestionTypes.SealedQuestion, question, domain);
 }
 
 /**

@@ -1,8 +1,9 @@
-import { type Hex, hashTypedData, isAddress } from "viem";
+import { type Hex, isAddress } from "viem";
 import { isAmount } from "./amounts.ts";
 import { FatalError } from "./errors.ts";
 import { Flag, MAX_CALLBACK_GAS, MAX_PLACES, type Request, ZERO_ADDRESS, ZERO_HASH } from "./job.ts";
-import { type MarketDomain, requestTypes, typedDomain } from "./typed-data.ts";
+import { type MarketDomain, requestTypes } from "./typed-data.ts";
+import { typedDigest } from "./typed-digest.ts";
 
 /** Windows that a market accepts, constants of its constructor. Seconds. */
 export type WindowLimits = {
@@ -41,12 +42,7 @@ const KNOWN_FLAGS: number = Flag.AcceptProbation | Flag.SetVotes;
  * @param domain Market that would open it.
  */
 export function jobIdOf(request: Request, domain: MarketDomain): Hex {
-  return hashTypedData({
-    domain: typedDomain(domain),
-    types: requestTypes,
-    primaryType: "Request",
-    message: request,
-  });
+  return typedDigest("Request", requestTypes.Request, request, domain);
 }
 
 /**

@@ -7,9 +7,10 @@ import {
   hashRequirements,
   type MarketDomain,
   recoverSigner,
+  typedDigest,
   typedDomain,
 } from "@quorate/core";
-import { hashTypedData, isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
+import { isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
 import * as z from "zod";
 import { bodySchemas, type EnvelopeBodies, type EnvelopeKind } from "./bodies.ts";
 import { parseWire, relayError } from "./errors.ts";
@@ -147,7 +148,7 @@ type EnvelopeTypedData = {
  * @param domain Market that it belongs to.
  */
 export function envelopeDigest(envelope: EnvelopeDraft & { sender: Address }, domain: MarketDomain): Hex {
-  return hashTypedData(typedEnvelope(envelope, domain));
+  return typedDigest("Envelope", envelopeTypes.Envelope, typedEnvelope(envelope, domain).message, domain);
 }
 
 /**

@@ -1,19 +1,20 @@
-// The market of `npm start` as a thing that runs: what it starts ends with it, however it ends.
+// The local market as a thing that runs, from the command line as it comes from git: what it starts ends with it, however it ends.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { after, afterEach, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { until } from "@quorate/testkit";
+import { root } from "../../../scripts/lib/workspace.ts";
 import { freePorts } from "../support/free-ports.ts";
+import { installCommandFromGit } from "../support/installed.ts";
 
-const cli = fileURLToPath(new URL("../../../packages/cli/bin/quorate.mjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "quorate-stay-up-"));
-const market = join(folder, "market");
+const cli = await installCommandFromGit(join(folder, "global"));
+const market = join(folder, ".quorate", "devnet");
 
 /** Markets that a test started; one that a failed test left would keep this file from ending. */
 const running: ChildProcess[] = [];
@@ -50,17 +51,12 @@ function processesOf(path: string): number[] {
     .map(Number);
 }
 
-/** Runs the example of the README as it stands there, on the market of these tests. Returns who wins. */
-async function runReadme(): Promise<readonly string[]> {
-  const readme = readFileSync(fileURLToPath(new URL("../../../README.md", import.meta.url)), "utf8");
-  const example = /```sh\n(export QUORATE_HOME.*?)```/s.exec(readme)?.[1];
-  assert.ok(example !== undefined, "the README has an example to try");
-  const commands = example
-    .replace("$PWD/.quorate/devnet", market)
-    .replace(/^quorate /m, `"${process.execPath}" "${cli}" `);
-  const { stdout } = await promisify(execFile)("bash", ["-e", "-c", commands], { cwd: folder, timeout: 240_000 });
-  const { winners } = JSON.parse(stdout) as { readonly winners: readonly { readonly name: string }[] };
-  return winners.map(({ name }) => name);
+/** Runs the example of a page as it stands there, on the market of these tests. Returns what it prints. */
+async function runExample(page: string): Promise<string> {
+  const example = /```sh\n(export QUORATE_HOME.*?)```/s.exec(readFileSync(join(root, page), "utf8"))?.[1];
+  assert.ok(example !== undefined, `${page} has an example to try`);
+  const env = { ...process.env, PATH: [dirname(cli), dirname(process.execPath), process.env.PATH].join(delimiter) };
+  return (await promisify(execFile)("bash", ["-e", "-c", example], { cwd: folder, env, timeout: 240_000 })).stdout;
 }
 
 test("a market that was killed leaves no process behind", async () => {
@@ -71,14 +67,16 @@ test("a market that was killed leaves no process behind", async () => {
   await until(() => processesOf(market).length === 0, { timeoutMs: 30_000 });
 });
 
-test("the next one begins clean and says so, stays up for the reader's own job, refuses a second one beside it, and Ctrl-C ends every process", async () => {
+test("the next one begins clean and says so, stays up for the reader's own job and question, refuses a second one beside it, and Ctrl-C ends every process", async () => {
   const next = start("--port", String(await freePorts(6)));
   await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
   assert.match(next.text(), /starting clean: removing the files of the last local market/);
   assert.match(next.text(), /the market stays up/);
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 
-  const winners = await runReadme();
+  const [job, question] = await Promise.all(["README.md", "docs/guides/devnet.md"].map(runExample));
+  assert.match(question ?? "", /^(True|False): annual income is at least 100.*^\1\nAs registered by/ms);
+  const winners = (JSON.parse(job ?? "") as { winners: { name: string }[] }).winners.map(({ name }) => name);
   assert.equal(new Set(winners).size, 3);
   const names = readFileSync(join(folder, "names.csv"), "utf8").split("\n");
   assert.ok(

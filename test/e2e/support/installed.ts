@@ -1,11 +1,16 @@
+// The command line as people install it. What it would have npm install for the local market comes from this checkout.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/lib/workspace.ts";
-import { packOnce } from "../../integration/pack/packed.ts";
+import { copyGitInstallation, packOnce } from "../../integration/pack/packed.ts";
+
+function lendModules(place: string): void {
+  symlinkSync(join(root, "node_modules"), join(place, "packages", "cli", "dist", "node_modules"));
+}
 
 /**
- * Unpacks the command line as people install it. What it would have npm install for the local market comes from this checkout.
+ * Unpacks the packed file.
  *
  * @param folder - Outside of the checkout.
  * @returns Its program.
@@ -15,6 +20,18 @@ export async function installCommand(folder: string): Promise<string> {
   const place = join(folder, "node_modules", "quorate");
   mkdirSync(place, { recursive: true });
   execFileSync("tar", ["-xzf", quorate, "--strip-components=1", "-C", place]);
-  symlinkSync(join(root, "node_modules"), join(place, "packages", "cli", "dist", "node_modules"));
+  lendModules(place);
   return join(place, "packages", "cli", "bin", "quorate.mjs");
+}
+
+/**
+ * Copies what npm installs from git.
+ *
+ * @param prefix - Outside of the checkout.
+ * @returns Its program, by the name that people type.
+ */
+export async function installCommandFromGit(prefix: string): Promise<string> {
+  await copyGitInstallation(prefix);
+  lendModules(join(prefix, "lib", "node_modules", "quorate"));
+  return join(prefix, "bin", "quorate");
 }

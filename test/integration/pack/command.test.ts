@@ -1,8 +1,7 @@
-// The command line as people install it, outside of any checkout: from one file, and from git. test/e2e/start runs the whole market from there.
+// The command line as people install it, outside of any checkout: from one file, and from git. test/e2e/start runs jobs and questions with both.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -18,7 +17,7 @@ import { after, before, describe, it } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { oldestNodeOf, run } from "./install.ts";
-import { packOnce } from "./packed.ts";
+import { copyGitInstallation, packOnce } from "./packed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate install "));
 const global = join(folder, "global");
@@ -161,21 +160,9 @@ describe("the installed command line", () => {
     assert.equal(status, 2);
   });
 
-  it("is the same when it comes from git", () => {
-    const repository = join(folder, "repository");
-    const files = run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], root).split("\0");
-    for (const file of files.filter((name) => name !== "" && statSync(join(root, name), { throwIfNoEntry: false })))
-      cpSync(join(root, file), join(repository, file));
-    const git = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
-    run("git", ["init", "--quiet"], repository);
-    // npm clones it three times, and nobody keeps it: packing it well takes longer than all the rest of a clone.
-    for (const setting of ["core.compression", "pack.window"]) run("git", ["config", setting, "0"], repository);
-    run("git", ["add", "--all"], repository);
-    run("git", [...git, "commit", "--quiet", "--message", "test"], repository);
-
-    // As the README says. Without --global, npm does more of the work itself.
+  it("is the same when it comes from git", async () => {
     const prefix = join(folder, "from git");
-    run("npm", ["install", "--global", "--prefix", prefix, ...npm, `git+file://${encodeURI(repository)}`], folder);
+    await copyGitInstallation(prefix);
     assert.deepEqual(readdirSync(join(prefix, "lib", "node_modules")), ["quorate"]);
     const fromGit = join(prefix, "lib", "node_modules", "quorate");
     // The web app is built for the packed file only, and scripts are left out there; parts were installed above.

@@ -1,30 +1,38 @@
-// Everything that users install, packed once for all tests of it.
-import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+// Everything that users install, built once from each state of the sources for all tests of it.
+import { cpSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isMain } from "../../../scripts/lib/check.ts";
 import { digestOf, repositoryFiles } from "../../../scripts/lib/files.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { packPackages } from "../../../scripts/pack.ts";
+import { run } from "./install.ts";
 
-const kept = join(root, ".cache", "packed");
+let sourcesDigest: string | undefined;
+
+/** Fills a folder below `.cache` unless that was done with the same sources and the same recipe. */
+async function buildOnce(name: string, build: (folder: string) => unknown): Promise<string> {
+  const isLeftOut = /^(test\/(?!contracts\/harness|integration\/pack\/packed)|(?!README)[^/]*\.md$)|\.test\.ts$/;
+  sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file))).slice(0, 16);
+  const kept = join(root, ".cache", name);
+  const folder = join(kept, sourcesDigest);
+  if (!existsSync(folder)) {
+    const draft = `${folder}.${process.pid}`;
+    await build(draft);
+    for (const old of readdirSync(kept).filter((each) => !each.includes(".")))
+      rmSync(join(kept, old), { recursive: true });
+    renameSync(draft, folder);
+  }
+  return folder;
+}
 
 /**
- * Packs all packages unless that was done with the same files.
+ * Packs all packages.
  *
  * @returns the tarballs by the names of their packages, as `@quorate/core`
  */
 export async function packOnce(): Promise<Readonly<Record<string, string>>> {
-  const sources = repositoryFiles().filter(
-    (file) => !/^(test\/(?!contracts\/harness)|[^/]*\.md$)|\.test\.ts$/.test(file),
-  );
-  const folder = join(kept, digestOf([...sources, "README.md"]).slice(0, 16));
-  if (!existsSync(folder)) {
-    const draft = `${folder}.${process.pid}`;
-    await packPackages(draft);
-    for (const old of readdirSync(kept).filter((name) => !name.includes(".")))
-      rmSync(join(kept, old), { recursive: true });
-    renameSync(draft, folder);
-  }
+  const folder = await buildOnce("packed", packPackages);
   // `quorate-core-0.1.0.tgz` is @quorate/core, and `quorate-0.1.0.tgz` the command line.
   return Object.fromEntries(
     readdirSync(folder).map((file) => [
@@ -34,4 +42,39 @@ export async function packOnce(): Promise<Readonly<Record<string, string>>> {
   );
 }
 
-if (isMain(import.meta.url)) console.log(Object.keys(await packOnce()).join("\n"));
+/** Has npm build and install the command line from a repository with the files of this checkout, outside of it, and keeps a copy. */
+function installFromGit(copy: string): void {
+  const folder = mkdtempSync(join(tmpdir(), "quorate from git "));
+  try {
+    const [repository, prefix] = [join(folder, "repository"), join(folder, "global")];
+    const files = run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], root).split("\0");
+    for (const file of files.filter((name) => name !== "" && existsSync(join(root, name))))
+      cpSync(join(root, file), join(repository, file));
+    run("git", ["init", "--quiet"], repository);
+    // npm clones it three times, and nobody keeps it: packing it well takes longer than all the rest of a clone.
+    for (const setting of ["core.compression", "pack.window"]) run("git", ["config", setting, "0"], repository);
+    run("git", ["add", "--all"], repository);
+    const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
+    run("git", [...author, "commit", "--quiet", "--message", "test"], repository);
+    // As the README says. Without --global, npm does more of the work itself.
+    const flags = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
+    run("npm", ["install", ...flags, `git+file://${encodeURI(repository)}`], folder);
+    cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Puts the command line into a folder as npm installs it from git.
+ *
+ * @param prefix - As for `npm install --global`.
+ */
+export async function copyGitInstallation(prefix: string): Promise<void> {
+  cpSync(await buildOnce("from-git", installFromGit), prefix, { recursive: true, verbatimSymlinks: true });
+}
+
+if (isMain(import.meta.url)) {
+  console.log(Object.keys(await packOnce()).join("\n"));
+  await buildOnce("from-git", installFromGit);
+}

@@ -1,0 +1,48 @@
+import { concatHex, domainSeparator, encodeAbiParameters, type Hex, keccak256, stringToHex } from "viem";
+import type { StructOf } from "./struct.ts";
+import { type MarketDomain, typedDomain } from "./typed-data.ts";
+
+/** A member that is neither a list nor a struct. */
+type Member = { readonly name: string; readonly type: "address" | "bytes32" | "string" | `uint${number}` };
+
+const typeHashes = new WeakMap<readonly Member[], Hex>();
+
+/** A process rarely deals with more than the two markets of one chain, but a stranger's message may name any. */
+const MOST_SEPARATORS = 16;
+const separators = new Map<string, Hex>();
+
+function separatorOf(domain: MarketDomain): Hex {
+  const key = `${domain.chainId} ${domain.market}`;
+  const separator = separators.get(key) ?? domainSeparator({ domain: typedDomain(domain) });
+  if (separators.size >= MOST_SEPARATORS) separators.clear();
+  separators.set(key, separator);
+  return separator;
+}
+
+/**
+ * EIP-712 digest of a flat struct. Viem's `hashTypedData` gives the same, but hashes the domain and the type anew each time, which
+ * is most of the work, and agents and relays need a digest for every message.
+ *
+ * @param name Of the struct.
+ * @param members Its table.
+ * @param message Its value.
+ * @param domain Market that it counts in.
+ */
+export function typedDigest<Members extends readonly Member[]>(
+  name: string,
+  members: Members,
+  message: StructOf<Members>,
+  domain: MarketDomain,
+): Hex {
+  const typeHash =
+    typeHashes.get(members) ??
+    keccak256(stringToHex(`${name}(${members.map((member) => `${member.type} ${member.name}`).join(",")})`));
+  typeHashes.set(members, typeHash);
+  const words = members.map((member) => {
+    const value: unknown = message[member.name as keyof typeof message];
+    return member.type === "string"
+      ? keccak256(stringToHex(value as string))
+      : encodeAbiParameters([member], [value as never]);
+  });
+  return keccak256(concatHex(["0x1901", separatorOf(domain), keccak256(concatHex([typeHash, ...words]))]));
+}
