@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, type TestContext, test } from "node:test";
 import { escrowOf, type Hex, termsOf } from "@quorate/core";
 import {
+  depositTokens,
   depositWithPermit,
   emptyAccount,
   finishTransaction,
@@ -15,6 +16,7 @@ import {
   type Requester,
   type Selection,
   type SignedTransaction,
+  withdraw,
 } from "@quorate/sdk";
 import { fileSendingStore } from "@quorate/service";
 import { assertCode, until } from "@quorate/testkit";
@@ -69,6 +71,30 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(await emptyAccount(clientOf({ wallet }), { token: chain.token, to: me() }), 1_000n);
     assert.equal((await chain.balanceOf(me())) - before, 1_000n);
     assert.ok((await chain.public.getBalance({ address: helper.address })) < 10n ** 15n);
+  });
+
+  test("a token without permits is approved and deposited, and each wait is told apart", async () => {
+    await chain.mint(me(), 700n);
+    const node = http(chain.rpcUrl, { retryCount: 0 })({});
+    /** Of `nonces` and `DOMAIN_SEPARATOR`: these calls reach the token as a function that it doesn't have. */
+    const selectors = /0x(7ecebe00|3644e515)/g;
+    const transport = custom({
+      request: (call) => node.request(JSON.parse(JSON.stringify(call).replace(selectors, "0xdeadbeef"))),
+    });
+    const client = clientOf({
+      public: createPublicClient({ chain: chain.public.chain, transport, pollingInterval: 50 }),
+    });
+    const [had, told] = [await freeOf(), [] as string[]];
+    await depositTokens(client, {
+      token: chain.token,
+      amount: 700n,
+      onStep: (step) => void told.push(step),
+      onApprovalSent: () => void told.push("approval sent"),
+      onSent: () => void told.push("deposit sent"),
+    });
+    assert.deepEqual(told, ["permit", "approve", "approval sent", "deposit", "deposit sent"]);
+    assert.equal((await freeOf()) - had, 700n);
+    await withdraw(client, { token: chain.token, to: me(), amount: 700n });
   });
 
   type Prepared = { readonly jobId: Hex; readonly selection: Selection; readonly requester: Requester };

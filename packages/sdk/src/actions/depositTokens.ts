@@ -1,4 +1,4 @@
-import { isQuorateError, pause } from "@quorate/core";
+import { type Hex, isQuorateError, pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
 import { approvalFor } from "../internal/payAndSend.ts";
@@ -11,6 +11,8 @@ import type { WriteErrorCode, WriteResult } from "./types.ts";
 export type DepositTokensParameters = DepositParameters & {
   /** Told what the wallet may be asked for next. */
   readonly onStep?: (step: "permit" | "approve" | "deposit") => void;
+  /** Told when an approval has left the wallet, and waits for a block. */
+  readonly onApprovalSent?: (hash: Hex) => void;
 };
 
 /** What {@link depositTokens} returns. */
@@ -35,7 +37,7 @@ const LOOKS = 10;
  */
 export async function depositTokens(
   client: MarketClient,
-  { onStep, ...payment }: DepositTokensParameters,
+  { onStep, onApprovalSent, ...payment }: DepositTokensParameters,
 ): Promise<DepositTokensReturnType> {
   const { token, amount, account: _account, onSigned: _onSigned, onSent: _onSent, ...waiting } = payment;
   await requireTokens(client, { token, payer: accountOf(client).address, amount });
@@ -47,7 +49,7 @@ export async function depositTokens(
   }
   for (const approve of await approvalFor(client, token, amount)) {
     onStep?.("approve");
-    await sendCall(client, approve, waiting);
+    await sendCall(client, approve, { ...waiting, onSent: (hash) => onApprovalSent?.(hash) });
   }
   onStep?.("deposit");
   for (let look = 1; ; look++) {

@@ -109,8 +109,16 @@ export async function requestAndWatch(stage: Stage): Promise<void> {
     window.testWallet.mode = "accept";
   });
   const before = (await visitor.prompts()).length;
+  // While a slow node keeps the job's events back, nobody is asked to pay again.
+  const told = Promise.withResolvers<void>();
+  await page.route(stage.market.network.rpc[0] as string, async (route) => {
+    if (route.request().postData()?.includes("eth_getLogs")) await told.promise;
+    await route.continue();
+  });
   await start.click();
   const jobId = await jobOfPage(page);
+  await page.getByText("Your payment went through").waitFor().finally(told.resolve);
+  await page.unrouteAll({ behavior: "wait" });
   await page.getByText("They're working on it").waitFor();
   assert.deepEqual(
     (await visitor.prompts()).slice(before),

@@ -214,7 +214,13 @@ export async function setStage(): Promise<Stage> {
       account = given.contract ?? address;
       if (given.contract !== undefined) await fund(address, 0);
       if (options.dollars !== 0) await fund(account, options.dollars ?? 5_000);
-      const settings: WalletSettings = { rpc: rpc as string, chainId: market.network.chainId, ...given, privateKey };
+      const settings: WalletSettings = {
+        rpc: rpc as string,
+        chainId: market.network.chainId,
+        ...given,
+        privateKey,
+        owner: address,
+      };
       for (const content of await walletScripts(settings)) scripts.push(await context.addInitScript({ content }));
     }
     const openAt = async (target: Page, fragment: string): Promise<void> => {

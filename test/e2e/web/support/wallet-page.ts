@@ -1,11 +1,13 @@
 // Runs in the page before anything else: a wallet that announces itself (EIP-6963), signs with a local key, and can reject, wait,
 // be on another chain, or be a contract account. Bundled by wallet.ts.
 import { createWalletClient, custom, encodeFunctionData, type Hex, http, numberToHex, parseAbi } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
+import { privateKeyToAccount, toAccount } from "viem/accounts";
 
 /** How the wallet is made; written into the page in front of this script. */
 export type WalletSettings = {
   readonly privateKey: Hex;
+  /** Address of that key. */
+  readonly owner: `0x${string}`;
   readonly rpc: string;
   readonly chainId: number;
   /** Chain that it is on at first; the market's unless told. */
@@ -38,7 +40,14 @@ declare global {
 }
 
 const settings = window.testWalletSettings;
-const account = privateKeyToAccount(settings.privateKey);
+// Deriving an address takes longer than most pages are looked at, so the key is left alone until it signs.
+const signer = () => privateKeyToAccount(settings.privateKey);
+const account = toAccount({
+  address: settings.owner,
+  signMessage: (message) => signer().signMessage(message),
+  signTransaction: (transaction) => signer().signTransaction(transaction),
+  signTypedData: (typedData) => signer().signTypedData(typedData),
+});
 const address = settings.contract ?? account.address;
 const chain = {
   id: settings.chainId,

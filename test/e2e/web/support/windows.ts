@@ -1,5 +1,6 @@
 // Browser windows that visitors take over from one another. Whatever the app stored is wiped in between; its files stay loaded and
 // compiled, which is more than half of what a start costs.
+import assert from "node:assert/strict";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 
 /** A browser profile with one tab. */
@@ -46,6 +47,12 @@ export function windowsOf(browser: Browser, url: string): Windows {
       await session.send("Storage.clearDataForOrigin", { origin: new URL(url).origin, storageTypes: "all" });
       await session.send("Page.resetNavigationHistory");
       await session.detach();
+      const left = await page.evaluate(async () => [
+        ...Object.keys(localStorage),
+        ...Object.keys(sessionStorage),
+        ...(await indexedDB.databases()).map(({ name }) => name),
+      ]);
+      assert.deepEqual(left, [], "what the next visitor would find");
       free.push({ context, page });
     },
   };

@@ -217,6 +217,7 @@ async function pay(client: MarketClient, token: Address, amount: bigint, say: (s
         say("Waiting for your wallet: this token needs two transactions, first the approval");
       else say("Waiting for your wallet: the deposit itself");
     },
+    onApprovalSent: () => say("Waiting for the chain"),
     onSent: () => say("Waiting for the chain"),
   });
   return hash;
