@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Plain JavaScript for Node 20: starts the command line, and once more with the Node that providers share for a command that needs it.
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import module, { createRequire } from "node:module";
 import { constants } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -37,41 +37,79 @@ function fail(code, message) {
   process.exitCode = 2;
 }
 
-/** Installs what not everybody needs into the installation, which may name it: packages/cli/dist/package.json. */
-function install(part) {
-  const wanted = part === "market" ? "hardhat" : node;
+/** What not everybody needs, as packages/cli/dist/package.json names it. `last` is the package by which commands tell that it's there. */
+const parts = {
+  node: { what: "the Node that runs programs, about 190 MB", listed: "optionalDependencies", last: node },
+  market: { what: "the local market, about 250 MB", listed: "devDependencies", last: "hardhat" },
+};
+const modules = join(dist, "node_modules");
+const withPath = (...folders) => ({ ...process.env, PATH: folders.filter(Boolean).join(delimiter) });
+
+function isRunning(pid) {
   try {
-    // npm writes this file last.
-    const done = readFileSync(join(dist, "node_modules", ".package-lock.json"), "utf8");
-    if (done.includes(`"node_modules/${wanted}"`)) return true;
-  } catch {
-    // Nothing was installed so far.
+    return process.kill(pid, 0);
+  } catch (error) {
+    return error.code === "EPERM";
   }
-  const what = part === "market" ? "the local market, about 250 MB" : "the Node that runs programs, about 190 MB";
-  const scope = part === "market" ? "--include=dev" : "--omit=dev";
-  const args = ["install", "--prefix", dist, scope, "--include=optional", "--ignore-scripts", "--no-package-lock"];
-  const command = `npm ${args.join(" ")}`;
-  console.error(`Installing ${what}. This happens once.`);
-  const { status } = spawnSync(
-    "npm",
-    [
-      ...args,
-      "--prefer-offline",
-      "--fetch-timeout=60000",
-      "--no-global",
-      "--no-audit",
-      "--no-fund",
-      "--loglevel=error",
-    ],
-    {
+}
+
+/** Has npm fill a folder of its own, and moves the packages into place only then: one that was stopped halfway would look whole. */
+function fetchPart({ listed, last }) {
+  for (const name of readdirSync(dist)) {
+    const pid = Number(/^installing-(\d+)$/.exec(name)?.[1]);
+    if (pid === process.pid || (pid > 0 && !isRunning(pid))) remove(join(dist, name));
+  }
+  const draft = join(dist, `installing-${process.pid}`);
+  mkdirSync(draft);
+  try {
+    const manifest = JSON.parse(readFileSync(join(dist, "package.json"), "utf8"));
+    writeFileSync(join(draft, "package.json"), JSON.stringify({ [listed]: manifest[listed] }));
+    const scope = ["--prefix", draft, "--no-global", "--include=dev", "--include=optional", "--ignore-scripts"];
+    const manners = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
+    const { status, error } = spawnSync("npm", ["install", ...scope, "--no-package-lock", ...manners], {
       stdio: ["ignore", 2, 2],
       // npm leaves out parts that its own Node is too old for.
-      env: { ...process.env, PATH: `${dirname(process.execPath)}${delimiter}${process.env.PATH}` },
-    },
-  );
-  if (status === 0) return true;
-  fail("PARTS_MISSING", `This command needs ${what}, which npm couldn't install. Run this yourself: ${command}`);
-  return false;
+      env: withPath(dirname(process.execPath), process.env.PATH),
+    });
+    if (error?.code === "ENOENT") throw new Error("npm wasn't found");
+    if (status !== 0) throw error ?? new Error("npm failed");
+    const made = join(draft, "node_modules");
+    // npm leaves out what isn't for this platform, and another command may have been faster.
+    if (!existsSync(join(made, last)) || existsSync(join(modules, last))) return;
+    mkdirSync(modules, { recursive: true });
+    for (const name of [...readdirSync(made).filter((each) => each !== last && !each.startsWith(".")), last]) {
+      rmSync(join(modules, name), { recursive: true, force: true });
+      renameSync(join(made, name), join(modules, name));
+    }
+  } finally {
+    remove(draft);
+  }
+}
+
+function remove(folder) {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+  } catch {
+    // An npm that outlived its command still writes there; the next installation tries again.
+  }
+}
+
+function install(name) {
+  const part = parts[name];
+  if (existsSync(join(modules, part.last))) return true;
+  console.error(`Installing ${part.what}. This happens once.`);
+  try {
+    fetchPart(part);
+    return true;
+  } catch (error) {
+    const scope = name === "market" ? "--include=dev" : "--omit=dev";
+    const command = `npm install --prefix '${dist.replaceAll("'", "'\\''")}' ${scope} --include=optional --ignore-scripts --no-package-lock`;
+    fail(
+      "PARTS_MISSING",
+      `This command needs ${part.what}, which couldn't be installed: ${error.message}. Try again, or run this yourself: ${command}`,
+    );
+    return false;
+  }
 }
 
 /** Runs this command line again with the pinned Node. */
@@ -91,7 +129,9 @@ function restart(from) {
   }
   // By the fourth, the command line notices when this process is gone, however it went.
   const stdio = ["inherit", "inherit", "inherit", "ipc"];
-  const child = spawn(binary, [fileURLToPath(import.meta.url), ...process.argv.slice(2)], { stdio });
+  // That Node has no npm beside it, as this one may.
+  const env = withPath(process.env.PATH, dirname(process.execPath));
+  const child = spawn(binary, [fileURLToPath(import.meta.url), ...process.argv.slice(2)], { stdio, env });
   // A terminal sends Ctrl-C to both, kill only to this one: everything is passed on, and the command line takes two that
   // come together for one.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));

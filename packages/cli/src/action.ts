@@ -1,3 +1,4 @@
+import { fstatSync } from "node:fs";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import type { Command } from "commander";
 import type { Context, GlobalOptions } from "./context.ts";
@@ -22,6 +23,12 @@ function outputOf(command: Command, json: boolean): Output {
   let root = command;
   while (root.parent !== null) root = root.parent;
   return (outputs.get(root) ?? processOutput)(json);
+}
+
+/** Standard output, and standard error if it goes to the same reader, as with `2>&1`. A log that is gone stops nothing. */
+function outputStreams(): readonly NodeJS.WriteStream[] {
+  const { stdout, stderr } = process;
+  return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
 }
 
 /** Two signals within this time are one key press: npx and the launcher pass on what the terminal sent already. */
@@ -56,7 +63,8 @@ export function action<Arguments extends readonly unknown[]>(
     };
     process.on("SIGINT", stop);
     process.on("SIGTERM", stop);
-    process.stdout.on("error", onClosed);
+    const watched = outputStreams();
+    for (const stream of watched) stream.on("error", onClosed);
     const options = command.optsWithGlobals<GlobalOptions & { readonly token?: string }>();
     let context: Context | undefined;
     try {
@@ -79,7 +87,7 @@ export function action<Arguments extends readonly unknown[]>(
       hangUp(controller.signal);
       process.removeListener("SIGINT", stop);
       process.removeListener("SIGTERM", stop);
-      process.stdout.removeListener("error", onClosed);
+      for (const stream of watched) stream.removeListener("error", onClosed);
     }
   };
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type Address, FatalError, type Hex, isQuorateError, type Logger } from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
 import type { FileSendingStore, KeyAccount } from "@quorate/service";
 import type { PublicClient } from "viem";
@@ -8,7 +8,6 @@ import { given } from "./given.ts";
 import { keyAddress, keyFile, keyFolder, keyNames, newKeyFile } from "./key-files.ts";
 import type { Output } from "./output.ts";
 import { type PassphraseSources, readPassphrase, releasedPassphrase } from "./passphrase.ts";
-import { shellWord } from "./shell-word.ts";
 import { logWarnings, tellWarnings } from "./tell-warnings.ts";
 
 // A command that only reads files starts without these.

@@ -1,13 +1,12 @@
 import { chownSync, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { FatalError } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core";
 import { loadKeystore } from "@quorate/service";
 import type { Command } from "commander";
 import { type Context, passphraseOf } from "./context.ts";
 import { keyFile } from "./key-files.ts";
 import { type ServiceUnit, unitText } from "./service-unit.ts";
-import { shellWord } from "./shell-word.ts";
 import { SHARED, writeWhole } from "./write-whole.ts";
 
 /** Options of `install`. */

@@ -16,6 +16,7 @@ import {
   type Package,
   parseManifest,
   safeFileNames,
+  shellWord,
 } from "@quorate/core";
 import {
   cautionsOf,
@@ -30,7 +31,6 @@ import { engines } from "@quorate/sandbox";
 import { cacheFolder } from "./cache-folder.ts";
 import { filesIn, isFolder, isPattern, matching } from "./find-files.ts";
 import { runtimeNames } from "./runtime-names.ts";
-import { shellWord } from "./shell-word.ts";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";
 
 /** Options that make a package out of files. */

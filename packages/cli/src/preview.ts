@@ -11,6 +11,7 @@ import {
   type Package,
   ReportCode,
   type RunLimits,
+  shellWord,
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
@@ -18,7 +19,6 @@ import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
 import { isFolder } from "./find-files.ts";
 import { nameInPackage } from "./job-files.ts";
-import { shellWord } from "./shell-word.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;

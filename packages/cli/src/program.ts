@@ -103,9 +103,9 @@ export async function createProgram(print: (text: string) => void, argv?: readon
   const program = new Command("quorate")
     .description("Run a program on several providers, and pay those whose answers match.")
     .version(version)
-    .option("--home <folder>", "folder with your keys, jobs and settings (default: QUORATE_HOME or ~/.quorate)")
-    .option("--network <name>", "network to use (default: quorate network list)")
-    .option("--account <name>", "key to sign with (default: quorate account list)")
+    .option("--home <folder>", "state folder, with your keys, jobs and settings (default: QUORATE_HOME or ~/.quorate)")
+    .option("--network <name>", "network to use (default: the one chosen with quorate network use)")
+    .option("--account <name>", "key to sign with (default: the one chosen with quorate account use)")
     .option(
       "--passphrase-file <file>",
       "file with the key's passphrase in its first line (default: QUORATE_PASSPHRASE, or you're asked)",

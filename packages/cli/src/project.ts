@@ -1,13 +1,12 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core";
 import * as z from "zod";
 import { filesIn, isFolder } from "./find-files.ts";
 import { given } from "./given.ts";
 import type { PackageOptions } from "./job-files.ts";
 import { readJsonFile } from "./json-file.ts";
-import { shellWord } from "./shell-word.ts";
 
 /** What makes a folder a package: the program, and what `quorate job run` would be told of it. */
 export type Project = {

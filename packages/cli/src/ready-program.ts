@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { statSync } from "node:fs";
 import { basename } from "node:path";
-import { FatalError, isQuorateError, isSafeFileName, type Package, utf8 } from "@quorate/core";
+import { FatalError, isQuorateError, isSafeFileName, type Package, shellWord, utf8 } from "@quorate/core";
 import { argumentsOf, type Program, type ProgramOption, settingsOf, settingsProblem } from "@quorate/programs";
 import {
   type ColumnChoice,
@@ -17,7 +17,6 @@ import { interpreterOf, type PackageOptions, packageFromFiles } from "./job-file
 import { findAnyProgram } from "./own-programs.ts";
 import { withAskedCopies } from "./own-tables.ts";
 import { findProject, optionsOfProject, staleBuild } from "./project.ts";
-import { shellWord } from "./shell-word.ts";
 import { answersTo, readingOf, type TableOptions } from "./table-options.ts";
 
 /** Options of a package whose program may be a ready one. */

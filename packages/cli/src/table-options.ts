@@ -1,7 +1,7 @@
+import { shellWord } from "@quorate/core";
 import type { Doubt } from "@quorate/tables";
 import type { Command } from "commander";
 import { given } from "./given.ts";
-import { shellWord } from "./shell-word.ts";
 import { parseWhole } from "./units.ts";
 
 /** What a file leaves open, as typed. */

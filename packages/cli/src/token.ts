@@ -185,7 +185,7 @@ function sayingBack({ output }: Context, token: Token): Token {
     ...token,
     parse(text, what) {
       const amount = token.parse(text, what);
-      output.step(`${what}: ${token.format(amount)}`);
+      output.step(`${what.replace(/^--/, "").replaceAll("-", " ")}: ${token.format(amount)}`);
       return amount;
     },
   };

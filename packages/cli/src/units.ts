@@ -84,10 +84,10 @@ export function typedSize(bytes: number): string {
  */
 export function parseWhole(text: string, what: string, least: number, most: number): number {
   const { value, problem } = readNumber(text, "");
-  if (problem !== undefined)
+  if (problem !== undefined && /\d/.test(text))
     throw new FatalError("USAGE_NUMBER", `${what} can't be taken as a number: "${text}" ${problem}`);
   const number = Number(value);
-  if (Number.isInteger(number) && number >= least && number <= most) return number;
+  if (problem === undefined && Number.isInteger(number) && number >= least && number <= most) return number;
   throw new FatalError("USAGE_NUMBER", `${what} "${text}" is not a whole number from ${least} to ${most}.`);
 }
 

@@ -43,6 +43,7 @@ export * from "./sealed-note.ts";
 export * from "./settings.ts";
 export * from "./settlement.ts";
 export * from "./shared-file.ts";
+export * from "./shell-word.ts";
 export * from "./signer.ts";
 export * from "./standing.ts";
 export * from "./status.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, isQuorateError } from "@quorate/core";
+import { type Address, isQuorateError, shellWord } from "@quorate/core";
 import { holdBack, type Out } from "./hold-back.ts";
 import { startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
@@ -122,12 +122,12 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       if (queries !== undefined && side !== undefined) {
         const { settings, file } = queries.writeSiteSettings(market, side, web?.url);
         narrator.say(`  accepts      ${JSON.stringify(settings.accepts)}`);
-        narrator.say(`  your site    ${file} has these settings and a question to ask, for the guide's samples`);
+        narrator.say(`  your site    ${file} has these settings and a question to ask, for a site that checks proofs`);
       }
       if (web !== undefined) narrator.say(`  web app      ${web.url}`);
       narrator.say(`  logs         ${join(market.folder, "logs")}`);
       narrator.say(
-        `  try next     ${command} --home ${market.requester.home} --passphrase-file ${join(market.requester.home, "passphrase")} account show`,
+        `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ${shellWord(join(market.requester.home, "passphrase"))} account show`,
       );
       narrator.say(`  your own key ${command} ${networkLine(market, side?.site.market)}`);
       await stayUp(

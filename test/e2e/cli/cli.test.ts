@@ -14,7 +14,7 @@ import { privateKeyToAddress } from "viem/accounts";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { assertMonitored } from "../support/monitoring.ts";
-import { fails, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
+import { asProgram, fails, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
 
 const PROGRAM = `export default function ({ files, args }) {
   const rows = files.text("readings-of-may.csv").trim().split("\\n").slice(1);
@@ -513,7 +513,7 @@ test("one command makes a provider: network, keys, policy, bonds, limits and gas
 let agent: Running;
 let secondJob: Hex;
 
-test("the agent runs once a folder, answers about requests, and takes the cheapest seat of a job that runs in one go", async () => {
+test("the agent runs once a folder, answers about requests, and takes the cheapest seat of a job that runs in one go, and is paid once though its command was killed", async () => {
   agent = startCommand(["provider", "start", "--json"], provider);
   running.push(agent);
   await agent.says(/"ready":true.*\n/);
@@ -527,7 +527,24 @@ test("the agent runs once a folder, answers about requests, and takes the cheape
   await ok(["trust", "allow", status.provider as string, "--organization", "Fennel Farm"], user);
   const out = join(folder, "second.json");
   // All five that are trusted answer, and the one that is not does not count; a panel that is full earlier would be dearer.
-  const run = await ok(["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out], user);
+  const command = ["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out];
+  const paidJobs = async (): Promise<number> =>
+    ((await ok(["job", "list"], user)).jobs as { stage: string }[]).filter(
+      ({ stage }) => !/drafted|requested/.test(stage),
+    ).length;
+  const before = await paidJobs();
+  // Nobody reads the first, and the second is killed once it has paid.
+  await quorate(["-c", '"$@" 2>&1 | head -1', "sh", ...asProgram(command, user.home)], {
+    env: user.env,
+    program: "sh",
+  });
+  assert.equal(await paidJobs(), before);
+  const killed = startCommand(command, user);
+  await killed.says(/started\. The contract holds/);
+  killed.child.kill("SIGKILL");
+  await killed.ended();
+  const run = await ok(command, user);
+  assert.deepEqual([run.resumed, await paidJobs()], [true, before + 1]);
   secondJob = run.jobId as Hex;
   assert.equal(run.file, out);
   assert.deepEqual(JSON.parse(readFileSync(out, "utf8")), RESULT);

@@ -38,6 +38,15 @@ export type Running = {
   ended(): Promise<Ended>;
 };
 
+/** A command with the program that runs it, for a shell. */
+export const asProgram = (args: readonly string[], home: string): string[] => [
+  process.execPath,
+  binary,
+  "--home",
+  home,
+  ...args,
+];
+
 /** Starts a command and does not wait for it. */
 export function startCommand(
   args: readonly string[],

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -28,6 +29,7 @@ const MOST_MEGABYTES = 150;
 let node = "";
 let cache = "";
 let formerName = "";
+let searchPath = process.env.PATH;
 
 /** Files below a folder with their sizes. */
 function filesOf(path: string): readonly string[] {
@@ -39,8 +41,8 @@ function filesOf(path: string): readonly string[] {
 
 /** Runs the installed command with the oldest Node it is for. */
 function quorate(...args: readonly string[]): { readonly status: number | null; readonly text: string } {
-  const { PATH, NODE_EXTRA_CA_CERTS } = process.env;
-  const env = { HOME: folder, PATH, NODE_EXTRA_CA_CERTS, npm_config_cache: cache };
+  const { NODE_EXTRA_CA_CERTS } = process.env;
+  const env = { HOME: folder, PATH: searchPath, NODE_EXTRA_CA_CERTS, npm_config_cache: cache };
   const { status, stdout, stderr } = spawnSync(node, [join(global, "bin", "quorate"), ...args], {
     cwd: folder,
     encoding: "utf8",
@@ -139,6 +141,24 @@ describe("the installed command line", () => {
     assert.match(quorate("package", "init", "own").text, /^own has .*quorate\.json/);
   });
 
+  it("says when npm is missing, in a command that can be pasted, and keeps nothing of an installation that was killed", (t) => {
+    t.after(() => {
+      searchPath = process.env.PATH;
+    });
+    searchPath = join(folder, "tools");
+    mkdirSync(searchPath);
+    const missing = quorate("provider", "start");
+    assert.match(missing.text, /^PARTS_MISSING: .*npm wasn't found/m);
+    const dist = join(installed, "packages", "cli", "dist");
+    const [command] = /npm install .*/.exec(missing.text) ?? [];
+    assert.equal(run("sh", ["-c", `npm() { echo "$3"; }; ${command}`], folder), `${dist}\n`);
+
+    const halfway = `/bin/mkdir -p "$3/node_modules/node-linux-${process.arch}"; kill -9 $PPID`;
+    writeFileSync(join(searchPath, "npm"), `#!/bin/sh\n${halfway}\n`, { mode: 0o755 });
+    assert.equal(quorate("provider", "start").status, null);
+    assert.equal(existsSync(join(dist, "node_modules")), false);
+  });
+
   it("keeps keys, trust and networks without another Node, and installs that with the first command that pays", () => {
     const passphrase = join(folder, "passphrase");
     writeFileSync(passphrase, "correct horse\n");
@@ -155,6 +175,7 @@ describe("the installed command line", () => {
     const deposit = quorate("account", "deposit", "5", "--passphrase-file", passphrase);
     assert.match(deposit.text, /^Installing the Node that runs programs[\s\S]*^NODE_UNREACHABLE/m);
     assert.equal(deposit.status, 3);
+    assert.deepEqual(globSync("packages/cli/dist/installing-*", { cwd: installed }), []);
     const { status, text } = quorate("provider", "status");
     assert.match(text, /^CONFIG_NO_PROVIDER/);
     assert.equal(status, 2);

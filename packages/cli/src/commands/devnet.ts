@@ -19,7 +19,7 @@ type DevnetOptions = {
 export function devnetCommand(command: Command): void {
   command
     .command("start", { isDefault: true })
-    .description("start a test market with providers and a web app, until Ctrl-C")
+    .description("start a test market with providers, until Ctrl-C")
     .option("--port <number>", "port of the chain. The other parts take the next five", "8545")
     .option("--folder <folder>", "folder for keys, data and logs. A new start replaces it", ".quorate/devnet")
     .option("--block-time <ms>", "milliseconds between blocks", "1000")

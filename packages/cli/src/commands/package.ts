@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError, ownFiles } from "@quorate/core";
+import { FatalError, ownFiles, shellWord } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { previewJob } from "../job/result.ts";
@@ -9,7 +9,6 @@ import { showPrices } from "../job/terms.ts";
 import { refuseUnusable } from "../preview.ts";
 import { examples, findProject, insideOf, PROJECT_FILE, type Project } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
-import { shellWord } from "../shell-word.ts";
 import { chooseToken } from "../token.ts";
 
 /** `quorate package`: folders with a program, its data and its limits, for those who write programs. */

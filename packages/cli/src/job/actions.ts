@@ -1,5 +1,6 @@
 // What the commands of `quorate job` do.
 import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import type { Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { Interrupted, withCode } from "../exit-codes.ts";
 import { findJobId, keptJob } from "../kept-jobs.ts";
@@ -19,8 +20,9 @@ import {
   requireYes,
 } from "./panel.ts";
 import { type RepeatOptions, repeat } from "./repeat.ts";
-import { type RequestOptions, request, requireFunds } from "./request.ts";
+import { draftJob, type RequestOptions, request, requireFunds } from "./request.ts";
 import { type CertifyOptions, certify, deliver, type ResultOptions } from "./result.ts";
+import { forgetRun, takeRunNote } from "./run-note.ts";
 import { requireRoom } from "./save-result.ts";
 
 /** How long `job run` waits for a delivery, seconds. */
@@ -28,7 +30,7 @@ const RESULT_WAIT_S = 120;
 
 /** `job request` */
 export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
-  const { jobId, token, bound } = await request(context, program, options);
+  const { jobId, token, bound } = await request(context, await draftJob(context, program, options), options);
   context.output.result({ jobId, escrowBound: bound }, [
     `Job ${jobId}`,
     `Starting it costs at most ${token.format(bound)}, plus gas.`,
@@ -48,9 +50,44 @@ export async function runJob(
   requireRoom(options);
   parseDuration(options.wait, "--wait");
   if (options.offers !== undefined) parseWhole(options.offers, "--offers", 1, 256);
-  const { jobId, token, bound } = await request(context, program, options);
-  await requireFunds(context, token, bound, jobId);
+  const draft = await draftJob(context, program, options);
   const requester = await requesterOf(context, { signs: true, judges: true });
+  const { chainId, market } = context.network().network;
+  const terms = [chainId, market, context.address(), draft.wishes, draft.label, options.public];
+  const note = takeRunNote(context.home, draft.pkg, terms);
+  try {
+    let jobId = await paidEarlier(context, requester, note?.earlier);
+    const resumed = jobId !== undefined;
+    if (jobId === undefined) {
+      const requested = await request(context, draft, options);
+      jobId = requested.jobId;
+      await requireFunds(context, draft.token, requested.bound, jobId);
+      note?.write(jobId);
+    }
+    await finishRun(context, requester, jobId, draft.token, { ...options, resumed });
+  } finally {
+    note?.close();
+  }
+}
+
+/** The job of a command that was stopped, if that had sent its payment. */
+async function paidEarlier(context: Context, requester: Requester, jobId: Hex | undefined): Promise<Hex | undefined> {
+  if (jobId === undefined || (await keptJob(context.home, jobId))?.isSent !== true) return undefined;
+  const { timestamp } = await (await context.publicClient()).getBlock();
+  const { stage, record } = await requester.resume(jobId, { signal: context.signal });
+  // No block takes a payment any more once its request has expired.
+  if (stage === "opening" && timestamp >= record.request.expiry) return undefined;
+  context.output.step(`continuing with job ${jobId}: the same command was stopped before it had the result`);
+  return jobId;
+}
+
+async function finishRun(
+  context: Context,
+  requester: Requester,
+  jobId: Hex,
+  token: Token,
+  options: RequestOptions & OpenOptions & ResultOptions & { readonly resumed: boolean },
+): Promise<void> {
   await comingBack(context, jobId, "open", () => open(context, requester, jobId, options));
   const view = await comingBack(context, jobId, "watch", () => watch(context, requester, jobId));
   context.output.step(describeMoney(view, token));
@@ -149,7 +186,9 @@ async function comingBack<T>(
   body: () => Promise<T>,
 ): Promise<T> {
   try {
-    return await body();
+    const value = await body();
+    if (part === "result") forgetRun(context.home, jobId);
+    return value;
   } catch (error) {
     const next = context.next(`job ${part} ${jobId}`);
     if (!context.signal.aborted && !(error instanceof Interrupted)) {
@@ -157,6 +196,7 @@ async function comingBack<T>(
       // A file that can't be written is no reason to request the job again.
       if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
         context.output.warn(`${goesOn[part]}. Continue with: ${next}`);
+      else if (part === "result" && known instanceof FatalError) forgetRun(context.home, jobId);
       throw known;
     }
     throw new Interrupted(`Stopped. ${goesOn[part]}. Come back with: ${next}`, next);

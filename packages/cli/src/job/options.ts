@@ -30,7 +30,7 @@ export function withRequestOptions(command: Command): Command {
     .requiredOption("--price <amount>", "maximum price per provider")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--bond <amount>", "money each provider can lose (default: the price)")
-    .option("--carrier-fee <amount>", "fee for whoever submits the last step (default: 5% of the price)")
+    .option("--carrier-fee <amount>", "settlement fee, for whoever submits the last step (default: 5% of the price)")
     .option("--seats <n>", "providers whose answers are compared", "3")
     .option("--quorum <q>", "how many answers must match (default: more than half)")
     .option("--spares <n>", "spare providers, in case one is late", "1")

@@ -100,7 +100,7 @@ export function describeSelection({ chosen, refused, missing }: Selection, token
         `${role.padEnd(7)} ${offer.provider}  ${token.format(offer.price)}  ${reasons.join("; ")}`,
     ),
     ...refused.map(
-      ({ offer, reasons }) => `not     ${offer.provider}  ${token.format(offer.price)}  ${reasons.join("; ")}`,
+      ({ offer, reasons }) => `unused  ${offer.provider}  ${token.format(offer.price)}  ${reasons.join("; ")}`,
     ),
     ...missing,
   ];
@@ -210,6 +210,8 @@ async function choosePanel(
 export function requireTrust(context: Context): void {
   const { accept, allow } = readTrust(context.home);
   if (accept !== "allow-list" || allow.length > 0) return;
+  // A folder without a network is more likely the wrong one.
+  context.network();
   throw new FatalError(
     "TRUST_NOBODY",
     `You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: ${context.next("trust allow ADDRESS")}`,

@@ -17,7 +17,7 @@ import { watch } from "./follow.ts";
 import { type OpenOptions, open } from "./panel.ts";
 import { filesOf, PERIOD, requireFolder } from "./period-files.ts";
 import { type Every, periodOf, periodsBetween } from "./periods.ts";
-import { type RequestOptions, request, requireFunds } from "./request.ts";
+import { draftJob, type RequestOptions, request, requireFunds } from "./request.ts";
 import { type CertifyOptions, howToCheck, parseShows } from "./result.ts";
 import { beginningOf, type Run, readSeries, type Series, writeSeries } from "./series.ts";
 
@@ -185,13 +185,14 @@ async function requestPeriod(
       label: `${period} ${title}`.slice(0, MAX_LABEL),
       preview: true,
     };
-    const { jobId, bound } = await request(context, program, all, (needed) => {
+    const draft = await draftJob(context, program, all, (needed) => {
       if (spent + needed <= budget) return;
       throw new FatalError(
         "BUDGET_EXCEEDED",
         `A job can cost ${token.format(needed)}, and the budget for ${period} has ${token.format(budget - spent)} left. Nothing was requested.`,
       );
     });
+    const { jobId, bound } = await request(context, draft, all);
     await requireFunds(context, token, bound, jobId);
     return { jobId, cost: String(spent), state: "begun" };
   } finally {

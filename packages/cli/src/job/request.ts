@@ -1,5 +1,13 @@
 import { basename } from "node:path";
-import { defaultCarrierFee, FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, RetryableError } from "@quorate/core";
+import {
+  defaultCarrierFee,
+  FatalError,
+  type Hex,
+  MAX_CALLBACK_GAS,
+  ownFiles,
+  type Package,
+  RetryableError,
+} from "@quorate/core";
 import { escrowBoundOf, getFunds, type JobWishes, MAX_LABEL, makePackage, type Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
@@ -40,25 +48,33 @@ export type RequestOptions = ProgramOptions &
     readonly preview?: boolean;
   };
 
+/** A job that is checked and ready to be published. */
+export type Draft = {
+  readonly pkg: Package;
+  readonly wishes: JobWishes;
+  readonly token: Token;
+  readonly label: string;
+};
+
+/** A job that is published, with the most that opening it can take. */
+export type Requested = { readonly jobId: Hex; readonly token: Token; readonly bound: bigint };
+
 /**
- * Encrypts program and data, and publishes the request.
+ * Reads and checks what is to be run.
  *
  * @param context - Of the command.
  * @param program - Path of the program, or name of a ready one.
  * @param options - As typed.
- * @param check - Is told the most that opening it can take, and may throw, before anything is published.
- * @returns The job, its token, and the most that opening it can take.
+ * @param check - Is told the most that opening it can take, and may throw.
  */
-export async function request(
+export async function draftJob(
   context: Context,
   program: string,
   options: RequestOptions,
   check: (bound: bigint) => void = () => {},
-): Promise<{ jobId: Hex; token: Token; bound: bigint }> {
+): Promise<Draft> {
   const { output } = context;
-  if (options.via !== "relays" && options.via !== "chain" && options.via !== "both") {
-    throw new FatalError("USAGE_VIA", `--via ${options.via} isn't valid. Use relays, chain or both.`);
-  }
+  viaOf(options);
   if (options.label !== undefined && options.label.length > MAX_LABEL) {
     throw new FatalError("USAGE_LABEL", `--label has ${options.label.length} characters. Write at most ${MAX_LABEL}.`);
   }
@@ -85,16 +101,32 @@ export async function request(
       output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
   if (runsHere) requireRoom(options, await requireResult(pkg, context.signal, seen));
   if (pkg.isRehearsal !== true) await checkTypedNumber(context, pkg);
-  const requester = await requesterOf(context, { signs: true });
   const { manifest, files } = pkg.isRehearsal
     ? withNumber(pkg, await laterNumber(context, pkg, options.label ?? ""))
     : pkg;
-  const prepared = makePackage({ manifest, files });
+  return { pkg: { manifest, files }, wishes, token, label: options.label ?? basename(program).slice(0, MAX_LABEL) };
+}
+
+/**
+ * Encrypts program and data, and publishes the request.
+ *
+ * @param context - Of the command.
+ * @param draft - What is requested.
+ * @param options - As typed.
+ */
+export async function request(
+  context: Context,
+  { pkg, wishes, token, label }: Draft,
+  options: RequestOptions,
+): Promise<Requested> {
+  const { output } = context;
+  const requester = await requesterOf(context, { signs: true });
+  const prepared = makePackage(pkg);
   output.step(
-    `encrypted ${numberOf(ownFiles({ manifest, files }).length, "file")} into ${numberOf(prepared.encrypted.blocks.length, "block")}, ${prepared.encrypted.cid}`,
+    `encrypted ${numberOf(ownFiles(pkg).length, "file")} into ${numberOf(prepared.encrypted.blocks.length, "block")}, ${prepared.encrypted.cid}`,
   );
   output.progress("uploading the package and publishing the request");
-  const { via, label = basename(program).slice(0, MAX_LABEL) } = options;
+  const via = viaOf(options);
   const isPublic = options.public === true;
   const publish = (): ReturnType<Requester["requestJob"]> =>
     requester.requestJob({ prepared, wishes, via, public: isPublic, label }, { signal: context.signal });
@@ -111,6 +143,11 @@ export async function request(
     );
   }
   return { jobId: requested.jobId, token, bound: escrowBoundOf(requested.request) };
+}
+
+function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
+  if (via === "relays" || via === "chain" || via === "both") return via;
+  throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
 
 /**

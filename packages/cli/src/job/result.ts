@@ -1,12 +1,11 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, readProgramResult, readTaskResults, utf8 } from "@quorate/core";
+import { FatalError, type Hex, readProgramResult, readTaskResults, shellWord, utf8 } from "@quorate/core";
 import { type CertificateShows, encodeCertificate, type Requester } from "@quorate/sdk";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
 import { EMPTY_RESULT, tryProgram } from "../preview.ts";
 import { type ProgramOptions, packageOf } from "../ready-program.ts";
-import { shellWord } from "../shell-word.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
 import { costLine } from "./terms.ts";
@@ -88,7 +87,7 @@ export async function deliver(
   context: Context,
   requester: Requester,
   jobId: Hex,
-  { out: path, overwrite }: OutOptions,
+  { out: path, overwrite, resumed }: OutOptions & { readonly resumed?: boolean },
   waitSeconds: number,
 ): Promise<void> {
   const { output, signal } = context;
@@ -101,7 +100,7 @@ export async function deliver(
     );
   }
   const { output: printed, files } = readProgramResult(bytes);
-  const known = { jobId, from, resultHash, confirmed };
+  const known = { jobId, from, resultHash, confirmed, ...(resumed === true ? { resumed } : {}) };
   if (path !== undefined) saveResult(path, bytes, overwrite);
   if (files.size > 0) {
     const where =

@@ -12,8 +12,8 @@ type Files = ReadonlyMap<string, Uint8Array>;
 /** Adds the options that say where a result goes. */
 export function withOut(command: Command): Command {
   return command
-    .option("--out <path>", "file for the result, or folder for the files the program wrote")
-    .option("--overwrite", "replace files that are already there");
+    .option("--out <path>", "file for the result, which is replaced, or folder for the files the program wrote")
+    .option("--overwrite", "replace files that are already in that folder");
 }
 
 /**
@@ -26,7 +26,7 @@ export function withOut(command: Command): Command {
 export function requireRoom({ out, overwrite }: OutOptions, result?: Uint8Array): void {
   if (out === undefined) return;
   const isFolder = statSync(out, { throwIfNoEntry: false })?.isDirectory() === true;
-  accessSync(isFolder ? out : dirname(resolve(out)), constants.W_OK);
+  requireFolder(isFolder ? out : dirname(resolve(out)));
   if (result === undefined) return;
   const { files } = readProgramResult(result);
   if (files.size === 0) requirePlace(out);
@@ -60,9 +60,15 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
 
 /** Before anything is paid for a result that could not be written to a file. */
 export function requirePlace(file: string): void {
-  accessSync(dirname(resolve(file)), constants.W_OK);
+  requireFolder(dirname(resolve(file)));
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== true) return;
   throw new FatalError("FILE_UNUSABLE", `${file} cannot be used: it is a directory. Name a file.`);
+}
+
+function requireFolder(folder: string): void {
+  accessSync(folder, constants.W_OK);
+  if (!statSync(folder).isDirectory())
+    throw new FatalError("FILE_UNUSABLE", `${folder} is a file, so nothing can be saved in it. Choose another --out.`);
 }
 
 function requireFree(folder: string, files: Files, overwrite: boolean): void {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { chainOf, formatGasMoney } from "@quorate/chain";
-import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { FatalError, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
 import { isLocal, type Network, readConfig, rememberKey } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
@@ -9,7 +9,6 @@ import { ask } from "../guided.ts";
 import { confirm, requireYes } from "../job/panel.ts";
 import { keyFile, keyNames } from "../key-files.ts";
 import { relaysOf } from "../relay-client.ts";
-import { shellWord } from "../shell-word.ts";
 import { roundUp } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import type { Ceremony } from "./ceremony.ts";
