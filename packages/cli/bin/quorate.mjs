@@ -1,7 +1,16 @@
 #!/usr/bin/env node
 // Plain JavaScript for Node 20: starts the command line, and once more with the Node that providers share for a command that needs it.
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import module, { createRequire } from "node:module";
 import { constants } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -45,44 +54,26 @@ const parts = {
 const modules = join(dist, "node_modules");
 const withPath = (...folders) => ({ ...process.env, PATH: folders.filter(Boolean).join(delimiter) });
 
-function isRunning(pid) {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return error.code === "EPERM";
-  }
-}
-
 /** Has npm fill a folder of its own, and moves the packages into place only then: one that was stopped halfway would look whole. */
-function fetchPart({ listed, last }) {
-  for (const name of readdirSync(dist)) {
-    const pid = Number(/^installing-(\d+)$/.exec(name)?.[1]);
-    if (pid === process.pid || (pid > 0 && !isRunning(pid))) remove(join(dist, name));
-  }
-  const draft = join(dist, `installing-${process.pid}`);
-  mkdirSync(draft);
-  try {
-    const manifest = JSON.parse(readFileSync(join(dist, "package.json"), "utf8"));
-    writeFileSync(join(draft, "package.json"), JSON.stringify({ [listed]: manifest[listed] }));
-    const scope = ["--prefix", draft, "--no-global", "--include=dev", "--include=optional", "--ignore-scripts"];
-    const manners = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
-    const { status, error } = spawnSync("npm", ["install", ...scope, "--no-package-lock", ...manners], {
-      stdio: ["ignore", 2, 2],
-      // npm leaves out parts that its own Node is too old for.
-      env: withPath(dirname(process.execPath), process.env.PATH),
-    });
-    if (error?.code === "ENOENT") throw new Error("npm wasn't found");
-    if (status !== 0) throw error ?? new Error("npm failed");
-    const made = join(draft, "node_modules");
-    // npm leaves out what isn't for this platform, and another command may have been faster.
-    if (!existsSync(join(made, last)) || existsSync(join(modules, last))) return;
-    mkdirSync(modules, { recursive: true });
-    for (const name of [...readdirSync(made).filter((each) => each !== last && !each.startsWith(".")), last]) {
-      rmSync(join(modules, name), { recursive: true, force: true });
-      renameSync(join(made, name), join(modules, name));
-    }
-  } finally {
-    remove(draft);
+function fetchPart({ listed, last }, draft) {
+  const manifest = JSON.parse(readFileSync(join(dist, "package.json"), "utf8"));
+  writeFileSync(join(draft, "package.json"), JSON.stringify({ [listed]: manifest[listed] }));
+  const scope = ["--prefix", draft, "--no-global", "--include=dev", "--include=optional", "--ignore-scripts"];
+  const manners = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
+  const { status, error } = spawnSync("npm", ["install", ...scope, "--no-package-lock", ...manners], {
+    stdio: ["ignore", 2, 2],
+    // npm leaves out parts that its own Node is too old for.
+    env: withPath(dirname(process.execPath), process.env.PATH),
+  });
+  if (error?.code === "ENOENT") throw new Error("npm wasn't found");
+  if (status !== 0) throw error ?? new Error("npm failed");
+  const made = join(draft, "node_modules");
+  // npm leaves out what isn't for this platform, and another command may have been faster.
+  if (!existsSync(join(made, last)) || existsSync(join(modules, last))) return;
+  mkdirSync(modules, { recursive: true });
+  for (const name of [...readdirSync(made).filter((each) => each !== last && !each.startsWith(".")), last]) {
+    rmSync(join(modules, name), { recursive: true, force: true });
+    renameSync(join(made, name), join(modules, name));
   }
 }
 
@@ -90,18 +81,23 @@ function remove(folder) {
   try {
     rmSync(folder, { recursive: true, force: true });
   } catch {
-    // An npm that outlived its command still writes there; the next installation tries again.
+    // Another npm still writes there. What it leaves only takes room.
   }
 }
 
 function install(name) {
   const part = parts[name];
-  if (existsSync(join(modules, part.last))) return true;
+  const isThere = () => existsSync(join(modules, part.last));
+  if (isThere()) return true;
   console.error(`Installing ${part.what}. This happens once.`);
+  const prefix = `installing-${name}-`;
+  let draft;
   try {
-    fetchPart(part);
-    return true;
+    draft = mkdtempSync(join(dist, prefix));
+    fetchPart(part, draft);
   } catch (error) {
+    if (draft !== undefined) remove(draft);
+    if (isThere()) return true;
     const scope = name === "market" ? "--include=dev" : "--omit=dev";
     const command = `npm install --prefix '${dist.replaceAll("'", "'\\''")}' ${scope} --include=optional --ignore-scripts --no-package-lock`;
     fail(
@@ -110,6 +106,9 @@ function install(name) {
     );
     return false;
   }
+  // Also what stopped commands left.
+  for (const each of readdirSync(dist)) if (each.startsWith(prefix)) remove(join(dist, each));
+  return true;
 }
 
 /** Runs this command line again with the pinned Node. */

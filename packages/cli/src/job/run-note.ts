@@ -48,7 +48,9 @@ export function takeRunNote(home: string, { manifest, files }: Package, terms: u
     write: (jobId) => writeWhole(file, jobId),
     close() {
       lock.close();
-      if (jobIn(file) === undefined) rmSync(`${path}.lock`, { force: true });
+      if (jobIn(file) !== undefined) return;
+      // A command that was killed leaves the lock's journal too.
+      for (const ending of ["lock-journal", "lock"]) rmSync(`${path}.${ending}`, { force: true });
     },
   };
 }
