@@ -14,7 +14,7 @@ import { privateKeyToAddress } from "viem/accounts";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { assertMonitored } from "../support/monitoring.ts";
-import { asProgram, fails, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
+import { fails, inShell, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
 
 const PROGRAM = `export default function ({ files, args }) {
   const rows = files.text("readings-of-may.csv").trim().split("\\n").slice(1);
@@ -534,15 +534,16 @@ test("the agent runs once a folder, answers about requests, and takes the cheape
     ).length;
   const before = await paidJobs();
   // Nobody reads the first, and the second is killed once it has paid.
-  await quorate(["-c", '"$@" 2>&1 | head -1', "sh", ...asProgram(command, user.home)], {
-    env: user.env,
-    program: "sh",
-  });
+  await inShell('"$@" 2>&1 | head -1', command, user);
   assert.equal(await paidJobs(), before);
   const killed = startCommand(command, user);
   await killed.says(/started\. The contract holds/);
   killed.child.kill("SIGKILL");
   await killed.ended();
+  // The result of the third is lost on a full disk.
+  const full = await inShell('"$@" > /dev/full', command.slice(0, -2), user);
+  assert.match(full.stderr, /continuing with job.*^FILE_UNUSABLE: Standard output can't be written \(ENOSPC\)/ms);
+  assert.equal(full.code, 2);
   const run = await ok(command, user);
   assert.deepEqual([run.resumed, await paidJobs()], [true, before + 1]);
   secondJob = run.jobId as Hex;

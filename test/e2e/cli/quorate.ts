@@ -38,15 +38,6 @@ export type Running = {
   ended(): Promise<Ended>;
 };
 
-/** A command with the program that runs it, for a shell. */
-export const asProgram = (args: readonly string[], home: string): string[] => [
-  process.execPath,
-  binary,
-  "--home",
-  home,
-  ...args,
-];
-
 /** Starts a command and does not wait for it. */
 export function startCommand(
   args: readonly string[],
@@ -103,6 +94,11 @@ export function startCommand(
 /** Runs a command to its end. */
 export function quorate(args: readonly string[], options: CliOptions = {}): Promise<Ended> {
   return startCommand(args, options).ended();
+}
+
+/** Runs a line of the shell, in which `"$@"` is the command. */
+export function inShell(line: string, args: readonly string[], { home = "", ...options }: CliOptions): Promise<Ended> {
+  return quorate(["-c", line, "sh", process.execPath, binary, "--home", home, ...args], { ...options, program: "sh" });
 }
 
 /** Runs a command in this process, which has loaded its code already. */

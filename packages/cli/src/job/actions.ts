@@ -1,8 +1,9 @@
 // What the commands of `quorate job` do.
+import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
-import { Interrupted, withCode } from "../exit-codes.ts";
+import { ExitCode, exitCodeOf, Interrupted, withCode } from "../exit-codes.ts";
 import { findJobId, keptJob } from "../kept-jobs.ts";
 import { requesterOf } from "../requester.ts";
 import { chooseToken, readToken, type Token } from "../token.ts";
@@ -56,17 +57,17 @@ export async function runJob(
   const terms = [chainId, market, context.address(), draft.wishes, draft.label, options.public];
   const note = takeRunNote(context.home, draft.pkg, terms);
   try {
-    let jobId = await paidEarlier(context, requester, note?.earlier);
+    let jobId = await paidEarlier(context, requester, note.earlier);
     const resumed = jobId !== undefined;
     if (jobId === undefined) {
       const requested = await request(context, draft, options);
       jobId = requested.jobId;
       await requireFunds(context, draft.token, requested.bound, jobId);
-      note?.write(jobId);
+      note.write(jobId);
     }
     await finishRun(context, requester, jobId, draft.token, { ...options, resumed });
   } finally {
-    note?.close();
+    note.close();
   }
 }
 
@@ -91,7 +92,7 @@ async function finishRun(
   await comingBack(context, jobId, "open", () => open(context, requester, jobId, options));
   const view = await comingBack(context, jobId, "watch", () => watch(context, requester, jobId));
   context.output.step(describeMoney(view, token));
-  await comingBack(context, jobId, "result", () => deliver(context, requester, jobId, options, RESULT_WAIT_S));
+  await comingBack(context, jobId, "result", () => handOver(context, requester, jobId, options, RESULT_WAIT_S));
   if (options.public === true) context.output.step(`anybody can check it: quorate check ${jobId} --again`);
 }
 
@@ -135,7 +136,28 @@ export async function fetchResult(context: Context, job: string, options: Result
   const jobId = findJobId(context.home, job);
   const waitSeconds = parseDuration(options.wait, "--wait");
   const requester = await requesterOf(context, { signs: true });
-  await comingBack(context, jobId, "result", () => deliver(context, requester, jobId, options, waitSeconds));
+  await comingBack(context, jobId, "result", () => handOver(context, requester, jobId, options, waitSeconds));
+}
+
+/** Delivers a result. Once it has arrived, or the job is known to have none, the same `job run` means a new job. */
+async function handOver(...parameters: Parameters<typeof deliver>): Promise<void> {
+  const [{ home }, , jobId] = parameters;
+  let isLost = false;
+  const onLost = (): void => {
+    isLost = true;
+  };
+  process.stdout.on("error", onLost);
+  try {
+    await deliver(...parameters);
+    // Standard output tells of a failed write a moment later.
+    await setImmediate();
+    if (!isLost) forgetRun(home, jobId);
+  } catch (error) {
+    if (error instanceof FatalError && exitCodeOf(error) === ExitCode.NoResult) forgetRun(home, jobId);
+    throw error;
+  } finally {
+    process.stdout.off("error", onLost);
+  }
 }
 
 /** `job certify` */
@@ -186,9 +208,7 @@ async function comingBack<T>(
   body: () => Promise<T>,
 ): Promise<T> {
   try {
-    const value = await body();
-    if (part === "result") forgetRun(context.home, jobId);
-    return value;
+    return await body();
   } catch (error) {
     const next = context.next(`job ${part} ${jobId}`);
     if (!context.signal.aborted && !(error instanceof Interrupted)) {
@@ -196,7 +216,6 @@ async function comingBack<T>(
       // A file that can't be written is no reason to request the job again.
       if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
         context.output.warn(`${goesOn[part]}. Continue with: ${next}`);
-      else if (part === "result" && known instanceof FatalError) forgetRun(context.home, jobId);
       throw known;
     }
     throw new Interrupted(`Stopped. ${goesOn[part]}. Come back with: ${next}`, next);

@@ -1,13 +1,17 @@
 // `job run` notes its job before it pays, so that the same command finds it again after a stop.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Hex, isQuorateError, type Package } from "@quorate/core";
 import { lockState } from "@quorate/service";
+import * as z from "zod";
+import { toJson } from "../output.ts";
 import { writeWhole } from "../write-whole.ts";
 
 /** Later, the same command means a new job: a daily script mustn't get yesterday's. */
 const KEPT_MS = 12 * 3_600_000;
+
+const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/^[0-9a-f]{64}$/)]), at: z.number() });
 
 /** The note of one command, held until it ends. */
 export type RunNote = {
@@ -19,40 +23,34 @@ export type RunNote = {
 };
 
 /**
- * Takes the note of a command.
+ * Takes the note of a command. The same command may run several times at once, for a job each, so notes are numbered.
  *
  * @param home - State folder.
  * @param pkg - Program and data.
  * @param terms - All else that tells this job from others.
- * @returns Undefined while the same command runs beside this one: whoever starts two wants two jobs.
+ * @param now - Unix ms.
  */
-export function takeRunNote(home: string, { manifest, files }: Package, terms: unknown): RunNote | undefined {
-  const sizes = [...files].map(([name, bytes]) => [name, bytes.length]);
-  const hash = createHash("sha256").update(
-    JSON.stringify([manifest, terms, sizes], (_, value) => (typeof value === "bigint" ? String(value) : value)),
-  );
-  for (const bytes of files.values()) hash.update(bytes);
-  mkdirSync(join(home, "runs"), { recursive: true, mode: 0o700 });
-  const path = join(home, "runs", hash.digest("hex").slice(0, 32));
-  let lock: ReturnType<typeof lockState>;
-  try {
-    lock = lockState(path);
-  } catch (error) {
-    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
-    throw error;
+export function takeRunNote(home: string, pkg: Package, terms: unknown, now: number = Date.now()): RunNote {
+  const folder = join(home, "runs");
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const command = digestOf(pkg, terms);
+  const noted = notesIn(folder).filter((name) => name.startsWith(command));
+  for (let number = 0; ; ) {
+    const file = join(folder, noted.shift() ?? `${command}-${number++}.json`);
+    const lock = lockIfFree(file);
+    if (lock === undefined) continue;
+    const note = readNote(file);
+    return {
+      earlier: note !== undefined && now - note.at < KEPT_MS ? note.jobId : undefined,
+      write: (jobId) => writeWhole(file, JSON.stringify({ jobId, at: now })),
+      close() {
+        lock.close();
+        // A command that was killed leaves the lock's journal too.
+        if (!existsSync(file))
+          for (const ending of ["lock-journal", "lock"]) rmSync(`${file}.${ending}`, { force: true });
+      },
+    };
   }
-  const file = `${path}.job`;
-  const isRecent = Date.now() - (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0) < KEPT_MS;
-  return {
-    earlier: isRecent ? jobIn(file) : undefined,
-    write: (jobId) => writeWhole(file, jobId),
-    close() {
-      lock.close();
-      if (jobIn(file) !== undefined) return;
-      // A command that was killed leaves the lock's journal too.
-      for (const ending of ["lock-journal", "lock"]) rmSync(`${path}.${ending}`, { force: true });
-    },
-  };
 }
 
 /**
@@ -63,15 +61,36 @@ export function takeRunNote(home: string, { manifest, files }: Package, terms: u
  */
 export function forgetRun(home: string, jobId: Hex): void {
   const folder = join(home, "runs");
-  for (const name of existsSync(folder) ? readdirSync(folder) : [])
-    if (name.endsWith(".job") && jobIn(join(folder, name)) === jobId) rmSync(join(folder, name), { force: true });
+  for (const name of notesIn(folder))
+    if (readNote(join(folder, name))?.jobId === jobId) rmSync(join(folder, name), { force: true });
 }
 
-function jobIn(file: string): Hex | undefined {
+function digestOf({ manifest, files }: Package, terms: unknown): string {
+  const sizes = [...files].map(([name, bytes]) => [name, bytes.length]);
+  const hash = createHash("sha256").update(toJson([manifest, terms, sizes]));
+  for (const bytes of files.values()) hash.update(bytes);
+  return hash.digest("hex").slice(0, 32);
+}
+
+function lockIfFree(file: string): ReturnType<typeof lockState> | undefined {
   try {
-    return /^0x[0-9a-f]{64}$/.exec(readFileSync(file, "utf8"))?.[0] as Hex | undefined;
+    return lockState(file);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
+    throw error;
+  }
+}
+
+function notesIn(folder: string): string[] {
+  return existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".json")) : [];
+}
+
+/** Undefined for one that's gone or damaged. */
+function readNote(file: string): z.infer<typeof noteSchema> | undefined {
+  try {
+    return noteSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
+  } catch (error) {
+    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;
   }
 }
