@@ -48,3 +48,12 @@ test("a value that doesn't fit its member has no digest", () => {
   ])
     assert.throws(() => digest(change), JSON.stringify(change));
 });
+
+test("two structs with the same table have digests of their own", () => {
+  const members = [{ name: "amount", type: "uint96" }] as const;
+  for (const primaryType of ["Pay", "Refund", "Pay"]) {
+    const message = { amount: 5n };
+    const typedData = { domain: typedDomain(testDomain), types: { [primaryType]: members }, primaryType, message };
+    assert.equal(typedDigest(primaryType, members, message, testDomain), hashTypedData(typedData as never));
+  }
+});

@@ -5,11 +5,19 @@ import { type MarketDomain, typedDomain } from "./typed-data.ts";
 /** A member that is neither a list nor a struct. */
 type Member = { readonly name: string; readonly type: "address" | "bytes32" | "string" | `uint${number}` };
 
-const typeHashes = new WeakMap<readonly Member[], Hex>();
+const typeHashes = new WeakMap<readonly Member[], { readonly name: string; readonly hash: Hex }>();
 
 /** A process rarely deals with more than the two markets of one chain, but a stranger's message may name any. */
 const MOST_SEPARATORS = 16;
 const separators = new Map<string, Hex>();
+
+function typeHashOf(name: string, members: readonly Member[]): Hex {
+  const known = typeHashes.get(members);
+  if (known?.name === name) return known.hash;
+  const hash = keccak256(stringToHex(`${name}(${members.map((member) => `${member.type} ${member.name}`).join(",")})`));
+  typeHashes.set(members, { name, hash });
+  return hash;
+}
 
 function separatorOf(domain: MarketDomain): Hex {
   const key = `${domain.chainId} ${domain.market}`;
@@ -34,15 +42,13 @@ export function typedDigest<Members extends readonly Member[]>(
   message: StructOf<Members>,
   domain: MarketDomain,
 ): Hex {
-  const typeHash =
-    typeHashes.get(members) ??
-    keccak256(stringToHex(`${name}(${members.map((member) => `${member.type} ${member.name}`).join(",")})`));
-  typeHashes.set(members, typeHash);
   const words = members.map((member) => {
     const value: unknown = message[member.name as keyof typeof message];
     return member.type === "string"
       ? keccak256(stringToHex(value as string))
       : encodeAbiParameters([member], [value as never]);
   });
-  return keccak256(concatHex(["0x1901", separatorOf(domain), keccak256(concatHex([typeHash, ...words]))]));
+  return keccak256(
+    concatHex(["0x1901", separatorOf(domain), keccak256(concatHex([typeHashOf(name, members), ...words]))]),
+  );
 }
