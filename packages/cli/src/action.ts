@@ -25,10 +25,13 @@ function outputOf(command: Command, json: boolean): Output {
   return (outputs.get(root) ?? processOutput)(json);
 }
 
-/** Standard output, and standard error if it goes to the same reader, as with `2>&1`. A log that is gone stops nothing. */
-function outputStreams(): readonly NodeJS.WriteStream[] {
+/**
+ * Standard output, and standard error if it goes to the same reader, as with `2>&1`. Servers log there, and one whose log is gone carries
+ * on: an agent that stopped would lose its bonds.
+ */
+function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
   const { stdout, stderr } = process;
-  return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
+  return command.name() !== "start" && fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
 }
 
 /** Two signals within this time are one key press: npx and the launcher pass on what the terminal sent already. */
@@ -63,7 +66,7 @@ export function action<Arguments extends readonly unknown[]>(
     };
     process.on("SIGINT", stop);
     process.on("SIGTERM", stop);
-    const watched = outputStreams();
+    const watched = outputStreams(command);
     for (const stream of watched) stream.on("error", onClosed);
     const options = command.optsWithGlobals<GlobalOptions & { readonly token?: string }>();
     let context: Context | undefined;
