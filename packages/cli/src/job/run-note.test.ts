@@ -8,7 +8,10 @@ import { buildManifest, testHash } from "@quorate/testkit";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 
 const jobId = testHash(1);
-const packageOf = (data: string) => ({ manifest: buildManifest(), files: new Map([["data", utf8(data)]]) });
+const packageOf = (data: string) => ({
+  manifest: buildManifest(),
+  files: new Map([[buildManifest().program, utf8(data)]]),
+});
 
 /** A state folder in which a command noted its job, and was stopped. */
 function stopped(t: TestContext) {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Hex, isQuorateError, type Package } from "@quorate/core";
+import { encodePackage, type Hex, isQuorateError, type Package } from "@quorate/core";
 import { lockState } from "@quorate/service";
 import * as z from "zod";
 import { toJson } from "../output.ts";
@@ -33,7 +33,7 @@ export type RunNote = {
 export function takeRunNote(home: string, pkg: Package, terms: unknown, now: number = Date.now()): RunNote {
   const folder = join(home, "runs");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const command = digestOf(pkg, terms);
+  const command = createHash("sha256").update(toJson(terms)).update(encodePackage(pkg)).digest("hex").slice(0, 32);
   const noted = notesIn(folder).filter((name) => name.startsWith(command));
   for (let number = 0; ; ) {
     const file = join(folder, noted.shift() ?? `${command}-${number++}.json`);
@@ -63,13 +63,6 @@ export function forgetRun(home: string, jobId: Hex): void {
   const folder = join(home, "runs");
   for (const name of notesIn(folder))
     if (readNote(join(folder, name))?.jobId === jobId) rmSync(join(folder, name), { force: true });
-}
-
-function digestOf({ manifest, files }: Package, terms: unknown): string {
-  const sizes = [...files].map(([name, bytes]) => [name, bytes.length]);
-  const hash = createHash("sha256").update(toJson([manifest, terms, sizes]));
-  for (const bytes of files.values()) hash.update(bytes);
-  return hash.digest("hex").slice(0, 32);
 }
 
 function lockIfFree(file: string): ReturnType<typeof lockState> | undefined {

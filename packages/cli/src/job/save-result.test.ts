@@ -35,7 +35,10 @@ test("files go into a folder, everything else into a file", async () => {
   saveResult(join(folder, "text"), utf8("42\n"));
   assert.equal(readFileSync(join(folder, "text"), "utf8"), "42\n");
   assert.throws(() => saveResult(out, utf8("42\n")), { code: "FILE_UNUSABLE", message: /Name a file/ });
-  assert.throws(() => requireRoom({ out: join(folder, "text", "below") }), { code: "FILE_UNUSABLE", message: /--out/ });
+  assert.throws(() => requireRoom({ out: join(folder, "text", "below") }), {
+    code: "FILE_UNUSABLE",
+    message: /text is a file, so nothing can be saved in it/,
+  });
   const result = await resultWith({ a: "" });
   assert.throws(() => requireRoom({ out: join(folder, "text") }, result), {
     code: "FILE_UNUSABLE",

@@ -68,7 +68,7 @@ export function requirePlace(file: string): void {
 function requireFolder(folder: string): void {
   accessSync(folder, constants.W_OK);
   if (!statSync(folder).isDirectory())
-    throw new FatalError("FILE_UNUSABLE", `${folder} is a file, so nothing can be saved in it. Choose another --out.`);
+    throw new FatalError("FILE_UNUSABLE", `${folder} is a file, so nothing can be saved in it. Choose another path.`);
 }
 
 function requireFree(folder: string, files: Files, overwrite: boolean): void {
