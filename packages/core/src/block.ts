@@ -1,7 +1,7 @@
-import { sha256 } from "@noble/hashes/sha2.js";
 import { CID } from "multiformats/cid";
 import * as digest from "multiformats/hashes/digest";
 import type { Hex } from "viem";
+import { sha256 } from "./bulk-crypto.ts";
 import { equalBytes, hex, key32 } from "./bytes.ts";
 
 /** A content-addressed piece of bytes. */

@@ -1,6 +1,7 @@
 import { hkdf } from "@noble/hashes/hkdf.js";
-import { sha256 } from "@noble/hashes/sha2.js";
+import { sha256 as saltHash } from "@noble/hashes/sha2.js";
 import { type Hex, keccak256 } from "viem";
+import { sha256 } from "./bulk-crypto.ts";
 import { bigEndian, concatBytes, hex, KEY_BYTES, key32, utf8 } from "./bytes.ts";
 import { canonicalJson, readJson } from "./canonical-json.ts";
 import { FatalError, isQuorateError } from "./errors.ts";
@@ -170,5 +171,11 @@ function hashOfHashes(hashes: readonly Hex[]): Hex {
 }
 
 function saltOf(contentKey: Uint8Array, index: number): Uint8Array {
-  return hkdf(sha256, contentKey, undefined, concatBytes(utf8("quorate/part-salt/v1"), bigEndian(index, 4)), KEY_BYTES);
+  return hkdf(
+    saltHash,
+    contentKey,
+    undefined,
+    concatBytes(utf8("quorate/part-salt/v1"), bigEndian(index, 4)),
+    KEY_BYTES,
+  );
 }

@@ -1,4 +1,3 @@
-import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import type { Hex } from "viem";
 import {
   type Block,
@@ -10,6 +9,7 @@ import {
   RAW_CODEC,
   verifyBlock,
 } from "./block.ts";
+import { type MessageCipher, messageCipher } from "./bulk-crypto.ts";
 import { bigEndian, concatBytes, utf8 } from "./bytes.ts";
 import { openContent } from "./content-hash.ts";
 import { FatalError } from "./errors.ts";
@@ -162,10 +162,10 @@ export function openPackage(fetched: FetchedPackage & { readonly contentHash: He
   );
 }
 
-function leafCipher(leafKey: Uint8Array, index: number, count: number): ReturnType<typeof chacha20poly1305> {
+function leafCipher(leafKey: Uint8Array, index: number, count: number): MessageCipher {
   const isLast = index === count - 1;
   const aad = concatBytes(LEAF_LABEL, bigEndian(index, 4), bigEndian(count, 4), Uint8Array.of(isLast ? 1 : 0));
-  return chacha20poly1305(leafKey, bigEndian(index, 12), aad);
+  return messageCipher(leafKey, bigEndian(index, 12), aad);
 }
 
 function mismatch(why: string, cause?: unknown): never {
