@@ -63,9 +63,9 @@ function holds(proof: ProofWords, signals: Signals, key: VerificationPoints): bo
   const inputs = bases.reduce((sum, base, n) => sum.add(base.multiplyUnsafe(signals[n] ?? 0n)), constant);
   const product = bn254.pairingBatch([
     { g1: a.negate(), g2: b },
-    { g1: trustedG1(key.alpha), g2: trustedG2(key.beta) },
-    { g1: inputs, g2: trustedG2(key.gamma) },
-    { g1: c, g2: trustedG2(key.delta) },
+    { g1: trustedG1(key.alpha), g2: keptG2(key.beta) },
+    { g1: inputs, g2: keptG2(key.gamma) },
+    { g1: c, g2: keptG2(key.delta) },
   ]);
   return Fp12.eql(product, Fp12.ONE);
 }
@@ -86,6 +86,15 @@ function trustedG1([x, y]: G1Words): InstanceType<typeof G1> {
 
 function trustedG2([x, y]: G2Words): InstanceType<typeof G2> {
   return G2.fromAffine({ x: { c0: x[0], c1: x[1] }, y: { c0: y[0], c1: y[1] } });
+}
+
+/** Points of keys. A pairing checks each new point for its subgroup, which is a quarter of a verification. */
+const keyPoints = new WeakMap<G2Words, InstanceType<typeof G2>>();
+
+function keptG2(words: G2Words): InstanceType<typeof G2> {
+  const point = keyPoints.get(words) ?? trustedG2(words);
+  keyPoints.set(words, point);
+  return point;
 }
 
 /** A point of the curve other than infinity, or undefined. */
