@@ -16,15 +16,14 @@ import {
 } from "@quorate/proofs";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
-import { createLogger, runService } from "@quorate/service";
+import { createLogger, keyAccountFrom, runService } from "@quorate/service";
 import { sealConsent } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
 import { parseSettings, serveCommands } from "../channel.ts";
 import type { ApplicantCommand, ApplicantConfig, ApplicantEvent, KnownProvider } from "./messages.ts";
 
 const config = parseSettings<ApplicantConfig>(readFileSync(process.argv[2] as string, "utf8"));
-const wallet = privateKeyToAccount(readFileSync(config.secretFile, "utf8").trim() as Hex);
+const wallet = keyAccountFrom(readFileSync(config.secretFile, "utf8").trim() as Hex);
 
 process.exitCode = await runService(
   async (signal) => {

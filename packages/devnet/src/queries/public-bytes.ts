@@ -117,8 +117,15 @@ function formsOf(value: bigint | string): readonly Form[] {
 }
 
 function occurs(buffer: Buffer, needle: Buffer, isDigits: boolean): boolean {
-  for (let at = buffer.indexOf(needle); at >= 0; at = buffer.indexOf(needle, at + 1)) {
-    if (!isDigits || !isPartOfNumber(buffer, at, at + needle.length)) return true;
+  // Words begin with zeros, and files are full of them: looking for what follows is many times faster.
+  const padding = Math.max(
+    0,
+    needle.findIndex((byte) => byte !== needle[0]),
+  );
+  const rest = needle.subarray(padding);
+  for (let at = buffer.indexOf(rest, padding); at >= 0; at = buffer.indexOf(rest, at + 1)) {
+    const [from, to] = [at - padding, at + rest.length];
+    if (needle.compare(buffer, from, to) === 0 && !(isDigits && isPartOfNumber(buffer, from, to))) return true;
   }
   return false;
 }

@@ -2,8 +2,9 @@ import { join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
 import { attributeOf, encodeValue, type Papers, type PublicKey } from "@quorate/proofs";
 import { depositWithPermit } from "@quorate/sdk";
+import { keyAccountFrom } from "@quorate/service";
 import type { PublicClient } from "viem";
-import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { generatePrivateKey } from "viem/accounts";
 import { writeSettings } from "../channel.ts";
 import { deployDesk } from "../deploy.ts";
 import { createFaucet } from "../faucet.ts";
@@ -124,7 +125,7 @@ export async function startQueryPlayers(
           person,
           shown: { papers: papersOf(person) },
           subjectKeys: subjectKeys[slug] ?? [],
-          wallet: privateKeyToAccount(wallets[slug] as Hex).address,
+          wallet: keyAccountFrom(wallets[slug] as Hex).address,
         },
       ]),
     ),
