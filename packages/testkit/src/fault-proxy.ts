@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse, request as send } from "node:http";
 import type { AddressInfo } from "node:net";
-import { buffer } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
+import { bodyOf, postJson } from "./post-json.ts";
 
 /** A JSON-RPC request as the proxy sees it; any other has a method like `GET /path`. */
 export type RpcRequest = { readonly id: unknown; readonly method: string; readonly params: readonly unknown[] };
@@ -92,11 +92,7 @@ export async function startFaultProxy(options: {
   }
 
   async function ask(request: RpcRequest): Promise<RpcAnswer> {
-    const response = await fetch(target, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ jsonrpc: "2.0", ...request }),
-    });
+    const response = await postJson(target, { body: JSON.stringify({ jsonrpc: "2.0", ...request }) });
     return (await response.json()) as RpcAnswer;
   }
 
@@ -161,7 +157,7 @@ export async function startFaultProxy(options: {
   }
 
   async function handle(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
-    const bytes = await buffer(incoming);
+    const bytes = await bodyOf(incoming);
     if (!bytes.includes('"jsonrpc"')) return await pass(incoming, outgoing, bytes);
     const body = JSON.parse(bytes.toString("utf8")) as RpcRequest | RpcRequest[];
     const requests = (Array.isArray(body) ? body : [body]).map(({ id, method, params }) => ({

@@ -6,6 +6,7 @@ export * from "./fault-proxy.ts";
 export * from "./limited-node.ts";
 export * from "./logger.ts";
 export * from "./parsers.ts";
+export * from "./post-json.ts";
 export * from "./postgres.ts";
 export * from "./random.ts";
 export * from "./rpc-node.ts";

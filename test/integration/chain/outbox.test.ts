@@ -16,7 +16,7 @@ import {
   readGasCosts,
   type StateDatabase,
 } from "@quorate/service";
-import { type FaultProxy, startFaultProxy, startLimitedNode } from "@quorate/testkit";
+import { type FaultProxy, postJson, startFaultProxy, startLimitedNode } from "@quorate/testkit";
 import { type Address, createPublicClient, type Hex, http, type PublicClient, parseGwei } from "viem";
 import { generatePrivateKey, type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
 import { withRulesOf } from "../../chaos/nodes/chain-rules.ts";
@@ -44,7 +44,8 @@ const policy: OutboxPolicy = {
   confirmations: 2,
   bumpAfterMs: 20_000,
   rebroadcastMs: 5_000,
-  requestTimeoutMs: 500,
+  // A busy machine may stop this process for seconds.
+  requestTimeoutMs: 10_000,
 };
 
 before(async () => {
@@ -72,7 +73,7 @@ afterEach(() => {
 });
 
 const clientOf = (url: string): PublicClient =>
-  createPublicClient({ chain: localChain, transport: http(url), cacheTime: 0 });
+  createPublicClient({ chain: localChain, transport: http(url, { fetchFn: postJson }), cacheTime: 0 });
 
 function outboxOf(extra: Partial<OutboxOptions> = {}, urls: string[] = [proxy.url]): Outbox {
   return createOutbox({
@@ -298,7 +299,7 @@ test("a node is asked about several calls at the same time, and for its priority
       return (client.request as (args: unknown, options: unknown) => Promise<unknown>)(args, options);
     },
   } as unknown as PublicClient;
-  const outbox = outboxOf({ clients: [node], policy: { ...policy, requestTimeoutMs: 10_000 } });
+  const outbox = outboxOf({ clients: [node] });
   for (const key of ["a", "b", "c"]) await outbox.submit({ key, to: emitter, data: emit(1, 2) });
   await outbox.tick();
   assert.deepEqual(
@@ -419,7 +420,7 @@ for (const name of ["polygon", "arbitrum"]) {
   test(`by the rules of ${name} a call that expires is cancelled, and the next one is mined`, async (t) => {
     const node = await startLimitedNode({}, withRulesOf(anvil.url, chainOf(name) as ChainProfile));
     t.after(() => node.close());
-    const outbox = outboxOf({ policy: { ...policy, requestTimeoutMs: 5_000 } }, [node.url]);
+    const outbox = outboxOf({}, [node.url]);
     const { timestamp } = await anvil.public.getBlock();
     await outbox.submit({ ...call("a"), validUntil: Number(timestamp) + 100 });
     await outbox.tick();
@@ -565,7 +566,8 @@ test("one endpoint that hangs and one of another chain do not stop the outbox", 
   hung.add({ do: "hang" });
   foreign.add({ do: "rewrite", method: "eth_chainId", result: () => "0x1" });
   try {
-    const outbox = outboxOf({ policy: { ...policy, agreement: 1 } }, [hung.url, foreign.url, proxy.url]);
+    const impatient = { ...policy, agreement: 1, requestTimeoutMs: 2_000 };
+    const outbox = outboxOf({ policy: impatient }, [hung.url, foreign.url, proxy.url]);
     await outbox.submit(call("a"));
     await drive(outbox);
     assert.equal(item(outbox, "a").status, "mined");

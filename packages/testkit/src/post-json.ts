@@ -1,0 +1,26 @@
+import { type IncomingMessage, request } from "node:http";
+
+/** The whole body of a request or an answer. Node's `buffer` goes through a Blob, which takes longer than a small request. */
+export function bodyOf(message: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
+  const chunks: Buffer[] = [];
+  return new Promise((resolve, reject) => {
+    message.on("data", (chunk: Buffer) => chunks.push(chunk));
+    message.on("error", reject).on("end", () => resolve(Buffer.concat(chunks)));
+  });
+}
+
+/**
+ * Stands in for `fetch` where a test itself talks to a node on loopback, at half the cost. Viem's `http` takes it as `fetchFn`.
+ *
+ * @param url Of the node.
+ * @param init Its body is JSON text.
+ */
+export async function postJson(url: string | URL | Request, { body, signal }: RequestInit = {}): Promise<Response> {
+  const headers = { "content-type": "application/json" };
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(String(url), { method: "POST", headers, signal: signal ?? undefined }, resolve)
+      .on("error", reject)
+      .end(body);
+  });
+  return new Response(await bodyOf(answer), { status: answer.statusCode ?? 500, headers });
+}
