@@ -70,7 +70,9 @@ function creationOf(name: ContractName, args: readonly unknown[]): Hex {
 
 /** A chain in this process with the id of another one, so that the same code says and leaves the same. */
 export async function likeChain(chainId: number) {
-  const { network } = await import("hardhat");
+  const { createHardhatRuntimeEnvironment } = await import("hardhat/hre");
+  // Without the project's plugins and artifacts, which take seconds to read.
+  const { network } = await createHardhatRuntimeEnvironment({ paths: { artifacts: "no-artifacts" } }, {}, root);
   const { provider } = await network.create({ override: { chainId } });
   return createTestClient({ mode: "hardhat", transport: custom(provider) }).extend(publicActions);
 }

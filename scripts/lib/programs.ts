@@ -49,14 +49,17 @@ const programs = {
 /** Found in node_modules at run time: they load their own files, or are a compiler. */
 const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)/;
 /** Modules of the local market look beside the bundle, the sandbox where its child is, others beside their source. */
-function place(sandbox: string, text: string, name: string, inside: string): string {
+function place(work: string, text: string, name: string, inside: string): string {
   if (name === "devnet") return text;
-  if (name === "sandbox") {
-    const url = JSON.stringify(pathToFileURL(join(sandbox, "dist", `${inside}.js`)).href);
-    return text.replaceAll('.ts", import.meta.url', '.js", import.meta.url').replaceAll("import.meta.url", url);
-  }
+  if (name === "sandbox") return placeInSandbox(work, text, inside);
   const url = `import.meta.resolve("@quorate/${name}").replace(/index(\\.\\w+)$/, ${JSON.stringify(`${inside}$1`)})`;
   return text.replaceAll("import.meta.url", url);
+}
+
+/** A module of the sandbox that starts its processes from a bundle. */
+export function placeInSandbox(work: string, text: string, inside: string): string {
+  const url = JSON.stringify(pathToFileURL(join(work, "sandbox", "dist", `${inside}.js`)).href);
+  return text.replaceAll('.ts", import.meta.url', '.js", import.meta.url').replaceAll("import.meta.url", url);
 }
 
 /** The newest bundle, and how each file that went into it looked. */
@@ -96,12 +99,12 @@ export async function currentPrograms(): Promise<string> {
     for (const file of [path, ...(manifest ? [`${manifest}package.json`] : [])]) sources[file] ??= look(file);
   };
   for (const path of ["package-lock.json", "scripts/lib/bundle.ts", "scripts/lib/programs.ts"]) note(path);
-  const sandbox = join(work, "sandbox");
-  const options = { external, place: place.bind(undefined, sandbox), note };
+  const options = { external, place: place.bind(undefined, work), note };
   await bundle({ ...options, entries: programs, folder: work });
-  const child = { child: "packages/sandbox/src/node/child.ts" };
-  await bundle({ ...options, entries: child, folder: join(sandbox, "dist", "node") });
-  copyFileSync(join(root, "packages", "sandbox", "package.json"), join(sandbox, "package.json"));
+  const children = ["node/child", "testing/batch-child", "testing/hostile-child"];
+  const entries = Object.fromEntries(children.map((name) => [name, `packages/sandbox/src/${name}.ts`]));
+  await bundle({ ...options, entries, folder: join(work, "sandbox", "dist") });
+  copyFileSync(join(root, "packages", "sandbox", "package.json"), join(work, "sandbox", "package.json"));
   // Another command may write its own meanwhile.
   const draft = `${stampFile}.${process.pid}`;
   writeFileSync(draft, JSON.stringify({ made: basename(work), sources } satisfies Stamp));

@@ -2,6 +2,7 @@
 //   node --test-timeout=<ms> --require untraced.cjs scripts/test/run-node-tests.ts <report file> <process or none> <file>…
 import { createWriteStream } from "node:fs";
 import { run } from "node:test";
+import "../../test/bundled-sandbox.ts";
 import reporter from "./reporter.ts";
 
 const [report = "", isolation, ...files] = process.argv.splice(2);

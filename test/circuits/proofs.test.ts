@@ -1,16 +1,15 @@
 // One real proof of each circuit, verified in JavaScript and by the generated contract, with its gas on record.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { getBytes } from "ethers";
 import { network } from "hardhat";
 import { type Groth16Proof, groth16, type VerificationKey } from "snarkjs";
-import { type Instance, readConfig } from "../../scripts/circuits/config.ts";
+import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
+import { type Instance, mainOf, readConfig } from "../../scripts/circuits/config.ts";
 import { root } from "../../scripts/lib/workspace.ts";
+import { proveOnce } from "./support/prove.ts";
 import { type Example, scorecard, sealedAnswer } from "./support/reference.ts";
 import { P } from "./support/witness.ts";
 
@@ -18,7 +17,6 @@ import { P } from "./support/witness.ts";
 const Q = 21888242871839275222246405745257275088696311157297823662689037894645226208583n;
 const GAS_TARGET = 209_500;
 
-type Paths = { readonly r1cs: string; readonly wasm: string; readonly zkey: string };
 type KeyFile = {
   readonly constraints: number;
   readonly publicSignals: readonly string[];
@@ -34,27 +32,13 @@ type Vectors = Readonly<
 const readJson = <T>(path: string): T => JSON.parse(readFileSync(join(root, path), "utf8")) as T;
 const vectors = readJson<{ readonly circuits: Vectors }>("test/vectors/circuits.json").circuits;
 
-async function run(script: string, argv: readonly string[], input = ""): Promise<string> {
-  const child = spawn(process.execPath, [join(root, script), ...argv], {
-    cwd: root,
-    stdio: ["pipe", "pipe", "inherit"],
-  });
-  child.stdin.end(input);
-  const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
-  assert.equal(code, 0, `${script} ended with ${code}`);
-  return output;
-}
-
-let paths: Readonly<Record<string, Paths>>;
 let chain: Awaited<ReturnType<typeof network.create>>;
 before(async () => {
-  paths = JSON.parse(await run("scripts/circuits.ts", [])) as Readonly<Record<string, Paths>>;
   chain = await network.create();
 });
 after(async () => {
   await chain.close();
-  const { curve_bn128: curve } = globalThis as { curve_bn128?: { terminate(): Promise<void> } };
-  await curve?.terminate();
+  await endWorkers();
 });
 
 type Points = readonly [a: readonly bigint[], b: readonly (readonly bigint[])[], c: readonly bigint[]];
@@ -83,14 +67,9 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       verifier.getFunction("verifyProof").staticCall(...points, values) as Promise<boolean>;
 
     before(async () => {
-      const { wasm, zkey } = paths[instance.name] as Paths;
-      const request = JSON.stringify({ wasm, zkey, inputs }, (_, value) =>
-        typeof value === "bigint" ? value.toString() : value,
-      );
-      ({ proof, publicSignals } = JSON.parse(await run("test/circuits/support/prove.ts", [], request)) as {
-        proof: Groth16Proof;
-        publicSignals: string[];
-      });
+      const circuit = await compileCircuit(mainOf(instance));
+      const { zkey } = await makeDevelopmentKeys(circuit, readConfig().setup);
+      ({ proof, publicSignals } = await proveOnce(circuit.wasm, zkey, inputs));
       verifier = await chain.ethers.deployContract(instance.verifier);
     });
 

@@ -1,21 +1,22 @@
-// A process that proves and ends: snarkjs keeps workers alive. Reads { wasm, zkey, inputs } as JSON from standard input,
-// writes { proof, publicSignals } to standard output.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import { groth16, wtns } from "snarkjs";
+// Proofs by snarkjs itself, made once for each key and example.
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type Groth16Proof, groth16 } from "snarkjs";
+import { sha256 } from "../../../scripts/circuits/compile.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import type { Inputs } from "./witness.ts";
 
-const { wasm, zkey, inputs } = JSON.parse(await text(process.stdin)) as Record<"wasm" | "zkey", string> & {
-  readonly inputs: unknown;
-};
-const scratch = mkdtempSync(join(tmpdir(), "quorate-prove-"));
-try {
-  const witness = join(scratch, "witness.wtns");
-  await wtns.calculate(inputs, wasm, witness);
-  process.stdout.write(JSON.stringify(await groth16.prove(zkey, witness)));
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
-  const { curve_bn128: curve } = globalThis as { curve_bn128?: { terminate(): Promise<void> } };
-  await curve?.terminate();
+type Proved = { readonly proof: Groth16Proof; readonly publicSignals: readonly string[] };
+
+/** Proves, unless that was done with the same files and inputs. The workers of snarkjs stay: see `endWorkers`. */
+export async function proveOnce(wasm: string, zkey: string, inputs: Inputs): Promise<Proved> {
+  const given = JSON.stringify(inputs, (_, value) => (typeof value === "bigint" ? value.toString() : value));
+  const name = sha256([readFileSync(wasm), readFileSync(zkey), given].map(sha256).join());
+  const file = join(root, ".cache", "proofs", `${name}.json`);
+  if (!existsSync(file)) {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(`${file}.${process.pid}`, JSON.stringify(await groth16.fullProve(JSON.parse(given), wasm, zkey)));
+    renameSync(`${file}.${process.pid}`, file);
+  }
+  return JSON.parse(readFileSync(file, "utf8")) as Proved;
 }

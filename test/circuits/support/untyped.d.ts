@@ -9,10 +9,9 @@ declare module "snarkjs" {
     readonly curve: string;
   };
   export const groth16: {
-    prove(zkey: string, witness: string): Promise<{ proof: Groth16Proof; publicSignals: string[] }>;
+    fullProve(input: unknown, wasm: string, zkey: string): Promise<{ proof: Groth16Proof; publicSignals: string[] }>;
     verify(key: VerificationKey, publicSignals: readonly string[], proof: Groth16Proof): Promise<boolean>;
   };
-  export const wtns: { calculate(input: unknown, wasm: string, witness: string): Promise<void> };
 }
 
 declare module "circomlibjs" {

@@ -6,6 +6,7 @@ import { viemBlockSource } from "@quorate/chain";
 import { type Logger, silentLogger, systemClock } from "@quorate/core";
 import { runPackage, supports } from "@quorate/sandbox";
 import { createOutbox, openDatabase } from "@quorate/service";
+import { postJson } from "@quorate/testkit";
 import { createRelayClient, type EnvelopeKind } from "@quorate/wire";
 import { createPublicClient, http, keccak256, stringToBytes } from "viem";
 import type { TestMarket, TestProvider } from "./market.ts";
@@ -44,7 +45,7 @@ export function startLocalAgent(
   const policy = policySchema.parse(market.policy(options.policy));
   const db = openDatabase(join(dataDir, "agent.db"));
   const votesDb = openDatabase(join(dataDir, "votes.db"));
-  const clients = [createPublicClient({ transport: http(market.anvil.url) })];
+  const clients = [createPublicClient({ transport: http(market.anvil.url, { fetchFn: postJson }) })];
   const stop = new AbortController();
   const relays = createRelayClient({ urls: [market.relayUrl], domain, signal: stop.signal });
   const publish: typeof relays.publish = async (envelope, publishing) =>

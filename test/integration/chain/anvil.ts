@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { postJson } from "@quorate/testkit";
 import {
   type Address,
   type Chain,
@@ -77,7 +78,7 @@ export async function startAnvil(...args: string[]): Promise<Anvil> {
     child.once("error", reject);
   });
   const url = `http://127.0.0.1:${port}`;
-  const transport = http(url, { retryCount: 0, timeout: 60_000 });
+  const transport = http(url, { retryCount: 0, timeout: 60_000, fetchFn: postJson });
   const client = createPublicClient({ chain: localChain, transport, cacheTime: 0, pollingInterval: 50 });
   const test = createTestClient({ mode: "anvil", chain: localChain, transport });
   const rpc = (method: string, ...params: unknown[]): Promise<unknown> =>

@@ -17,6 +17,7 @@ import { buildPrograms, findNarrower } from "./released.ts";
 
 /** Their main entries run in browsers. */
 const ISOMORPHIC = ["core", "abi", "wire", "chain", "sandbox", "receipt-check", "proofs", "sdk"];
+const LARGEST_OF_SDK = ["viem", "ox", "zod", `node-${process.platform}-${process.arch}`];
 const names = publicPackages();
 const entries = names.flatMap((name) =>
   entriesOf(readManifest(join(root, "packages", name))).map(({ subpath }) => ({
@@ -35,7 +36,7 @@ const imported = new Map<string, ReturnType<typeof importedNames>>();
  * Makes the project depend on packages of ours, and installs them. Its lockfile has what the workspace has installed: that lies in npm's cache
  * already; for the rest npm would ask the registry some hundred times, which takes minutes where it is slow. npm drops what is not needed.
  */
-function installPacked(packed: Readonly<Record<string, string>>): void {
+function installPacked(packed: Readonly<Record<string, string>>, largest: readonly string[]): void {
   const dependencies = Object.fromEntries(Object.entries(packed).map(([name, tarball]) => [name, `file:${tarball}`]));
   // For peers npm would look at the registry, where nothing of ours is yet, or somebody else's.
   const overrides = Object.fromEntries(Object.keys(dependencies).map((name) => [name, `$${name}`]));
@@ -57,7 +58,7 @@ function installPacked(packed: Readonly<Record<string, string>>): void {
     JSON.stringify({ ...consumer, lockfileVersion: 3, requires: true, packages }),
   );
   // npm takes three times as long to unpack the largest as it takes to copy them, and removes those that aren't needed.
-  for (const name of ["viem", "ox", "zod", "ethers"].map((each) => join("node_modules", each)))
+  for (const name of largest.map((each) => join("node_modules", each)))
     if (!existsSync(join(project, name))) run("cp", ["-R", "--parents", name, project], root);
   install(project);
 }
@@ -118,14 +119,14 @@ test("guides install all packages that theirs need", () => {
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
   const wanted = installedBy("sdk.md").map((name) => `@quorate/${name}`);
-  installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
+  installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))), LARGEST_OF_SDK);
   await runExample(t, project, oldestNode("sdk"));
 });
 
 describe("packed packages", () => {
   before(async () => {
     const { quorate: _, "@quorate/cli": __, ...packed } = await packOnce();
-    installPacked(packed);
+    installPacked(packed, ["ethers", "hardhat", "@nomicfoundation", "snarkjs", "vega-datasets", "wasmcurves"]);
     for (const node of new Set([process.execPath, ...entries.map(({ name }) => oldestNode(name))])) {
       const fitting = entries.filter(({ name }) => node === process.execPath || node === oldestNode(name));
       imported.set(

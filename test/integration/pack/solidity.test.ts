@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
+import { setFlagsFromString } from "node:v8";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { install } from "./install.ts";
@@ -31,6 +32,8 @@ type Output = {
   >;
 };
 
+// Optimizing the compiler takes longer than it runs here.
+setFlagsFromString("--liftoff-only");
 const solc = createRequire(import.meta.url)("solc") as Solc;
 const OURS = "@quorate/contracts/";
 let project = "";

@@ -21,6 +21,7 @@ import {
   type RequesterKeyStore,
   type RequesterOptions,
 } from "@quorate/sdk";
+import { postJson } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
 import {
   type Abi,
@@ -98,7 +99,7 @@ function clientsOf(url: string): { chain: ViemChain; transport: ReturnType<typeo
     nativeCurrency: { name: "Ether", symbol: "ETH", decimals: 18 },
     rpcUrls: { default: { http: [url] } },
   });
-  const transport = http(url, { retryCount: 0 });
+  const transport = http(url, { retryCount: 0, fetchFn: postJson });
   return { chain, transport, node: createPublicClient({ chain, transport, pollingInterval: 50, cacheTime: 0 }) };
 }
 

@@ -26,9 +26,10 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import { approveToken, authorizeAgent, commitJob, deposit, type JobRecord, type MarketClient } from "@quorate/sdk";
+import { keyAccountFrom } from "@quorate/service";
 import { type RelayClient, sealOffer, signEnvelope } from "@quorate/wire";
 import { bytesToHex, hexToBytes } from "viem";
-import { generatePrivateKey, type LocalAccount, privateKeyToAccount } from "viem/accounts";
+import { generatePrivateKey, type LocalAccount } from "viem/accounts";
 import type { Chain } from "./fixture.ts";
 
 /** A provider whose every step the test decides, also the dishonest ones. */
@@ -72,7 +73,7 @@ export async function scriptedProvider(
   const client: MarketClient = chain.client(index);
   const owner = chain.account(index);
   const address = options.account ?? owner.address;
-  const agent = privateKeyToAccount(generatePrivateKey());
+  const agent = keyAccountFrom(generatePrivateKey());
   const amount = options.deposit ?? 50_000_000n;
   await chain.test.setBalance({ address: agent.address, value: 10n ** 18n });
   if (amount > 0n) {

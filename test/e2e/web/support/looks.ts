@@ -30,8 +30,9 @@ export async function assertAccessible(page: Page, name: string, rules?: string[
   if (await page.evaluate(() => window.axe === undefined)) await page.evaluate(axe.source);
   const violations = await page.evaluate(async (only) => {
     if (window.axe === undefined) throw new Error("The rules of accessibility are not in the page.");
-    const options = { resultTypes: ["violations" as const], ...(only === undefined ? {} : { runOnly: only }) };
-    return (await window.axe.run(options)).violations;
+    // The slowest rule is of moderate impact, so nobody would read what it finds.
+    const chosen = only === undefined ? { rules: { region: { enabled: false } } } : { runOnly: only };
+    return (await window.axe.run({ ...chosen, resultTypes: ["violations"], selectors: false })).violations;
   }, rules);
   const bad = violations
     .filter(({ impact }) => IMPACTS.includes(impact))

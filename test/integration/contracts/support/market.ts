@@ -110,9 +110,7 @@ export class TestMarket {
 
   /** Timestamp of the latest block, unix s. */
   async now(): Promise<number> {
-    const block = await this.connection.ethers.provider.getBlock("latest");
-    assert.ok(block !== null);
-    return block.timestamp;
+    return Number(((await this.rpc("eth_getBlockByNumber", "latest", false)) as { timestamp: Hex }).timestamp);
   }
 
   /** The next block, if it is mined by a transaction, has this time. */
