@@ -8,15 +8,11 @@ import { parseVerificationKey } from "@quorate/receipt-check";
 import { keccak256 } from "viem";
 import { beginCeremony, checkCeremony, checkClosed, closeCeremony, contribute } from "../../circuits/ceremony.ts";
 import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
-import { type Instance, mainOf, readConfig } from "../../scripts/circuits/config.ts";
+import { mainOf, readConfig } from "../../scripts/circuits/config.ts";
 import { root } from "../../scripts/lib/workspace.ts";
+import { small } from "./support/small.ts";
 
 const { setup } = readConfig();
-/** Four public signals, as the circuits of questions have them, and next to no constraints. */
-const small: Instance = {
-  ...{ name: "small", file: "circomlib/circuits/bitify.circom", template: "Num2Bits", parameters: [4n] },
-  ...{ publicSignals: ["a", "b", "c", "d"], freeInputs: [], maxConstraints: 10, verifier: "SmallVerifier" },
-};
 const phase1 = join(root, "node_modules", setup.phase1.package, setup.phase1.path);
 /** What `b2sum` says of the file. */
 const PUBLISHED =

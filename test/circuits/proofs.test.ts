@@ -9,7 +9,7 @@ import { type Groth16Proof, groth16, type VerificationKey } from "snarkjs";
 import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
 import { type Instance, mainOf, readConfig } from "../../scripts/circuits/config.ts";
 import { root } from "../../scripts/lib/workspace.ts";
-import { proveOnce } from "./support/prove.ts";
+import { madeOnce } from "../made-once.ts";
 import { type Example, scorecard, sealedAnswer } from "./support/reference.ts";
 import { P } from "./support/witness.ts";
 
@@ -69,7 +69,10 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
     before(async () => {
       const circuit = await compileCircuit(mainOf(instance));
       const { zkey } = await makeDevelopmentKeys(circuit, readConfig().setup);
-      ({ proof, publicSignals } = await proveOnce(circuit.wasm, zkey, inputs));
+      const given = JSON.stringify(inputs, (_, value) => (typeof value === "bigint" ? value.toString() : value));
+      ({ proof, publicSignals } = await madeOnce([readFileSync(circuit.wasm), readFileSync(zkey), given], () =>
+        groth16.fullProve(JSON.parse(given), circuit.wasm, zkey),
+      ));
       verifier = await chain.ethers.deployContract(instance.verifier);
     });
 

@@ -1,4 +1,4 @@
-// The prover process of @quorate/proofs over the real circuits and keys.
+// The prover of @quorate/proofs: over the real circuits and keys, and over a small one where only its process matters.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,9 @@ import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verif
 import { createProver, type Prover, proveSample } from "@quorate/proofs/node";
 import { assertCode, until } from "@quorate/testkit";
 import scorecardKey from "../../circuits/keys/scorecard.json" with { type: "json" };
+import { endWorkers } from "../../scripts/circuits/compile.ts";
 import { scorecard, sealedAnswer } from "./support/reference.ts";
+import { writeSmallArtifacts } from "./support/small.ts";
 
 const GIB = 2 ** 30;
 const artifacts = join(import.meta.dirname, "../../packages/proofs/artifacts");
@@ -19,6 +21,18 @@ const question = (value: bigint): { readonly inputs: CircuitInputs; readonly sig
 };
 /** Of {@link question} with 120,000, made by the first test. */
 let sealedProof: ProofWords;
+
+/** Settings of a prover with the small circuit. */
+const quick = { artifactsDir: mkdtempSync(join(tmpdir(), "quorate-small-")) };
+before(() => writeSmallArtifacts(quick.artifactsDir));
+after(async () => {
+  rmSync(quick.artifactsDir, { recursive: true, force: true });
+  await endWorkers();
+});
+const bits = (number: number): { readonly inputs: CircuitInputs; readonly signals: readonly bigint[] } => ({
+  inputs: { in: BigInt(number) },
+  signals: [0, 1, 2, 3].map((place) => BigInt((number >> place) & 1)),
+});
 const children = (): readonly number[] => {
   const text = execFileSync("ps", ["-o", "pid=,args=", "--ppid", `${process.pid}`], { encoding: "utf8" });
   const lines = text.split("\n").filter((line) => line.includes(join("prover", "child")));
@@ -79,13 +93,21 @@ describe("a prover", () => {
     const other = question(10n);
     await assertCode(prover.prove("sealed-answer", inputs, { signals: other.signals }), "PROOF_WRONG");
   });
+});
+
+describe("a prover's process", () => {
+  let prover: Prover;
+  before(async () => {
+    prover = await createProver(quick);
+  });
+  after(() => prover.close());
 
   test("proofs come in the order they were asked for; one that waits can be given up", async () => {
     const order: number[] = [];
     const controller = new AbortController();
     const ask = (n: number, signal?: AbortSignal): Promise<void> =>
-      prover.prove("sealed-answer", question(BigInt(n)).inputs, { signal }).then(({ signals }) => {
-        assert.deepEqual(signals, question(BigInt(n)).signals);
+      prover.prove("sealed-answer", bits(n).inputs, { signal }).then(({ signals }) => {
+        assert.deepEqual(signals, bits(n).signals);
         order.push(n);
       });
     const first = ask(1);
@@ -101,11 +123,11 @@ describe("a prover", () => {
   test("a running proof that is given up ends its process, and the next proof has another one", async () => {
     const before = only();
     const controller = new AbortController();
-    const given = prover.prove("sealed-answer", question(1n).inputs, { signal: controller.signal });
-    const next = prover.prove("sealed-answer", question(2n).inputs);
+    const given = prover.prove("sealed-answer", bits(1).inputs, { signal: controller.signal });
+    const next = prover.prove("sealed-answer", bits(2).inputs);
     controller.abort(new Error("never mind"));
     await assert.rejects(given, /never mind/);
-    assert.deepEqual((await next).signals, question(2n).signals);
+    assert.deepEqual((await next).signals, bits(2).signals);
     assert.notEqual(only(), before);
   });
 
@@ -113,9 +135,9 @@ describe("a prover", () => {
     const idle = only();
     process.kill(idle, "SIGKILL");
     await until(() => !existsSync(`/proc/${idle}`), { what: "the end of the idle process" });
-    const running = prover.prove("sealed-answer", question(5n).inputs);
+    const running = prover.prove("sealed-answer", bits(5).inputs);
     process.kill(only(), "SIGKILL");
-    assert.deepEqual((await running).signals, question(5n).signals);
+    assert.deepEqual((await running).signals, bits(5).signals);
   });
 });
 
@@ -127,7 +149,7 @@ test("an idle prover does not keep a program alive, and close leaves no process"
         "--input-type=module",
         "-e",
         `import { createProver } from "@quorate/proofs/node";
-         const prover = await createProver();
+         const prover = await createProver(${JSON.stringify(quick)});
          await prover.warm();
          ${rest}`,
       ],
@@ -135,9 +157,9 @@ test("an idle prover does not keep a program alive, and close leaves no process"
     );
   assert.equal(run('process.stdout.write("warm");'), "warm");
   assert.equal(run('await prover.close(); process.stdout.write("closed");'), "closed");
-  const prover = await createProver();
-  const running = prover.prove("sealed-answer", question(1n).inputs);
-  const waiting = prover.prove("sealed-answer", question(2n).inputs);
+  const prover = await createProver(quick);
+  const running = prover.prove("sealed-answer", bits(1).inputs);
+  const waiting = prover.prove("sealed-answer", bits(2).inputs);
   const [closing] = await Promise.all([
     prover.close(),
     assertCode(running, "PROVER_CLOSED"),
@@ -145,7 +167,7 @@ test("an idle prover does not keep a program alive, and close leaves no process"
   ]);
   assert.equal(closing, undefined);
   assert.deepEqual(children(), []);
-  await assertCode(prover.prove("sealed-answer", question(3n).inputs), "PROVER_CLOSED");
+  await assertCode(prover.prove("sealed-answer", bits(3).inputs), "PROVER_CLOSED");
 });
 
 test("keys that are missing, or of another verifier, are refused by name", async () => {
@@ -207,13 +229,14 @@ describe("an external prover", () => {
   });
 
   test("that fails, hangs or lies gives no proof", async () => {
-    const { inputs } = question(12n);
-    const failing = await createProver({ executable: executable("failing.cjs", "process.exit(3);") });
+    const { inputs } = bits(12);
+    const failing = await createProver({ ...quick, executable: executable("failing.cjs", "process.exit(3);") });
     const error = await assertCode(failing.prove("sealed-answer", inputs), "PROVER_FAILED");
     assert.match(error.message, /ended with 3/);
     await failing.close();
 
     const hanging = await createProver({
+      ...quick,
       executable: executable("hanging.cjs", "setInterval(() => {}, 1000);"),
       timeoutMs: 3_000,
     });
@@ -245,7 +268,7 @@ describe("an external prover", () => {
          writeFileSync(process.argv[5], ${JSON.stringify(JSON.stringify(text(signals.with(0, 5n))))});`,
       ),
     });
-    await assertCode(lying.prove("sealed-answer", inputs), "PROOF_WRONG");
+    await assertCode(lying.prove("sealed-answer", question(12n).inputs), "PROOF_WRONG");
     await lying.close();
   });
 });

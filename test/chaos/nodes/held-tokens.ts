@@ -2,6 +2,7 @@
 import type { KnownToken } from "@quorate/chain";
 import { type Address, createTestClient, type Hex, http, parseAbi, publicActions, walletActions } from "viem";
 import { readSources, runCompiler } from "../../../scripts/verify/solidity.ts";
+import { madeOnce } from "../../made-once.ts";
 
 const SOURCE = "test/chaos/nodes/HeldTokens.sol";
 const abi = parseAbi(["function setUp(string, uint8)", "function mint(address, uint256)"]);
@@ -37,8 +38,14 @@ async function callEach(
  * @param tokens - the symbol says how each behaves
  */
 export async function placeTokens(url: string, tokens: readonly KnownToken[]): Promise<void> {
-  const outputSelection = { [SOURCE]: { "*": ["evm.deployedBytecode.object"] } };
-  const { contracts, errors } = runCompiler(readSources([SOURCE]), { optimizer: { enabled: true }, outputSelection });
+  const sources = readSources([SOURCE]);
+  const settings = {
+    optimizer: { enabled: true },
+    outputSelection: { [SOURCE]: { "*": ["evm.deployedBytecode.object"] } },
+  };
+  const { contracts, errors } = await madeOnce([JSON.stringify([settings, ...sources])], () =>
+    runCompiler(sources, settings),
+  );
   for (const { address, symbol } of tokens) {
     const code = contracts?.[SOURCE]?.[kinds[symbol] ?? symbol]?.evm?.deployedBytecode.object;
     if (code === undefined) throw new Error(`no ${symbol}: ${errors?.map((error) => error.formattedMessage)}`);

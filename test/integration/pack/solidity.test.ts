@@ -5,9 +5,9 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { setFlagsFromString } from "node:v8";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { root } from "../../../scripts/lib/workspace.ts";
+import { madeOnce } from "../../made-once.ts";
 import { install } from "./install.ts";
 import { packOnce } from "./packed.ts";
 
@@ -32,27 +32,29 @@ type Output = {
   >;
 };
 
-// Optimizing the compiler takes longer than it runs here.
-setFlagsFromString("--liftoff-only");
-const solc = createRequire(import.meta.url)("solc") as Solc;
 const OURS = "@quorate/contracts/";
 let project = "";
 
 /** Compiles a contract of the project; what it imports comes from the package, OpenZeppelin's from the workspace. */
-function compile(source: string, evmVersion = "osaka"): { output: Output; errors: readonly string[] } {
+async function compile(source: string, evmVersion = "osaka"): Promise<{ output: Output; errors: readonly string[] }> {
   const input = {
     language: "Solidity",
     sources: { "Consumer.sol": { content: source } },
     settings: { evmVersion, viaIR: true, outputSelection: { "*": { "*": ["abi", "evm.bytecode.object"] } } },
   };
-  const output = JSON.parse(
-    solc.compile(JSON.stringify(input), {
+  const folder = join(project, "node_modules", OURS);
+  const ours = globSync("**/*.sol", { cwd: folder })
+    .sort()
+    .flatMap((file) => [file, readFileSync(join(folder, file))]);
+  const printed = await madeOnce([JSON.stringify(input), ...ours], () =>
+    (createRequire(import.meta.url)("solc") as Solc).compile(JSON.stringify(input), {
       import: (path) => {
         const file = join(path.startsWith(OURS) ? project : root, "node_modules", path);
         return existsSync(file) ? { contents: readFileSync(file, "utf8") } : { error: `there is no ${path}` };
       },
     }),
-  ) as Output;
+  );
+  const output = JSON.parse(printed) as Output;
   const errors = (output.errors ?? [])
     .filter(({ severity }) => severity === "error")
     .map(({ formattedMessage }) => formattedMessage);
@@ -121,8 +123,8 @@ describe("interfaces from npm", () => {
   });
 
   for (const evmVersion of ["osaka", "paris"]) {
-    it(`a contract that acts on jobs compiles against them for ${evmVersion}`, () => {
-      const { output, errors } = compile(CONSUMER, evmVersion);
+    it(`a contract that acts on jobs compiles against them for ${evmVersion}`, async () => {
+      const { output, errors } = await compile(CONSUMER, evmVersion);
       assert.deepEqual(errors, []);
       assert.match(output.contracts?.["Consumer.sol"]?.Consumer?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
     });
@@ -132,9 +134,9 @@ describe("interfaces from npm", () => {
     ["the", "contracts/examples"],
     ["the first release's", "test/integration/pack/released"],
   ] as const) {
-    it(`${whose} worked example compiles against them`, () => {
+    it(`${whose} worked example compiles against them`, async () => {
       const source = readFileSync(join(root, folder, "ResultPayout.sol"), "utf8");
-      const { output, errors } = compile(source.replaceAll(/"\.\.\/(interfaces|types)\//g, `"${OURS}$1/`));
+      const { output, errors } = await compile(source.replaceAll(/"\.\.\/(interfaces|types)\//g, `"${OURS}$1/`));
       assert.deepEqual(errors, []);
       assert.match(output.contracts?.["Consumer.sol"]?.ResultPayout?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
     });
@@ -144,8 +146,8 @@ describe("interfaces from npm", () => {
     ["MockJobMarket", jobMarketAbi, ["jobIdOf", "resultOf", "statusOf", "verifyResult"]],
     ["MockQueryMarket", queryMarketAbi, ["answerTo", "revokeRoot", "rootOf"]],
   ] as const) {
-    it(`${name} has the functions of the real market that contracts act on`, () => {
-      const { output, errors } = compile(
+    it(`${name} has the functions of the real market that contracts act on`, async () => {
+      const { output, errors } = await compile(
         `pragma solidity ^0.8.24; import {${name}} from "@quorate/contracts/testing/${name}.sol"; contract A is ${name} {}`,
       );
       assert.deepEqual(errors, []);
@@ -159,18 +161,18 @@ describe("interfaces from npm", () => {
     });
   }
 
-  it("a callback with another signature is refused by the compiler", () => {
-    const { errors } = compile(CONSUMER.replace("bytes27 resultHash) external", "bytes32 resultHash) external"));
+  it("a callback with another signature is refused by the compiler", async () => {
+    const { errors } = await compile(CONSUMER.replace("bytes27 resultHash) external", "bytes32 resultHash) external"));
     assert.ok(
       errors.some((message) => message.includes("should be marked as abstract")),
       errors.join("\n"),
     );
   });
 
-  it("say of the markets what the ABIs of @quorate/abi say", () => {
+  it("say of the markets what the ABIs of @quorate/abi say", async () => {
     const all =
       'import "@quorate/contracts/interfaces/IJobMarket.sol"; import "@quorate/contracts/interfaces/IQueryMarket.sol";';
-    const { output, errors } = compile(`pragma solidity ^0.8.24;\n${all}\n`);
+    const { output, errors } = await compile(`pragma solidity ^0.8.24;\n${all}\n`);
     assert.deepEqual(errors, []);
     const abis: Readonly<Record<string, readonly AbiItem[]>> = {
       IJobMarket: jobMarketAbi,
