@@ -34,17 +34,14 @@ export const commandLine: Readonly<Record<string, string>> = {
     ].map((name) => [name, `packages/devnet/src/${name}.ts`]),
   ),
 };
+/** What tests kill and start again, many times over. */
+const victims = ["agent/agent-process", "relay/relay-process", "domain/agent-process"];
 const programs = {
   ...commandLine,
   // What benchmarks measure as people have it.
   sandbox: "packages/sandbox/src/node/index.ts",
-  // What tests kill and start again, many times over.
-  ...Object.fromEntries(
-    ["agent/agent-process", "relay/relay-process", "domain/agent-process"].map((name) => [
-      name,
-      `test/integration/${name}.ts`,
-    ]),
-  ),
+  ...Object.fromEntries(victims.map((name) => [name, `test/integration/${name}.ts`])),
+  "domain/kill-child": "packages/domain/src/testing/kill-child.ts",
 };
 /** Found in node_modules at run time: they load their own files, or are a compiler. */
 const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)/;

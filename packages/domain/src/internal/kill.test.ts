@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { join } from "node:path";
 import { describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
+import { currentPrograms } from "../../../../scripts/lib/programs.ts";
 import { papers, World } from "../testing/world.ts";
 import type { DomainStep } from "./domain.ts";
 
-const child = fileURLToPath(new URL("../testing/kill-child.ts", import.meta.url));
+const child = join(await currentPrograms(), "domain", "kill-child.js");
 
 async function run(dataDir: string, step: string): Promise<{ signal: string | null; output: string }> {
   const agent = spawn(process.execPath, [child, dataDir, step], { stdio: ["ignore", "pipe", "inherit"] });
