@@ -116,7 +116,7 @@ export function openCipher(
   if (isProven && cipher === (no + 1n) % FIELD_MODULUS) return true;
   throw new FatalError(
     "ANSWER_UNREADABLE",
-    "The answer can't be decrypted. Its key or question is wrong, or someone changed it. With a verifier from the first release, it can be decrypted once its proof is verified.",
+    "The answer can't be decrypted. Its key or question is wrong, or someone changed it.",
     { docsPath: "protocol/circuits.md#the-sealed-answer" },
   );
 }

@@ -92,7 +92,7 @@ export async function fetchResult(
   if (job.outcome === Outcome.Report) {
     throw new FatalError(
       "JOB_REPORTED",
-      `The providers of job ${jobId} agreed that they couldn't run it. The answers on the relays say why. Usually the program and data couldn't be loaded, or didn't match the request. Check them, then request the job again.`,
+      `The providers of job ${jobId} agreed that they couldn't run it. Usually the relays lost or damaged the program and data, or the program ran past its time limit. Check your relays, try it with \`quorate job preview\`, then request the job again.`,
     );
   }
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);

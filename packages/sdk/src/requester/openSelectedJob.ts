@@ -283,7 +283,7 @@ async function requirePackage(context: RequesterContext, record: JobRecord, sign
     signal?.throwIfAborted();
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `No relay has the program and data of job ${record.jobId}, so no provider could run it. Upload it again with \`requestJob\`, then open the job. You haven't paid.`,
+      `No relay has the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. Try again when your relays are back, or request a new job.`,
       { cause, details: { cid: record.packageCid } },
     );
   }
