@@ -126,6 +126,9 @@ describe("the installed command line", () => {
         for (const [, to = ""] of text().matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g))
           if (!to.startsWith("http") && !existsSync(join(installed, dirname(file), to)))
             findings.push(`${file}: ${to}`);
+        // A link to a page that was left out stays as its words.
+        for (const [, name = ""] of text().matchAll(/^(?!.*\b(?:checkout|repository)\b).*\b((?!README)[A-Z]+\.md)\b/gm))
+          if (!existsSync(join(installed, name))) findings.push(`${file}: ${name}`);
       }
     }
     assert.deepEqual(findings, []);

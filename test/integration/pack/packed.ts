@@ -12,7 +12,8 @@ let sourcesDigest: string | undefined;
 
 /** Fills a folder below `.cache` unless that was done with the same sources and the same recipe. */
 async function buildOnce(name: string, build: (folder: string) => unknown): Promise<string> {
-  const isLeftOut = /^(test\/(?!contracts\/harness|integration\/pack\/packed)|(?!README)[^/]*\.md$)|\.test\.ts$/;
+  const isLeftOut =
+    /^(test\/(?!contracts\/harness|integration\/pack\/packed)|(?!README|SECURITY)[^/]*\.md$)|\.test\.ts$/;
   sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file))).slice(0, 16);
   const kept = join(root, ".cache", name);
   const folder = join(kept, sourcesDigest);
