@@ -76,7 +76,7 @@ export async function buildCommand(target: string): Promise<void> {
 
 /** Leaves the words alone of links in a page that lead to files of the checkout. */
 function keepLinks(page: string, target: string, files: readonly string[]): void {
-  const isCarried = (path: string): boolean => files.some((file) => path === file || path.startsWith(`${file}/`));
+  const isCarried = (path: string): boolean => files.some((file) => `${path}/`.startsWith(join(file, "/")));
   const text = readFileSync(join(target, page), "utf8");
   const kept = text.replaceAll(/\[([^\]]*)\]\(([^)#\s]+)(#[^)]*)?\)/g, (link, words: string, to: string) =>
     to.startsWith("http") || to === "LICENSE" || isCarried(join(dirname(page), to)) ? link : words,
