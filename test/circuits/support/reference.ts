@@ -30,11 +30,12 @@ const pointOfKey = (number: number): Point => (publicKeys[number] ??= eddsa.prv2
 /** The public key of {@link secretKey}. */
 export const publicKey = (number: number): readonly [bigint, bigint] => coordinates(pointOfKey(number));
 
-/** EdDSA-Poseidon over a message. */
+/** EdDSA-Poseidon over a message, checked by circomlibjs. */
 export function sign(key: number, message: bigint): { readonly R8x: bigint; readonly R8y: bigint; readonly S: bigint } {
   const known = signatures.get(`${key} ${message}`);
   if (known !== undefined) return known;
   const signature = eddsa.signPoseidon(secretKey(key), F.e(message));
+  if (!eddsa.verifyPoseidon(F.e(message), signature, pointOfKey(key))) throw new Error("bad signature");
   const [R8x, R8y] = coordinates(signature.R8);
   const made = { R8x, R8y, S: signature.S };
   signatures.set(`${key} ${message}`, made);
