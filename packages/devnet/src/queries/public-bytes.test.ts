@@ -52,3 +52,11 @@ test("every file of a folder is read, in folders as well", () => {
     rmSync(folder, { recursive: true });
   }
 });
+
+test("the end of a word isn't the word: what comes before it counts too", () => {
+  const search = (hex: string) =>
+    findLeaks([{ where: "here", bytes: Buffer.from(hex, "hex") }], [{ name: "income", value: 0x01d4c0n }]);
+  assert.deepEqual(search(`${"00".repeat(29)}01d4c0`), [{ canary: "income", form: "word", where: "here" }]);
+  assert.deepEqual(search(`ff${"00".repeat(28)}01d4c0`), []);
+  assert.deepEqual(search(`${"00".repeat(28)}01d4c0`), []);
+});
