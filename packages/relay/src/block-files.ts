@@ -4,10 +4,11 @@ import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { Readable } from "node:stream";
 import type { Blobs } from "@quorate/cluster";
+import { Mutex, verifyBlockAsync } from "@quorate/core";
 
 /** The bytes of blocks, by their CID. */
 export type BlockBytes = Blobs & {
-  /** For a download. Undefined for what was lost. */
+  /** For a download. Undefined for what was lost or damaged. */
   stream(cid: string): Promise<Readable | undefined>;
 };
 
@@ -21,16 +22,23 @@ const unlessMissing = (error: NodeJS.ErrnoException): undefined => {
  * @param dir Folder of the blocks.
  */
 export function blockFiles(dir: string): BlockBytes {
+  const get = (cid: string) => readFile(fileOf(dir, cid)).catch(unlessMissing);
+  /** One block is in memory for its check, however many are downloaded, and however slowly. */
+  const checks = new Mutex();
   return {
-    get: (cid) => readFile(fileOf(dir, cid)).catch(unlessMissing),
-    stream: (cid) =>
-      open(fileOf(dir, cid)).then(
-        (file) => file.createReadStream(),
-        () => undefined,
-      ),
+    get,
+    async stream(cid) {
+      if (!(await checks.run(async () => isWhole(cid, await get(cid))))) return undefined;
+      return (await open(fileOf(dir, cid)).catch(unlessMissing))?.createReadStream();
+    },
     put: (cid, bytes) => writeDurably(join(dir, "tmp"), fileOf(dir, cid), bytes),
     remove: (cid) => rm(fileOf(dir, cid), { force: true }),
   };
+}
+
+/** Whether a store gave back what it was given. */
+export async function isWhole(cid: string, bytes: Uint8Array | undefined): Promise<boolean> {
+  return bytes !== undefined && (await verifyBlockAsync(cid, bytes));
 }
 
 /** CIDs of all blocks that have a record. */

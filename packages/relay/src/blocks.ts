@@ -3,6 +3,7 @@ import { verifyBlockAsync } from "@quorate/core";
 import { hasShare } from "@quorate/service";
 import { type BlockState, relayError } from "@quorate/wire";
 import { usageReader } from "./admission.ts";
+import { isWhole } from "./block-files.ts";
 import type { RelayLimits } from "./config.ts";
 import type { Storage } from "./storage.ts";
 
@@ -16,7 +17,7 @@ export type BlockStore = {
   put(cid: string, bytes: Uint8Array, source: string, nowS: number): Promise<boolean>;
   /** A block that is there and has not expired. */
   find(cid: string, nowS: number): BlockState | undefined;
-  /** Bytes of a block that `find` found; undefined when they were lost. */
+  /** Bytes of a block that `find` found; undefined when they were lost or damaged. */
   read(cid: string): Promise<Readable | undefined>;
   /** Removes what has expired, at most so many; returns how many were removed. */
   removeExpired(nowS: number, most: number): Promise<number>;
@@ -72,11 +73,6 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
     };
   }
 
-  async function isWhole(cid: string): Promise<boolean> {
-    const bytes = await kept.get(cid).catch(() => undefined);
-    return bytes !== undefined && (await verifyBlockAsync(cid, bytes));
-  }
-
   return {
     put: async (cid, bytes, source, nowS) => {
       if (!(await verifyBlockAsync(cid, bytes))) {
@@ -86,7 +82,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
         const expiresAt = nowS + limits.blockLifetimeS;
         if (select.get(cid) !== undefined) {
           // the disk may have spoiled it since: an upload heals it
-          if (!(await isWhole(cid))) await kept.put(cid, bytes);
+          if (!(await isWhole(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
           prolong.run(expiresAt, cid);
           return false;
         }

@@ -23,6 +23,7 @@ import {
   buildRequest,
   type FakeClock,
   fakeClock,
+  recordingLogger,
   testAddress,
   testDomain,
   testHash,
@@ -547,16 +548,24 @@ describe("blocks", () => {
     await assert.rejects(readFile(join(dataDir, "blocks", cid.slice(-3, -1), cid)));
   });
 
-  it("that the disk spoiled are healed by an upload; lost ones are an error, not a torn answer", async () => {
-    const { relay, dataDir } = await world();
-    await putBlock(relay.url, cid, bytes);
-    const file = join(dataDir, "blocks", cid.slice(-3, -1), cid);
-    await writeFile(file, "spoiled");
-    await putBlock(relay.url, cid, bytes);
-    assert.deepEqual(new Uint8Array(await readFile(file)), bytes);
-    await rm(file);
-    assert.equal((await call(relay.url, "GET", `/ipfs/${cid}?format=raw`)).code, "BLOCK_NOT_FOUND");
-  });
+  for (const [harm, spoil] of Object.entries({
+    changed: (file: string) => writeFile(file, bytes.with(0, (bytes[0] ?? 0) ^ 1)),
+    "cut short": (file: string) => writeFile(file, bytes.slice(1)),
+    lost: (file: string) => rm(file),
+  })) {
+    it(`that the disk ${harm} are logged, neither served nor promised, and healed by the next requester`, async () => {
+      const logger = recordingLogger();
+      const { relay, clock, dataDir } = await world({}, { logger });
+      const client = createRelayClient({ urls: [relay.url], domain: testDomain, clock });
+      await client.putBlock(cid, bytes);
+      await spoil(join(dataDir, "blocks", cid.slice(-3, -1), cid));
+      for (const path of [`/ipfs/${cid}?format=raw`, `/v1/blocks/${cid}`])
+        assert.equal((await call(relay.url, "GET", path)).code, "BLOCK_NOT_FOUND", path);
+      assert.equal(logger.entries.filter(({ event }) => event === "block_damaged").length, 2);
+      await client.putBlock(cid, bytes, { until: nowS + 1 });
+      assert.deepEqual(new Uint8Array(await client.getBlock(cid)), bytes);
+    });
+  }
 });
 
 describe("profiles", () => {

@@ -12,7 +12,7 @@ import {
 } from "@quorate/cluster";
 import type { Logger } from "@quorate/core";
 import { openDatabase } from "@quorate/service";
-import { type BlockBytes, blockFiles, recordedBlocks, sweep } from "./block-files.ts";
+import { type BlockBytes, blockFiles, isWhole, recordedBlocks, sweep } from "./block-files.ts";
 import { openWithReserve } from "./collector.ts";
 import { migrations } from "./schema.ts";
 
@@ -76,7 +76,13 @@ async function inPostgres(dataDir: string, link: Link, logger: Logger): Promise<
   return {
     ...shared,
     isConnected: () => shared.isConnected() && hasBlobs,
-    bytes: { ...blobs, stream: (cid) => blobs.get(cid).then((bytes) => bytes && Readable.from([bytes])) },
+    bytes: {
+      ...blobs,
+      async stream(cid) {
+        const bytes = await blobs.get(cid);
+        return (await isWhole(cid, bytes)) ? Readable.from([bytes]) : undefined;
+      },
+    },
     exclusively: (cid, task) => blobs.exclusively(cid, () => shared.refresh().then(task)),
     close() {
       clearInterval(probing);

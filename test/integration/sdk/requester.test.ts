@@ -9,9 +9,11 @@ import {
   FailureCause,
   generateEncryptionKeyPair,
   type Hex,
+  isRawCid,
   JobStatus,
   Outcome,
   openingOf,
+  ReportCode,
   termsOf,
   utf8,
   Verdict,
@@ -304,13 +306,15 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await getJob(chain.client(1), { jobId: job.jobId })).phase, "open");
   });
 
-  test("a package that no relay gives is never opened", async () => {
+  test("a package that no relay gives, or only the first block of, is never opened", async () => {
     const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
     for (const provider of panelOf()) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
-    relays.faults.loseBlock = () => true;
     try {
-      await assertCode(requester.openJob(job.jobId, selection), "PACKAGE_NOT_ON_RELAYS");
+      for (const loseBlock of [() => true, isRawCid]) {
+        relays.faults.loseBlock = loseBlock;
+        await assertCode(requester.openJob(job.jobId, selection), "PACKAGE_NOT_ON_RELAYS");
+      }
     } finally {
       delete relays.faults.loseBlock;
     }
@@ -603,7 +607,22 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       reported,
       panelOf().map((provider) => [provider, "report"] as const),
     );
-    await assertCode(requester.fetchResult(reported.jobId), "JOB_REPORTED");
+    assert.match((await assertCode(requester.fetchResult(reported.jobId), "JOB_REPORTED")).message, /Usually/);
+    const [a, b, c] = panelOf() as [ScriptedProvider, ScriptedProvider, ScriptedProvider];
+    // Who speaks twice counts once, and who speaks for another not at all.
+    for (const [speaker, holder, code] of [
+      [a, a, ReportCode.PackageUnavailable],
+      [b, b, ReportCode.WallTime],
+      [b, b, ReportCode.WallTime],
+      [c, c, ReportCode.WallTime],
+      [c, a, ReportCode.HostFailure],
+    ] as const) {
+      const vote = holder.vote(reported.jobId, reported.key, "report");
+      await speaker.publishOpening(placeOf(reported.record, holder.address), vote, code);
+    }
+    const { message, details } = await assertCode(requester.fetchResult(reported.jobId), "JOB_REPORTED");
+    assert.match(message, /\. 2 of them ran out of time\..* 1 of them couldn't get the program and data\./);
+    assert.deepEqual(details, { reasons: "WallTime,PackageUnavailable" });
     const split = await openJob();
     await settleWith(
       split,

@@ -12,6 +12,7 @@ import {
   openingOf,
   openSealed,
   type PlacedCommitment,
+  type ReportCode,
   type Request,
   Role,
   resultHashOf,
@@ -51,7 +52,7 @@ export type ScriptedProvider = {
   /** Publishes its commitment for others to carry. */
   publishCommitment(terms: Terms, place: number, vote: Vote): Promise<void>;
   /** Publishes its opening. */
-  publishOpening(place: number, vote: Vote): Promise<void>;
+  publishOpening(place: number, vote: Vote, reportCode?: ReportCode): Promise<void>;
   /** Seals and publishes a result. */
   deliver(
     job: { jobId: Hex; request: Request },
@@ -160,11 +161,11 @@ export async function scriptedProvider(
         body: { provider: address, place, commitment, signature },
       });
     },
-    async publishOpening(place, vote) {
+    async publishOpening(place, vote, reportCode) {
       await publish({
         kind: "opening",
         topic: vote.jobId,
-        body: { provider: address, opening: openingOf(place, vote) },
+        body: { provider: address, opening: openingOf(place, vote), ...(reportCode && { reportCode }) },
       });
     },
     async deliver({ jobId, request }, place, result, forged = {}) {

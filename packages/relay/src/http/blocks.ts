@@ -1,3 +1,4 @@
+import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core";
 import { createPlaces, readBody } from "@quorate/service";
@@ -35,10 +36,12 @@ export function mountBlocks(router: Router, context: RelayContext): void {
     .all(methodNotAllowed("GET, HEAD, PUT"));
   router
     .route(routes.getBlockState.path)
-    .get((req, res) => {
+    .get(async (req, res) => {
       const cid = cidOf(req);
       const found = context.blocks.find(cid, unixSeconds(context.clock));
       if (found === undefined) throw notFound(cid);
+      // Requesters skip an upload, or pay, on the strength of this answer.
+      (await readWhole(req, cid, found.size, context)).destroy();
       res.set("Cache-Control", "no-store").json(found);
     })
     .all(methodNotAllowed("GET"));
@@ -46,6 +49,15 @@ export function mountBlocks(router: Router, context: RelayContext): void {
 
 function notFound(cid: string): Error {
   return relayError("BLOCK_NOT_FOUND", `The block ${cid} isn't here. It was never uploaded, or it has expired.`);
+}
+
+/** A block that has a record, once its bytes have been checked. */
+async function readWhole(req: Request, cid: string, size: number, context: RelayContext): Promise<Readable> {
+  spendRead(req, size, context);
+  const file = await context.blocks.read(cid);
+  if (file !== undefined) return file;
+  context.logger.error("block_damaged", { cid });
+  throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost or damaged. Upload it again.`);
 }
 
 /** An upload under way. */
@@ -105,10 +117,8 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
   }
   if (isNotModified(req, cid)) return void blockHead(res, cid, undefined).status(304).end();
   if (req.method === "HEAD") return void blockHead(res, cid, size).end();
-  spendRead(req, size, context);
   // Opened before the answer begins, so that a lost file is an error and not a torn answer.
-  const file = await context.blocks.read(cid);
-  if (file === undefined) throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost. Upload it again.`);
+  const file = await readWhole(req, cid, size, context);
   try {
     await pipeline(file, blockHead(res, cid, size));
   } catch (error) {

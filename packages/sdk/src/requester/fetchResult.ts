@@ -8,12 +8,13 @@ import {
   unixSeconds,
   Verdict,
 } from "@quorate/core";
-import { signEnvelope } from "@quorate/wire";
+import { type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/getJob.ts";
 import { readSurely } from "../internal/readSurely.ts";
 import { hasWitnessed, readWitnessed } from "../internal/witness.ts";
 import { failureOf } from "./agreedFailure.ts";
+import { reportOf } from "./agreedReport.ts";
 import { clockProblem } from "./clockProblem.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import {
@@ -50,7 +51,8 @@ const FIRST_DELIVERY_MS = 10_000;
  * @param context The requester's context.
  * @param jobId Job.
  * @param options Signal, time limit, redelivery.
- * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`), `JOB_REPORTED`;
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`), `JOB_REPORTED`
+ * (`details.reasons`);
  * RetryableError `JOB_NOT_SETTLED`, `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (one node against the panel)
  */
 export async function fetchResult(
@@ -81,7 +83,9 @@ export async function fetchResult(
     );
   }
   const speakers = await readSpeakers(context, record);
-  const signed = sure ? undefined : await openedByQuorum(context, record, speakers, signal);
+  const isReport = job.outcome === Outcome.Report;
+  const openings = sure && !isReport ? [] : await readOpenings(context, record, speakers, signal);
+  const signed = sure ? undefined : openedByQuorum(openings, record.request.quorum);
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
       "RESULT_DISPUTED",
@@ -89,10 +93,11 @@ export async function fetchResult(
       { details: { jobId } },
     );
   }
-  if (job.outcome === Outcome.Report) {
-    throw new FatalError(
-      "JOB_REPORTED",
-      `The providers of job ${jobId} agreed that they couldn't run it. Usually the relays lost or damaged the program and data, or the program ran past its time limit. Check your relays, try it with \`quorate job preview\`, then request the job again.`,
+  if (isReport) {
+    const codes = new Map(openings.map(({ opening, reportCode }) => [opening.place, reportCode]));
+    throw reportOf(
+      jobId,
+      [...codes.values()].filter((code) => code !== undefined),
     );
   }
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
@@ -137,28 +142,33 @@ export async function fetchResult(
 }
 
 /**
- * What as many seats as make a quorum opened, by the signatures of those who signed their offers. The panel is that of the key store, so
- * no node has a say in it. Relays keep openings until the time for them is over.
+ * Openings by the signatures of those who signed their offers. The panel is that of the key store, so no node has a say in it. Relays
+ * keep openings until the time for them is over.
  */
-async function openedByQuorum(
+async function readOpenings(
   context: RequesterContext,
   { jobId, request, selection }: JobRecord,
   speakers: Expected["speakers"],
   signal: AbortSignal | undefined,
-): Promise<Pick<Opening, "outcome" | "resultHash"> | undefined> {
-  if (selection === undefined) return undefined;
+): Promise<readonly OpeningBody[]> {
+  if (selection === undefined) return [];
   const voting = selection.offers.slice(0, request.seats + selection.spares);
   const envelopes = await context.relays.list(jobId, signal === undefined ? {} : { signal }).catch(() => []);
+  return envelopes.flatMap(({ kind, sender, body }) => {
+    if (kind !== "opening") return [];
+    const provider = voting[body.opening.place]?.provider.toLowerCase();
+    return provider !== undefined && speakers.get(provider)?.has(sender.toLowerCase()) === true ? [body] : [];
+  });
+}
+
+/** What as many seats as make a quorum opened. */
+function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
   const places = new Map<string, Set<number>>();
-  for (const { kind, sender, body } of envelopes) {
-    if (kind !== "opening") continue;
-    const { place, outcome, resultHash } = body.opening;
-    const provider = voting[place]?.provider.toLowerCase();
-    if (provider === undefined || speakers.get(provider)?.has(sender.toLowerCase()) !== true) continue;
-    const key = `${outcome} ${resultHash}`;
-    const agreed = (places.get(key) ?? new Set()).add(place);
+  for (const { opening } of openings) {
+    const key = `${opening.outcome} ${opening.resultHash}`;
+    const agreed = (places.get(key) ?? new Set()).add(opening.place);
     places.set(key, agreed);
-    if (agreed.size >= request.quorum) return { outcome, resultHash };
+    if (agreed.size >= quorum) return opening;
   }
   return undefined;
 }

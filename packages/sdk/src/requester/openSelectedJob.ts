@@ -5,6 +5,7 @@ import {
   type PlaceRole,
   type QuorateError,
   RetryableError,
+  readPackageRoot,
   type SignedOffer,
   termsOf,
 } from "@quorate/core";
@@ -275,15 +276,22 @@ async function requireBacking(
   );
 }
 
+/** Blocks that relays are asked about at a time. */
+const CHECKS_AT_ONCE = 6;
+
 /** A package that nobody can fetch ends in reports, for call-out fees. */
-async function requirePackage(context: RequesterContext, record: JobRecord, signal?: AbortSignal): Promise<void> {
+async function requirePackage({ relays }: RequesterContext, record: JobRecord, signal?: AbortSignal): Promise<void> {
+  const options = signal === undefined ? {} : { signal };
+  const check = (cid: string) => relays.checkBlock?.(cid, options) ?? relays.getBlock(cid, options);
   try {
-    await context.relays.getBlock(record.packageCid, signal === undefined ? {} : { signal });
+    const { leaves } = readPackageRoot(record.request.packageHash, await relays.getBlock(record.packageCid, options));
+    for (let at = 0; at < leaves.length; at += CHECKS_AT_ONCE)
+      await Promise.all(leaves.slice(at, at + CHECKS_AT_ONCE).map(check));
   } catch (cause) {
     signal?.throwIfAborted();
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `No relay has the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. Try again when your relays are back, or request a new job.`,
+      `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. Try again when your relays are back, or request a new job.`,
       { cause, details: { cid: record.packageCid } },
     );
   }

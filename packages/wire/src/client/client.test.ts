@@ -296,6 +296,18 @@ describe("blocks from relays", () => {
     );
   });
 
+  it("are checked without a download where a relay can say that it has them", async () => {
+    const [says, earlier] = [new MemoryRelay(), new MemoryRelay()];
+    says.override = () => Response.json({ size: 1_000, expiry: nowS + 100 });
+    earlier.override = ({ url }) => (url.includes("/ipfs/") ? new Response(block.bytes) : refusal(404, "NOT_FOUND"));
+    for (const relay of [says, earlier]) await market([relay]).client.checkBlock?.(block.cid);
+    const asks = `GET /v1/blocks/${block.cid}`;
+    assert.deepEqual([says.calls, earlier.calls], [[asks], [asks, `GET /ipfs/${block.cid}`]]);
+    says.override = () => refusal(404, "BLOCK_NOT_FOUND");
+    await market([says, earlier]).client.checkBlock?.(block.cid);
+    await assertCode(() => market([says]).client.checkBlock?.(block.cid), "BLOCK_NOT_FOUND");
+  });
+
   it("are not found when every relay says so, and unknown when one only failed", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     const { client } = market([a, b]);

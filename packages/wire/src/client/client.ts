@@ -114,6 +114,22 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     }
   }
 
+  /** Asks about a block until one relay has it. */
+  function askAny<T>(
+    cid: string,
+    signal: AbortSignal | undefined,
+    ask: (url: string, cid: string, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const order = [...urls].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
+    return withSignal(signal, (inner) =>
+      raceInTurn(cid, order, inner, async (url, limited) => {
+        const outcome = await attempt(url, () => withRetries(attempts, limited, () => ask(url, cid, limited)));
+        if (outcome.error !== undefined) throw outcome.error;
+        return outcome.value as T;
+      }),
+    );
+  }
+
   /** Writes to every relay; waits for the slow ones only so long once one has accepted. */
   async function writeAll(
     what: string,
@@ -234,14 +250,11 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       });
     },
 
-    getBlock: (cid, { signal }: CallOptions = {}) =>
-      withSignal(signal, (inner) => {
-        const order = [...urls].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
-        return raceInTurn(cid, order, inner, async (url, limited) => {
-          const outcome = await attempt(url, () => withRetries(attempts, limited, () => fetchBlock(url, cid, limited)));
-          if (outcome.error !== undefined) throw outcome.error;
-          return outcome.value as Uint8Array;
-        });
+    getBlock: (cid, { signal }: CallOptions = {}) => askAny(cid, signal, fetchBlock),
+
+    checkBlock: (cid, { signal }: CallOptions = {}) =>
+      askAny(cid, signal, async (...where) => {
+        if ((await expiryOf(...where)) === 0) await fetchBlock(...where);
       }),
 
     putProfile: async (profile, { signal }: CallOptions = {}) => {

@@ -7,18 +7,18 @@ import { asQuorateError } from "./transport.ts";
 const HEDGE_MS = 1_000;
 
 /** Asks relays one after the other, the next one as soon as the last failed or has been silent for a while. */
-export async function raceInTurn(
+export async function raceInTurn<T>(
   cid: string,
   urls: readonly string[],
   signal: AbortSignal,
-  fetchFrom: (url: string, signal: AbortSignal) => Promise<Uint8Array>,
-): Promise<Uint8Array> {
+  fetchFrom: (url: string, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const losers = new AbortController();
   const onAbort = (): void => losers.abort(signal.reason);
   signal.addEventListener("abort", onAbort, { once: true });
   const errors: QuorateError[] = [];
   try {
-    return await new Promise<Uint8Array>((resolve, reject) => {
+    return await new Promise<T>((resolve, reject) => {
       let next = 0;
       let running = 0;
       const startNext = (): void => {

@@ -109,6 +109,11 @@ export type RelayClient = {
    */
   getBlock(cid: string, options?: CallOptions): Promise<Uint8Array>;
   /**
+   * Finds a relay that says it has a block, undamaged. The block is only downloaded from relays that can't say.
+   * @throws What {@link RelayClient.getBlock} throws
+   */
+  checkBlock?(cid: string, options?: CallOptions): Promise<void>;
+  /**
    * Stores a profile at every relay.
    * @throws QuorateError `RELAY_PUBLISH_FAILED`
    */

@@ -1,0 +1,35 @@
+import { FatalError, ReportCode } from "@quorate/core";
+import type { Hex } from "viem";
+
+/** What a provider means by its report, and what a requester can do about it. */
+const WORDS: Readonly<Record<keyof typeof ReportCode, string>> = {
+  PackageUnavailable: "couldn't get the program and data. Check that your relays work, and that providers use them",
+  PackageMismatch: "couldn't decrypt the program and data, or got different ones from those you paid for",
+  RequirementsExceeded: "found that the program or data need more than the request said",
+  WallTime: "ran out of time. See how long the program takes with `quorate job preview`, and allow more",
+  HostFailure: "had a problem with the machine, or too much other work. Other providers may do better",
+  EngineUnavailable: "didn't have the runtime that the program needs",
+  OutputUndeterminable: "couldn't be sure to get the same output as the others",
+};
+
+const USUALLY =
+  "Usually the relays lost or damaged the program and data, or the program ran past its time limit. Check your relays, and try it with `quorate job preview`.";
+
+/**
+ * The report that a panel agreed on. Its reasons are the providers' own word: the chain counts all reports as one vote.
+ *
+ * @param jobId Job.
+ * @param codes One for each provider whose reason the relays still have.
+ */
+export function reportOf(jobId: Hex, codes: readonly ReportCode[]): FatalError {
+  const reasons = (Object.keys(WORDS) as (keyof typeof ReportCode)[])
+    .map((name) => ({ name, count: codes.filter((code) => code === ReportCode[name]).length }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+  const why = reasons.map(({ name, count }) => `${count} of them ${WORDS[name]}.`).join(" ") || USUALLY;
+  return new FatalError(
+    "JOB_REPORTED",
+    `The providers of job ${jobId} agreed that they couldn't run it. ${why} You can request the job again.`,
+    { details: reasons.length === 0 ? {} : { reasons: reasons.map(({ name }) => name).join(",") } },
+  );
+}
