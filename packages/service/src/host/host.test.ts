@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { get as httpGet } from "node:http";
@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { FatalError, isQuorateError } from "@quorate/core";
 import * as z from "zod";
 import { startHealthServer } from "./health.ts";
@@ -132,6 +133,24 @@ test("a policy file may have comments; its problems are named with path, line an
   await assert.rejects(loadPolicyFile(join(directory, "none.json"), schema), (error) =>
     isQuorateError(error, "POLICY_MISSING"),
   );
+});
+
+test("a process whose metrics nobody reads isn't woken to measure them, and a reader gets them all", async () => {
+  const script = `import { setTimeout } from "node:timers/promises";
+    import { createMetrics } from ${JSON.stringify(import.meta.resolve("./metrics.ts"))};
+    const metrics = createMetrics({ defaults: true });
+    const rounds = () => performance.nodeTiming.uvMetricsInfo.loopCount;
+    await setTimeout(1);
+    const before = rounds();
+    await setTimeout(500);
+    console.log(JSON.stringify([rounds() - before, await metrics.text()]));`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", script]);
+  const [rounds, text] = JSON.parse(stdout) as [number, string];
+  assert.ok(rounds < 10, `the event loop went round ${rounds} times`);
+  assert.match(text, /^quorate_process_resident_memory_bytes \d/m);
+  assert.match(text, /^quorate_nodejs_eventloop_lag_p99_seconds /m);
+  const { registry } = createMetrics({ defaults: true });
+  assert.ok(registry.getSingleMetric("quorate_process_cpu_seconds_total"));
 });
 
 test("health, readiness with named checks, and metrics are served on loopback", async () => {

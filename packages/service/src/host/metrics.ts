@@ -19,18 +19,26 @@ export type Metrics = {
 /**
  * Makes a registry of its own, so that two services in one process do not mix.
  *
- * @param options Prefix of all names, `quorate_` by default; with `defaults` also memory, CPU and event loop of the process.
+ * @param options Prefix of all names, `quorate_` by default; with `defaults` also memory, CPU and event loop of the process,
+ *   from the first reading on: to watch the event loop, Node wakes up 100 times a second.
  */
 export function createMetrics(options: { readonly prefix?: string; readonly defaults?: boolean } = {}): Metrics {
   const prefix = options.prefix ?? "quorate_";
   const registry = new Registry();
-  if (options.defaults === true) collectDefaultMetrics({ register: registry, prefix });
+  let isDue = options.defaults === true;
+  const withDefaults = (): Registry => {
+    if (isDue) collectDefaultMetrics({ register: registry, prefix });
+    isDue = false;
+    return registry;
+  };
   const reuse = <T>(name: string, make: () => T): T =>
     (registry.getSingleMetric(prefix + name) as T | undefined) ?? make();
   return {
-    registry,
+    get registry() {
+      return withDefaults();
+    },
     contentType: registry.contentType,
-    text: () => registry.metrics(),
+    text: () => withDefaults().metrics(),
     counter: (name, help, labels = []) =>
       reuse(name, () => new Counter({ name: prefix + name, help, labelNames: [...labels], registers: [registry] })),
     gauge: (name, help, labels = [], read) =>
