@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 export type UntilOptions = {
   /** Milliseconds; 10 s when absent. */
   readonly timeoutMs?: number;
-  /** Milliseconds between looks; 10 when absent. */
+  /** Milliseconds between looks. When absent, a twentieth of the wait so far, from 10 to 250. */
   readonly everyMs?: number;
   /** What is waited for, for the message. */
   readonly what?: string;
@@ -19,9 +19,9 @@ export type UntilOptions = {
  */
 export async function until<T>(
   look: () => T | undefined | false | Promise<T | undefined | false>,
-  { timeoutMs = 10_000, everyMs = 10, what = "the condition" }: UntilOptions = {},
+  { timeoutMs = 10_000, everyMs, what = "the condition" }: UntilOptions = {},
 ): Promise<T> {
-  const end = performance.now() + timeoutMs;
+  const start = performance.now();
   let cause: unknown;
   for (;;) {
     try {
@@ -31,7 +31,8 @@ export async function until<T>(
     } catch (error) {
       cause = error;
     }
-    if (performance.now() >= end) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`, { cause });
-    await delay(everyMs);
+    const waitedMs = performance.now() - start;
+    if (waitedMs >= timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`, { cause });
+    await delay(everyMs ?? Math.min(Math.max(10, waitedMs / 20), 250));
   }
 }

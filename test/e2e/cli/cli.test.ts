@@ -175,6 +175,7 @@ test("a payment whose command was killed is made once, however often the command
   const killed = startCommand(pay, user);
   await until(() => existsSync(notes) && readFileSync(notes, "utf8").includes(friend.toLowerCase()), {
     what: "the note of a payment",
+    everyMs: 10,
     timeoutMs: 60_000,
   });
   killed.child.kill("SIGKILL");

@@ -82,7 +82,8 @@ export function startCommand(
           const found = pattern.exec(stderr()) ?? pattern.exec(stdout());
           return found !== null || hasEnded ? { found } : undefined;
         },
-        { timeoutMs: COMMAND_MS, what: `${pattern} of quorate ${args.join(" ")}` },
+        // Some tests kill it at that very moment.
+        { timeoutMs: COMMAND_MS, everyMs: 10, what: `${pattern} of quorate ${args.join(" ")}` },
       );
       assert.ok(seen.found, `quorate ${args.join(" ")} ended without ${pattern}: ${stdout()}${stderr()}`);
       return seen.found;
