@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, readlink, rm, writeFile } from "node:fs/promises";
 import { type ClientRequest, request as httpRequest } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import {
   blocksOf,
   cidOf,
@@ -546,6 +547,28 @@ describe("blocks", () => {
     assert.equal(await get(), 404);
     assert.equal((await relay.collect()).blocks, 1);
     await assert.rejects(readFile(join(dataDir, "blocks", cid.slice(-3, -1), cid)));
+  });
+
+  it("leave no file open when a reader hangs up before the answer, or only asks for them", async (t) => {
+    // That's how Node tells of a file that the garbage collector had to close.
+    const collected: string[] = [];
+    const warned = ({ message }: Error) => message.includes("garbage collection") && collected.push(message);
+    process.on("warning", warned);
+    t.after(() => process.off("warning", warned));
+    const { relay, dataDir } = await world();
+    await putBlock(relay.url, cid, bytes);
+    const { port } = new URL(relay.url);
+    for (let reader = 0; reader < 20; reader++) {
+      const socket = connect(Number(port), "127.0.0.1");
+      socket.end(`GET /ipfs/${cid}?format=raw HTTP/1.1\r\nHost: x\r\n\r\n`).resume();
+      await once(socket, "close");
+    }
+    assert.equal((await call(relay.url, "GET", `/v1/blocks/${cid}`)).status, 200);
+    const isOpen = async (fd: string) =>
+      (await readlink(`/proc/self/fd/${fd}`).catch(() => "")).startsWith(join(dataDir, "blocks"));
+    await until(async () => !(await Promise.all((await readdir("/proc/self/fd")).map(isOpen))).includes(true));
+    await setImmediate();
+    assert.deepEqual(collected, []);
   });
 
   for (const [harm, spoil] of Object.entries({

@@ -124,6 +124,8 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
   } catch (error) {
     context.logger.debug("download_cut", { cid, error });
     res.destroy();
+    // No pipeline begins for a reader that has hung up.
+    file.destroy();
   }
 }
 
