@@ -7,6 +7,7 @@ import { type Manifest, root } from "./workspace.ts";
 export type LockEntry = Partial<Manifest> & {
   /** Where a link leads. */
   readonly resolved?: string;
+  readonly link?: boolean;
   readonly dev?: boolean;
   readonly optional?: boolean;
   readonly os?: readonly string[];

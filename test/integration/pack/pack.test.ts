@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
 import { TSC } from "../../../scripts/lib/compile.ts";
+import { installedWith, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
 import { runExample } from "../sdk/guide.ts";
@@ -17,7 +18,6 @@ import { buildPrograms, findNarrower } from "./released.ts";
 
 /** Their main entries run in browsers. */
 const ISOMORPHIC = ["core", "abi", "wire", "chain", "sandbox", "receipt-check", "proofs", "sdk"];
-const LARGEST_OF_SDK = ["viem", "ox", "zod", `node-${process.platform}-${process.arch}`];
 const names = publicPackages();
 const entries = names.flatMap((name) =>
   entriesOf(readManifest(join(root, "packages", name))).map(({ subpath }) => ({
@@ -36,7 +36,7 @@ const imported = new Map<string, ReturnType<typeof importedNames>>();
  * Makes the project depend on packages of ours, and installs them. Its lockfile has what the workspace has installed: that lies in npm's cache
  * already; for the rest npm would ask the registry some hundred times, which takes minutes where it is slow. npm drops what is not needed.
  */
-function installPacked(packed: Readonly<Record<string, string>>, largest: readonly string[]): void {
+function installPacked(packed: Readonly<Record<string, string>>): void {
   const dependencies = Object.fromEntries(Object.entries(packed).map(([name, tarball]) => [name, `file:${tarball}`]));
   // For peers npm would look at the registry, where nothing of ours is yet, or somebody else's.
   const overrides = Object.fromEntries(Object.keys(dependencies).map((name) => [name, `$${name}`]));
@@ -45,9 +45,7 @@ function installPacked(packed: Readonly<Record<string, string>>, largest: readon
     join(project, "package.json"),
     JSON.stringify({ ...consumer, private: true, type: "module", overrides }),
   );
-  const lock = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as {
-    readonly packages: Readonly<Record<string, { readonly link?: boolean; readonly dev?: boolean }>>;
-  };
+  const lock = readLockfile();
   // What a package of ours has below itself, since tools at the root have another version of it, comes to the top.
   const foreign = Object.entries(lock.packages)
     .filter(([path, { dev, link }]) => /^(packages\/\w+\/)?node_modules\/(?!@quorate\/)/.test(path) && !dev && !link)
@@ -57,9 +55,14 @@ function installPacked(packed: Readonly<Record<string, string>>, largest: readon
     join(project, "package-lock.json"),
     JSON.stringify({ ...consumer, lockfileVersion: 3, requires: true, packages }),
   );
-  // npm takes three times as long to unpack the largest as it takes to copy them, and removes those that aren't needed.
-  for (const name of largest.map((each) => join("node_modules", each)))
-    if (!existsSync(join(project, name))) run("cp", ["-R", "--parents", name, project], root);
+  // To copy other people's packages is much faster than to unpack them. npm replaces wrong ones, and removes those that aren't needed.
+  const copies = installedWith(lock, ".", (entry, folder) =>
+    Object.keys(folder === "." ? packed : { ...entry.dependencies, ...entry.optionalDependencies }),
+  )
+    .map(({ way }) => join("node_modules", way.at(-1) ?? ""))
+    .filter((path) => !path.includes("@quorate") && existsSync(join(root, path)) && !existsSync(join(project, path)));
+  // A package counts as wrong without the links to its commands.
+  run("cp", ["-R", "--force", "--parents", "node_modules/.bin", ...new Set(copies), project], root);
   install(project);
 }
 
@@ -119,14 +122,14 @@ test("guides install all packages that theirs need", () => {
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
   const wanted = installedBy("sdk.md").map((name) => `@quorate/${name}`);
-  installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))), LARGEST_OF_SDK);
+  installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
   await runExample(t, project, oldestNode("sdk"));
 });
 
 describe("packed packages", () => {
   before(async () => {
     const { quorate: _, "@quorate/cli": __, ...packed } = await packOnce();
-    installPacked(packed, ["ethers", "hardhat", "@nomicfoundation", "snarkjs", "vega-datasets", "wasmcurves"]);
+    installPacked(packed);
     for (const node of new Set([process.execPath, ...entries.map(({ name }) => oldestNode(name))])) {
       const fitting = entries.filter(({ name }) => node === process.execPath || node === oldestNode(name));
       imported.set(
