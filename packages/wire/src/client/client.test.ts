@@ -319,6 +319,42 @@ describe("blocks from relays", () => {
   });
 });
 
+describe("a relay that hangs", () => {
+  it("is waited for once, still asked after that, and heard again when it's back", async () => {
+    const [hung, good] = [new MemoryRelay(), new MemoryRelay()];
+    [hung.messages, good.messages] = [[json(offers[0] as Envelope)], [json(offers[1] as Envelope)]];
+    hung.override = hanging;
+    const { client } = market([hung, good], { timeoutMs: 1_000 });
+    assert.deepEqual(await client.list(jobId), [offers[1]]);
+
+    let wake = (): void => {};
+    const awake = new Promise<void>((resolve) => (wake = resolve));
+    let hasTimedOut = false;
+    hung.override = async (request) => {
+      request.signal.addEventListener("abort", () => (hasTimedOut = true));
+      await awake;
+      return refusal(404, "PROFILE_NOT_FOUND");
+    };
+    good.override = () => refusal(404, "PROFILE_NOT_FOUND");
+    assert.equal(await client.getProfile(agent.address), undefined);
+    assert.deepEqual([hasTimedOut, hung.calls.length], [false, 2]);
+
+    [hung.override, good.override] = [undefined, undefined];
+    wake();
+    await until(async () => (await client.list(jobId)).length === 2);
+  });
+
+  it("is waited for when the others fail", async () => {
+    const [hung, other] = [new MemoryRelay(), new MemoryRelay()];
+    hung.messages = [json(offers[0] as Envelope)];
+    hung.override = hanging;
+    const { client } = market([hung, other], { timeoutMs: 1_000 });
+    await client.list(jobId);
+    [hung.override, other.override] = [undefined, () => refusal(500, "INTERNAL")];
+    assert.deepEqual(await client.list(jobId), [offers[0]]);
+  });
+});
+
 describe("subscription", () => {
   it("merges relays and gives each message once", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];

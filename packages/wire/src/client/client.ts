@@ -69,10 +69,15 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const verified = new VerifiedMessages();
   /** Failures in a row at each relay: blocks are asked for where things went well. */
   const failures = new Map<string, number>(urls.map((url) => [url, 0]));
+  /** Relays that have let a call run out of time, and haven't answered since. */
+  const silent = new Set<string>();
 
-  function note<T>(url: string, outcome: Outcome<T>): Outcome<T> {
+  function note<T>(url: string, startedAt: number, outcome: Outcome<T>): Outcome<T> {
     const isAnswer = outcome.error === undefined || outcome.error.details?.status === 404;
     failures.set(url, isAnswer ? 0 : (failures.get(url) ?? 0) + 1);
+    if (isAnswer) silent.delete(url);
+    // Timers may fire a little early.
+    else if (performance.now() - startedAt > 0.9 * timeoutMs) silent.add(url);
     return outcome;
   }
 
@@ -92,25 +97,28 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     }
   }
 
-  /** Asks every relay; never rejects but for an abort. */
+  /** Asks every relay, but waits for the silent ones only if no other answers. Never rejects but for an abort. */
   async function askAll<T>(
     signal: AbortSignal,
     call: (url: string) => Promise<T>,
-  ): Promise<{ values: readonly T[]; errors: readonly QuorateError[]; outcomes: readonly Outcome<T>[] }> {
-    const outcomes = await Promise.all(urls.map((url) => attempt(url, call)));
+  ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }> {
+    const asked = urls.map((url) => ({ isSilent: silent.has(url), outcome: attempt(url, call) }));
+    let outcomes = await Promise.all(asked.filter(({ isSilent }) => !isSilent).map(({ outcome }) => outcome));
+    if (outcomes.every(({ error }) => error !== undefined))
+      outcomes = await Promise.all(asked.map(({ outcome }) => outcome));
     signal.throwIfAborted();
     return {
-      outcomes,
       values: outcomes.flatMap((outcome) => (outcome.error === undefined ? [outcome.value as T] : [])),
       errors: outcomes.flatMap(({ error }) => error ?? []),
     };
   }
 
   async function attempt<T>(url: string, call: (url: string) => Promise<T>): Promise<Outcome<T>> {
+    const startedAt = performance.now();
     try {
-      return note(url, { url, value: await call(url) });
+      return note(url, startedAt, { url, value: await call(url) });
     } catch (error) {
-      return note(url, { url, error: asQuorateError(error) });
+      return note(url, startedAt, { url, error: asQuorateError(error) });
     }
   }
 
@@ -313,8 +321,10 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll(inner, async (url) => {
           try {
-            return await withRetries(attempts, inner, () =>
-              readProfile({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: inner }, provider),
+            return await withDeadline(inner, timeoutMs, (limited) =>
+              withRetries(attempts, limited, () =>
+                readProfile({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }, provider),
+              ),
             );
           } catch (error) {
             if (isQuorateError(error, "PROFILE_NOT_FOUND")) return undefined;
@@ -328,14 +338,16 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     status: ({ signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
-        const { outcomes } = await askAll(inner, async (url) => {
+        const readInfo = async (url: string) => {
           const target = routeUrl(url, routes.getInfo);
           const headers = { accept: "application/json" };
           const exchange = { url: target, method: "GET" as const, headers, signal: inner, timeoutMs, maxBytes: 65_536 };
           const info = relayInfoSchema.safeParse(parseJson(await exchangeBytes(fetch_, exchange), target));
           if (!info.success) throw badResponse(target, "it doesn't describe a relay", info.error);
           return info.data;
-        });
+        };
+        const outcomes = await Promise.all(urls.map((url) => attempt(url, readInfo)));
+        inner.throwIfAborted();
         return outcomes.map(
           ({ url, value, error }): RelayState => (error === undefined ? { url, info: value } : { url, error }),
         );

@@ -49,7 +49,7 @@ function blockUnavailable(cid: string, errors: readonly QuorateError[]): Quorate
   if (!errors.every((error) => error.details?.status === 404)) return noneAnswered(`The block ${cid}`, errors);
   return relayError(
     "BLOCK_NOT_FOUND",
-    `No relay has the block ${cid}. It isn't uploaded yet, or it has expired. Ask its owner to upload it again.`,
+    `No relay has the block ${cid}. It isn't uploaded yet, has expired, or was damaged.`,
     new AggregateError(errors),
   );
 }
