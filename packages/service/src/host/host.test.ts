@@ -148,7 +148,8 @@ test("a process whose metrics nobody reads isn't woken to measure them, and a re
   const [rounds, text] = JSON.parse(stdout) as [number, string];
   assert.ok(rounds < 10, `the event loop went round ${rounds} times`);
   assert.match(text, /^quorate_process_resident_memory_bytes \d/m);
-  assert.match(text, /^quorate_nodejs_eventloop_lag_p99_seconds /m);
+  assert.match(text, /^quorate_nodejs_eventloop_lag_min_seconds \d\./m);
+  assert.doesNotMatch(text, / nan$/im);
   const { registry } = createMetrics({ defaults: true });
   assert.ok(registry.getSingleMetric("quorate_process_cpu_seconds_total"));
 });

@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 
 /** A registry of metrics and what makes them. */
@@ -38,7 +39,13 @@ export function createMetrics(options: { readonly prefix?: string; readonly defa
       return withDefaults();
     },
     contentType: registry.contentType,
-    text: () => withDefaults().metrics(),
+    async text() {
+      const isFirst = isDue;
+      withDefaults();
+      // Without a sample, the event loop's lag would be NaN. One is taken every 10 ms, from the second time on.
+      for (let samples = 0; isFirst && samples < 3; samples++) await setTimeout(11);
+      return registry.metrics();
+    },
     counter: (name, help, labels = []) =>
       reuse(name, () => new Counter({ name: prefix + name, help, labelNames: [...labels], registers: [registry] })),
     gauge: (name, help, labels = [], read) =>
