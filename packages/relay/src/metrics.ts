@@ -6,6 +6,8 @@ export type RelayMetrics = {
   request(route: string, status: number, seconds: number): void;
   messages(what: "stored" | "duplicate"): void;
   blocks(what: "stored" | "duplicate"): void;
+  /** A block that was asked for turned out to be lost or damaged. */
+  damaged(): void;
   readonly contentType: string;
   text(): Promise<string>;
 };
@@ -26,6 +28,7 @@ export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
   const durations = metrics.histogram("request_seconds", "Time to answer", ["route"]);
   const messages = metrics.counter("messages_total", "Messages accepted", ["what"]);
   const blocks = metrics.counter("blocks_total", "Blocks accepted", ["what"]);
+  const damaged = metrics.counter("damaged_reads_total", "Reads that found a block lost or damaged");
   const held = metrics.gauge("held", "What the relay holds: counts and bytes", ["what"]);
   return {
     request: (route, status, seconds) => {
@@ -34,6 +37,7 @@ export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
     },
     messages: (what) => messages.inc({ what }),
     blocks: (what) => blocks.inc({ what }),
+    damaged: () => damaged.inc(),
     contentType: metrics.contentType,
     text: () => {
       for (const [what, value] of Object.entries(gauges())) held.set({ what }, value);

@@ -585,6 +585,7 @@ describe("blocks", () => {
       for (const path of [`/ipfs/${cid}?format=raw`, `/v1/blocks/${cid}`])
         assert.equal((await call(relay.url, "GET", path)).code, "BLOCK_NOT_FOUND", path);
       assert.equal(logger.entries.filter(({ event }) => event === "block_damaged").length, 2);
+      assert.match(await (await fetch(`${relay.url}/metrics`)).text(), /^quorate_relay_damaged_reads_total 2$/m);
       await client.putBlock(cid, bytes, { until: nowS + 1 });
       assert.deepEqual(new Uint8Array(await client.getBlock(cid)), bytes);
     });

@@ -57,6 +57,7 @@ async function readWhole(req: Request, cid: string, size: number, context: Relay
   const file = await context.blocks.read(cid);
   if (file !== undefined) return file;
   context.logger.error("block_damaged", { cid });
+  context.metrics.damaged();
   throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost or damaged. Upload it again.`);
 }
 
