@@ -46,7 +46,7 @@ test("nobody pays for a program that fails, never ends or gives nothing", async 
   assert.equal((await tryProgram(program("console.log(42)"), signal)).diagnostics, "42\n");
   for (const [text, code, message] of [
     ["console.log(42)", "RESULT_EMPTY", /console\.log/],
-    ["for (;;) {}", "JOB_FAILED", /--fuel/],
+    ["for (;;) {}", "JOB_FAILED", /--fuel .* Raise the limit/],
     ["quorate.exit(3)", "JOB_FAILED", /exit code 3/],
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],
     ['console.log("InternalError: stack overflow"); quorate.exit(1)', "JOB_FAILED", /--memory/],

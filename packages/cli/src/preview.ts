@@ -97,7 +97,7 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
   [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
   [FailureCause.Trap]: () => "it crashed",
   [FailureCause.FuelExhausted]: (_, { fuel, wallTimeMs }) =>
-    `it does more work than ${fuel === fuelFor(wallTimeMs) ? "--wall-time" : "--fuel"} allows, or never ends`,
+    `it does more work than ${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}, or never ends`,
   [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
   [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
   [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
@@ -115,6 +115,13 @@ export async function tryProgram(pkg: Package, signal: AbortSignal): Promise<Goo
   return requireGood(pkg, await preview(pkg, signal));
 }
 
+/** Failures that a higher limit may cure. */
+const LIMITED: readonly FailureCause[] = [
+  FailureCause.FuelExhausted,
+  FailureCause.MemoryExceeded,
+  FailureCause.OutputExceeded,
+];
+
 type GoodResult = Extract<RunResult, { kind: "ok" }>;
 
 function requireGood({ manifest: { limits } }: Package, result: RunResult): GoodResult {
@@ -125,9 +132,11 @@ function requireGood({ manifest: { limits } }: Package, result: RunResult): Good
       : result.code === ReportCode.WallTime
         ? [`it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here, or never ends`, ""]
         : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
+  const isLimit = result.kind === "failed" ? LIMITED.includes(result.cause) : result.code === ReportCode.WallTime;
+  const todo = isLimit ? "Raise the limit, or change the program" : "Fix it first";
   throw new FatalError(
     "JOB_FAILED",
-    `The program doesn't give a result: ${why}. Nothing was requested or paid. Fix it first.${withAdvice(said)}`,
+    `The program doesn't give a result: ${why}. Nothing was requested or paid. ${todo}.${withAdvice(said)}`,
   );
 }
 

@@ -13,9 +13,11 @@ test("a person reads once that a node doesn't answer, however often it is asked"
   }
   logger.warn("help.failed", { code: "HELP", message: "The job couldn't be settled yet." });
   logger.warn("offers.too-many", { examined: 100 });
+  logger.child({ relay: "https://relay.example" }).warn("relay_failed", { code: "RELAY_TIMEOUT" });
   assert.deepEqual(told, [
     "The node doesn't answer. Trying again.",
     "The job couldn't be settled yet.",
     "offers.too-many",
+    "The relay https://relay.example doesn't answer. Trying again.",
   ]);
 });

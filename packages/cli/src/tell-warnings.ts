@@ -7,7 +7,7 @@ const sentences: Readonly<Record<string, string>> = {
   "follower.poll-failed": "The node doesn't answer. Trying again.",
   "watch.relays-failed": "No relay answers. Trying again.",
   "result.relays-failed": "No relay answers. Trying again.",
-  relay_failed: "A relay doesn't answer. Trying again.",
+  relay_failed: "The relay {relay} doesn't answer. Trying again.",
   relay_write_failed: "A relay didn't take a message.",
 };
 
@@ -21,16 +21,20 @@ const silent: ReadonlySet<string> = new Set(["source.unavailable", "result.by-on
  */
 export function tellWarnings(output: Pick<Output, "warn">): Logger {
   let last = "";
-  const tell = (event: string, fields: LogFields = {}): void => {
-    const { error, message, code } = fields;
+  const tell = (event: string, fields: LogFields): void => {
+    const { error, message, code, relay } = fields;
     const own = isQuorateError(error) ? error.message : typeof message === "string" ? message : undefined;
-    const text = sentences[event] ?? own ?? [event, code].filter((word) => word !== undefined).join(" ");
+    const sentence = sentences[event]?.replace("{relay}", () => String(relay));
+    const text = sentence ?? own ?? [event, code].filter((word) => word !== undefined).join(" ");
     if (text === last || silent.has(event)) return;
     last = text;
     output.warn(String(redact(text)));
   };
-  const logger: Logger = { ...silentLogger, warn: tell, error: tell, child: () => logger };
-  return logger;
+  const loggerWith = (known: LogFields): Logger => {
+    const warn = (event: string, fields?: LogFields): void => tell(event, { ...known, ...fields });
+    return { ...silentLogger, warn, error: warn, child: (more) => loggerWith({ ...known, ...more }) };
+  };
+  return loggerWith({});
 }
 
 /**

@@ -87,6 +87,9 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     [
       value ? "True" : "False",
       words,
+      ...(askerPresent || challenge !== undefined
+        ? []
+        : ["To check that they asked it themselves, add --as YOUR_NAME."]),
       ...(challenge === undefined
         ? []
         : [`Have the asker sign this, then add --challenge and --signature: ${challenge}`]),

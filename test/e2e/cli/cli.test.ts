@@ -245,7 +245,7 @@ test("a job that providers wouldn't take is not uploaded, and the options that c
   );
   assert.match(
     refused.message,
-    /: 0 of the 4 that are online .* it needs 3\. They take it with --wall-time 10m --price \d+\. Nothing was uploaded/,
+    /: 0 of the 4 that are online .* it needs 3\. They take it with --wall-time 10m --price \d+, which leaves the program less than you asked for\. Nothing was uploaded/,
   );
   assert.deepEqual((await ok(["job", "list"], user)).jobs, []);
   const slow = join(files, "slow");

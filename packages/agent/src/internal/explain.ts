@@ -183,7 +183,7 @@ function describeVote(entry: Extract<JournalEntry, { kind: "vote-fixed" }>): str
   if (entry.outcome !== Outcome.Report)
     return `Voted: ${outcomeWords[entry.outcome]}, result hash ${entry.resultHash}${usage}.`;
   const code = Object.entries(ReportCode).find(([, value]) => value === entry.reportCode)?.[0] ?? "no code";
-  return `Voted with a report (${code}): ${entry.detail ?? "no detail"}${usage}.`;
+  return `Voted with a report (${code}): ${entry.detail?.replace(/\.$/, "") ?? "no detail"}${usage}.`;
 }
 
 function describeFact(

@@ -80,7 +80,8 @@ export function termsProblem(
     changes.length > 0
       ? `They take it with ${changes.map(optionFor(token)).join(" ")}`
       : `They say: ${reasons.join("; ")}`;
-  return `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it needs ${needed}. ${todo}`;
+  const isLower = changes.some(({ figure }) => ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"].includes(figure));
+  return `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`;
 }
 
 /**

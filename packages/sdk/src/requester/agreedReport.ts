@@ -6,7 +6,8 @@ const WORDS: Readonly<Record<keyof typeof ReportCode, string>> = {
   PackageUnavailable: "couldn't get the program and data. Check that your relays work, and that providers use them",
   PackageMismatch: "couldn't decrypt the program and data, or got different ones from those you paid for",
   RequirementsExceeded: "found that the program or data need more than the request said",
-  WallTime: "ran out of time. See how long the program takes with `quorate job preview`, and allow more",
+  WallTime:
+    "ran out of time. Raise --wall-time (in code: `limits.wallTimeMs`), and try that with `quorate job preview`",
   HostFailure: "had a problem with the machine, or too much other work. Other providers may do better",
   EngineUnavailable: "didn't have the runtime that the program needs",
   OutputUndeterminable: "couldn't be sure to get the same output as the others",

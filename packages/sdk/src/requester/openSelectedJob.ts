@@ -289,9 +289,12 @@ async function requirePackage({ relays }: RequesterContext, record: JobRecord, s
       await Promise.all(leaves.slice(at, at + CHECKS_AT_ONCE).map(check));
   } catch (cause) {
     signal?.throwIfAborted();
+    const todo = isQuorateError(cause, "BLOCK_NOT_FOUND")
+      ? "Request the job again, which uploads them again"
+      : "Try again when your relays are back, or request a new job";
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. Try again when your relays are back, or request a new job.`,
+      `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. ${todo}.`,
       { cause, details: { cid: record.packageCid } },
     );
   }
