@@ -286,6 +286,8 @@ test("its receipt is verified with the chain and without, by whom it should be, 
   assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
   assert.match(offline.words as string, /Unanchored/);
   assert.equal(offline.ok, false, "nobody said which statement and person are expected");
+  const inWords = await quorate([...verify, ...trusted, "--offline"], relying);
+  assert.match(String(inWords.stdout), /may have copied it.*\n.* add --as YOUR_NAME/);
   const naming = await ok([...verify, ...trusted, "--offline", "--as", "Harbor Mortgage"], relying);
   assert.match(naming.challenge as string, /^For Harbor Mortgage, \d{4}-/);
   const other = ["--name", "Bo Other", "--birth-date", "1990-05-17", "--document", "X-123 456"];
