@@ -56,8 +56,8 @@ before(
 );
 after(() => stage?.close());
 afterEach(async (context) => {
-  // A timeout alone doesn't say what went wrong.
-  if ("passed" in context && !context.passed) console.error(await stage.shown());
+  // A timeout alone doesn't say what went wrong. What is merely printed doesn't get into the report of `npm test`.
+  if ("passed" in context && !context.passed) context.diagnostic(`${context.name}:\n${await stage.shown()}`);
   await stage.endStory();
 });
 
