@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, readAmount } from "@quorate/core";
+import { FatalError, Outcome, readAmount } from "@quorate/core";
 import { parseTrustPolicy } from "@quorate/sdk";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { filterJobs, readFilter, writeFilter } from "../features/jobs/jobList.ts";
@@ -88,6 +88,18 @@ test("the list of jobs is filtered by status, requester, provider and id, newest
   assert.deepEqual(ids(`provider=${testAddress(0x1002)}`).length, 2);
   assert.deepEqual(ids(`provider=${testAddress(0x1003)}`), []);
   assert.deepEqual(ids("id=00002"), [testHash(2)]);
+});
+
+test("a job whose companies agreed on a failure is listed with those that have no result", () => {
+  const logs = [Outcome.Ok, Outcome.Failed, Outcome.Report, 0].flatMap((outcome, n) => [
+    opened(testHash(n + 1), 2 * n + 1),
+    settled(testHash(n + 1), 2 * n + 2, allAligned, outcome !== 0, outcome),
+  ]);
+  const { jobs } = foldLogs(emptyModel, logs, markets);
+  const ids = (status: string): string[] =>
+    filterJobs(jobs.values(), readFilter(new URLSearchParams({ status })), undefined).map(({ facts }) => facts.jobId);
+  assert.deepEqual(ids("accepted"), [testHash(1)]);
+  assert.deepEqual(ids("inconclusive"), [testHash(4), testHash(3), testHash(2)]);
 });
 
 test("a trust policy goes through its editor unchanged, and what is wrong is named", () => {

@@ -168,7 +168,12 @@ function hasResult({ status, outcome }: NonNullable<JobFacts["settled"]>): boole
   return status === JobStatus.Accepted && outcome === Outcome.Ok;
 }
 
-function outcomeOf({ settled }: JobFacts): JobOutcome {
+/**
+ * Where a job stands for figures and filters: `inconclusive` is every job that ended without a result.
+ *
+ * @param facts - Of the job.
+ */
+export function outcomeOf({ settled }: JobFacts): JobOutcome {
   if (settled === undefined) return "open";
   return hasResult(settled) ? "accepted" : "inconclusive";
 }

@@ -67,13 +67,14 @@ export function settled(
   block: number,
   results: readonly { readonly verdict: Verdict; readonly paid: bigint }[],
   isAccepted = true,
+  outcome: number = isAccepted ? 1 : 0,
 ): StoredLog {
   return jobLog(
     "JobSettled",
     {
       jobId,
       status: isAccepted ? JobStatus.Accepted : JobStatus.Inconclusive,
-      outcome: isAccepted ? 1 : 0,
+      outcome,
       resultHash: testHash(isAccepted ? 0x42 : 0),
       carrier: testAddress(0x1000),
       refunded: 0n,

@@ -38,8 +38,8 @@ export async function seeTheMarket(stage: Stage): Promise<void> {
   await open("#/jobs?status=accepted");
   const rows = page.getByRole("region", { name: "Jobs", exact: true }).getByRole("row");
   await rows.nth(1).waitFor();
-  assert.equal(await rows.getByText(/^No agreement$/).count(), 0);
-  await page.getByRole("textbox", { name: "Id contains" }).fill("0xzz");
+  assert.equal(await rows.getByText(/^(No agreement|Program failed|Not computed)$/).count(), 0);
+  await page.getByRole("textbox", { name: "ID contains" }).fill("0xzz");
   await page.getByText("No job matches these filters.").waitFor();
   await page.waitForFunction(() => location.hash === "#/jobs?status=accepted&id=0xzz");
   assert.equal(await page.evaluate(() => location.search), "", "no host sees what is looked for");

@@ -17,7 +17,7 @@ const statusOptions: readonly { readonly id: StatusFilter; readonly label: strin
   { id: "all", label: "Any status" },
   { id: "open", label: "Running" },
   { id: "accepted", label: "Done" },
-  { id: "inconclusive", label: "No agreement" },
+  { id: "inconclusive", label: "No result" },
 ];
 
 /** All jobs of the market, with filters that live in the address. */
@@ -112,7 +112,7 @@ function Filters({
   };
   return (
     <div className={styles.filters}>
-      <TextField label="Id contains" value={filter.text} onChange={(text) => onChange({ text })} placeholder="0x…" />
+      <TextField label="ID contains" value={filter.text} onChange={(text) => onChange({ text })} placeholder="0x…" />
       <Select
         label="Status"
         value={filter.status}

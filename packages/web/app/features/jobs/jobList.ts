@@ -1,5 +1,5 @@
-import { JobStatus } from "@quorate/core";
 import { type Address, isAddress } from "viem";
+import { outcomeOf } from "../../market/figures.ts";
 import type { MarketJob } from "../../market/index.ts";
 
 /** Where a job may stand, as the list filters it. */
@@ -86,12 +86,7 @@ export function filterJobs(
       if (provider !== undefined && !terms.places.some((place) => place.provider.toLowerCase() === provider))
         return false;
       if (text !== "" && !jobId.toLowerCase().includes(text)) return false;
-      return filter.status === "all" || statusOf(facts.settled?.status) === filter.status;
+      return filter.status === "all" || outcomeOf(facts) === filter.status;
     })
     .reverse();
-}
-
-function statusOf(settled: JobStatus | undefined): StatusFilter {
-  if (settled === undefined) return "open";
-  return settled === JobStatus.Accepted ? "accepted" : "inconclusive";
 }

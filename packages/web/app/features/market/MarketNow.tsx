@@ -74,11 +74,11 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
     <Card title="This market so far">
       <div className="stack">
         <div className={styles.figures}>
-          <Stat label="Jobs done" value={settled} note={`${jobs.open} still running`} />
+          <Stat label="Jobs finished" value={settled} note={`${jobs.open} still running`} />
           <Stat
-            label="Companies agreed"
+            label="Got a result"
             value={settled === 0 ? "–" : percent.format(jobs.accepted / settled)}
-            note={settled === 0 ? "no job is done yet" : `in ${jobs.accepted} of ${count(settled, "job")}`}
+            note={settled === 0 ? "no job has finished yet" : `${jobs.accepted} of ${count(settled, "job")}`}
           />
           <Stat
             label="Paid to companies"
@@ -116,8 +116,8 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
 const percent = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 1 });
 
 const outcomeSeries: readonly Series<JobOutcome>[] = [
-  { id: "accepted", title: "agreed", colour: "var(--chart-1)" },
-  { id: "inconclusive", title: "no agreement", colour: "var(--chart-2)" },
+  { id: "accepted", title: "with a result", colour: "var(--chart-1)" },
+  { id: "inconclusive", title: "no result", colour: "var(--chart-2)" },
   { id: "open", title: "still running", colour: "var(--chart-3)" },
 ];
 const paymentSeries: readonly Series<"jobs" | "answers">[] = [
@@ -146,7 +146,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
             bucket={bucket}
             since={since}
             unit="jobs"
-            summary={`Jobs opened by ${bucket.title}: ${jobs.accepted} agreed, ${jobs.inconclusive} without agreement, ${jobs.open} still running.`}
+            summary={`Jobs opened by ${bucket.title}: ${jobs.accepted} with a result, ${jobs.inconclusive} without, ${jobs.open} still running.`}
           />
         )}
       </Card>
