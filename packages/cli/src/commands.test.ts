@@ -234,14 +234,21 @@ test("settings are kept: the default network, and whom to trust", async () => {
   assert.deepEqual([later.allow, later.deny], [[], [{ provider: testAddress(5) }]]);
 });
 
-test("a job that the chain has settled is listed as settled, and as opened while no node answers", async (t) => {
+test("a job that the chain has settled is listed with or without a result, and as opened while no node answers", async (t) => {
   const state = mkdtempSync(join(folder, "jobs-"));
-  const [settled, open] = [testHash(1), testHash(2)];
+  // Phase and outcome on chain: a result, open, a failed program, a report, no majority.
+  const states = [
+    [2, 1],
+    [1, 0],
+    [2, 2],
+    [2, 3],
+    [3, 0],
+  ];
+  const jobIds = states.map((_, index) => testHash(index + 1));
   const node = await startRpcNode({
     eth_call: ([call]) => {
-      const isSettled = (call as { data: string }).data.endsWith(settled.slice(2));
-      // The phase is the first of many words.
-      return `0x${(isSettled ? "2" : "1").padStart(64, "0")}${"0".repeat(64 * 20)}`;
+      const words = states[jobIds.findIndex((id) => (call as { data: string }).data.endsWith(id.slice(2)))] ?? [];
+      return `0x${words.map((word) => String(word).padStart(64, "0")).join("")}${"0".repeat(64 * 19)}`;
     },
   });
   t.after(() => node.close());
@@ -251,15 +258,21 @@ test("a job that the chain has settled is listed as settled, and as opened while
   const box = { cipher: "aes-256-gcm", nonce: "AAAA", tag: "AAAA", ciphertext: "AAAA" };
   const times = { createdAt: 1, createdAtBlock: 1, publishedAt: 2, expiry: 3 };
   const summary = { requester: testAddress(1), token: testAddress(2), isSent: true, ...times };
-  for (const jobId of [settled, open]) {
+  for (const jobId of jobIds) {
     const file = { version: 2, kdf: "key", open: summary, ...box };
     writeFileSync(join(state, "jobs", `${jobId}.json`), JSON.stringify(file));
   }
   const stages = async (): Promise<unknown> =>
-    ((await call(["job", "list"], state)).value.jobs as { stage: string }[]).map(({ stage }) => stage);
-  assert.deepEqual(await stages(), ["settled", "opened"]);
+    ((await call(["job", "list"], state)).value.jobs as { stage: string; hasResult?: boolean }[]).map(
+      ({ stage, hasResult }) => `${stage} ${hasResult}`,
+    );
+  assert.deepEqual(await stages(), ["settled true", "opened undefined", ...Array(3).fill("settled false")]);
+  let text = "";
+  const stdout = { write: (more: string | Uint8Array) => (text += String(more)) };
+  await run(["--home", state, "job", "list"], () => createOutput({ json: false, stdout, stderr: stdout }));
+  assert.deepEqual(text.match(/(?<=UTC {2}).*\S/g), ["settled", "opened", ...Array(3).fill("no result")]);
   node.close();
-  assert.deepEqual(await stages(), ["opened", "opened"]);
+  assert.deepEqual(await stages(), Array(5).fill("opened undefined"));
 });
 
 test("the status of a provider is what this machine knows while no node answers", async () => {

@@ -394,6 +394,15 @@ describe("an explanation", () => {
     assert.match(told?.summary ?? "", /accepted.*place 0.*was paid its price.*paid 900000 of its price of 900000/);
     assert.match(told?.lines[0]?.text ?? "", /Offered at 900000/);
     assert.equal(told?.lines.length, entries.length);
+    entries.pop();
+    for (const [change, words] of [
+      [{ outcome: Outcome.Failed }, /^The job has no result: .* the program failed\./],
+      [{ outcome: Outcome.Report }, /^The job has no result: .* couldn't run the program\./],
+      [{ status: 5, outcome: 0 }, /^The job is inconclusive\./],
+    ] as const) {
+      const ended = world.mine([{ eventName: "JobSettled", args: { ...settled, ...change } }]);
+      assert.match(explainJob(world.settings.provider, [...entries, ...ended])?.summary ?? "", words);
+    }
   });
 
   it("says why nothing came of an offer", () => {

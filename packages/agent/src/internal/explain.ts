@@ -57,6 +57,13 @@ const outcomeWords: Readonly<Record<number, string>> = {
   [Outcome.Report]: "a report",
 };
 
+/** The contract also accepts a failure or a report that providers agree on, and nobody should take that for a result. */
+const endingWords: Readonly<Record<number, string>> = {
+  [Outcome.Ok]: "The job is accepted",
+  [Outcome.Failed]: "The job has no result: providers agreed that the program failed",
+  [Outcome.Report]: "The job has no result: providers agreed that they couldn't run the program",
+};
+
 /**
  * Tells what happened in a job and why it was paid or not.
  *
@@ -109,9 +116,9 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
   if (settled !== undefined) {
     const result = settled.results[own];
     if (result === undefined) return "The job is finished, but has no verdict for this provider.";
-    const status = settled.status === JobStatus.Accepted ? "accepted" : "inconclusive";
+    const ending = settled.status === JobStatus.Accepted ? endingWords[settled.outcome] : "The job is inconclusive";
     const detail = job.vote?.detail === undefined ? "" : ` (${job.vote.detail})`;
-    return `The job is ${status}. This provider, at place ${own}, ${verdictWords[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
+    return `${ending}. This provider, at place ${own}, ${verdictWords[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
   }
   const view = statusAt(facts, at);
   const name = Object.entries(JobStatus).find(([, value]) => value === view.status)?.[0] ?? "unknown";

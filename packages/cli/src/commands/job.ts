@@ -38,16 +38,17 @@ export function jobCommand(command: Command): void {
           jobId,
           label,
           createdAt: new Date(createdAt).toISOString(),
-          stage: isSent ? (stages?.get(jobId) ?? "opened") : publishedAt === undefined ? "drafted" : "requested",
+          stage: isSent ? "opened" : publishedAt === undefined ? "drafted" : "requested",
+          ...stages?.get(jobId),
         }));
         context.output.result(
           { jobs, damaged },
           jobs.length + damaged.length === 0
             ? ["No job was requested from this state folder."]
-            : jobs.map(
-                ({ jobId, label, createdAt, stage }) =>
-                  `${jobId.slice(0, 10)}  ${createdAt.slice(0, 16).replace("T", " ")} UTC  ${stage.padEnd(9)}  ${label ?? ""}`,
-              ),
+            : jobs.map(({ jobId, label, createdAt, stage, hasResult }) => {
+                const word = hasResult === false ? "no result" : stage;
+                return `${jobId.slice(0, 10)}  ${createdAt.slice(0, 16).replace("T", " ")} UTC  ${word.padEnd(9)}  ${label ?? ""}`;
+              }),
         );
       }),
     );

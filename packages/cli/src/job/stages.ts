@@ -1,6 +1,6 @@
 import { nodeTransport } from "@quorate/chain";
-import type { Hex } from "@quorate/core";
-import { getJob } from "@quorate/sdk";
+import { type Hex, Outcome } from "@quorate/core";
+import { type GetJobReturnType, getJob } from "@quorate/sdk";
 import { createPublicClient } from "viem";
 import type { Context } from "../context.ts";
 
@@ -8,7 +8,11 @@ import type { Context } from "../context.ts";
 const LIST_PATIENCE_MS = 3_000;
 
 /** Where a job stands whose opening was signed: `opening` while the chain doesn't have it. */
-type StageOnChain = "opening" | "opened" | "settled";
+type StageOnChain = {
+  readonly stage: "opening" | "opened" | "settled";
+  /** Of a settled job: false if too few providers agreed, or they agreed on a failure. */
+  readonly hasResult?: boolean;
+};
 
 /**
  * What the chain says of jobs whose opening was signed; nothing while no node answers, or no network is chosen.
@@ -23,10 +27,14 @@ export async function stagesOnChain(context: Context, jobIds: readonly Hex[]): P
     const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
     const client = { public: createPublicClient({ transport }), chainId, market };
     const found = await Promise.all(jobIds.map((jobId) => getJob(client, { jobId })));
-    for (const [index, { phase }] of found.entries())
-      stages.set(jobIds[index] as Hex, phase === "none" ? "opening" : phase === "open" ? "opened" : "settled");
+    for (const [index, job] of found.entries()) stages.set(jobIds[index] as Hex, stageOf(job));
   } catch {
     // The list is there without a network, too.
   }
   return stages;
+}
+
+function stageOf({ phase, outcome }: GetJobReturnType): StageOnChain {
+  if (phase === "none") return { stage: "opening" };
+  return phase === "open" ? { stage: "opened" } : { stage: "settled", hasResult: outcome === Outcome.Ok };
 }
