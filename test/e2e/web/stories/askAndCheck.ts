@@ -57,11 +57,7 @@ export async function askAndCheck(stage: Stage): Promise<void> {
   await page.getByText(WORDS).first().waitFor();
   await fillPapers(page, papers);
   await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor Mortgage");
-  await page
-    .getByRole("definition")
-    .filter({ hasText: /^25 tUSD$/ })
-    .waitFor();
-  await page.getByRole("button", { name: "Create the request" }).click();
+  await createRequest(page);
   const request = await longRequest(page);
 
   // The subject scans a code, reads what would be learned, and consents. The consent comes to the asker by itself.
@@ -255,4 +251,10 @@ async function takeFile(page: Page, file: string): Promise<void> {
   const choosing = page.waitForEvent("filechooser");
   await page.getByRole("button", { name: "Choose a file" }).click();
   await (await choosing).setFiles(file);
+}
+
+/** Creates the request once card and price are there: until then, the button only says what's missing. */
+export async function createRequest(page: Page): Promise<void> {
+  for (const hasText of [/^Added$/, /^25 tUSD$/]) await page.getByRole("definition").filter({ hasText }).waitFor();
+  await page.getByRole("button", { name: "Create the request" }).click();
 }

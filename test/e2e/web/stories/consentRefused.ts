@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createRelayClient, handedOver, handOver } from "@quorate/wire";
 import type { Stage } from "../support/stage.ts";
-import { fillPapers, hrefOf, longRequest, unlockCard } from "./askAndCheck.ts";
+import { createRequest, fillPapers, hrefOf, longRequest, unlockCard } from "./askAndCheck.ts";
 
 /**
  * A question about other papers than the record's is refused by the subject's own client, in words; one that fits is declined, and
@@ -23,7 +23,7 @@ export async function consentRefused(stage: Stage): Promise<void> {
     await asker.open(card);
     await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
     await fillPapers(asker.page, { ...papers, name });
-    await asker.page.getByRole("button", { name: "Create the request" }).click();
+    await createRequest(asker.page);
     return longRequest(asker.page);
   };
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../support/stage.ts";
-import { fillPapers, giveConsent, longRequest, unlockCard } from "./askAndCheck.ts";
+import { createRequest, fillPapers, giveConsent, longRequest, unlockCard } from "./askAndCheck.ts";
 
 /** Longer than the provider's time for an answer and the reveal of it, on a busy machine. */
 const OVERDUE_TIMEOUT_MS = 180_000;
@@ -23,7 +23,7 @@ export async function overdueQuestion(stage: Stage): Promise<void> {
   await asker.open(card);
   await page.getByRole("textbox", { name: "Value" }).fill("60000");
   await fillPapers(page, papers);
-  await page.getByRole("button", { name: "Create the request" }).click();
+  await createRequest(page);
   await subject.open(await longRequest(page));
   const consent = await giveConsent(subject.page);
   await page.getByRole("button", { name: "They sent you a text or a file" }).click();
