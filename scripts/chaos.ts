@@ -20,8 +20,14 @@ const USAGE = `usage: npm run chaos [-- options]
 const flag = { type: "boolean" } as const;
 const text = { type: "string" } as const;
 const options = readOptions(USAGE, {
-  ...{ seed: text, jobs: text, only: text, from: text, port: { ...text, default: "38545" } },
-  ...{ full: flag, list: flag, json: flag },
+  seed: text,
+  jobs: text,
+  only: text,
+  from: text,
+  port: { ...text, default: "38545" },
+  full: flag,
+  list: flag,
+  json: flag,
 });
 const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
 const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
@@ -54,7 +60,9 @@ else {
   const { chaos, hasHeld } = await (await import("../test/chaos/faults.ts")).tryFaults({
     seeds: Array.from({ length: options.full ? 5 : 1 }, (_, n) => first + n),
     jobs: options.jobs === undefined ? undefined : Number(options.jobs),
-    ...{ only: options.only?.split(","), port: Number(options.port), say },
+    only: options.only?.split(","),
+    port: Number(options.port),
+    say,
   });
   const words = Object.entries(chaos).map(([name, count]) => `${name} ${count}`);
   console.log(options.json ? JSON.stringify({ chaos }) : words.join(", "));

@@ -5,8 +5,17 @@ import { installedWith, type LockEntry, type Lockfile, readLockfile } from "./li
 
 /** Licences that a package under MIT may depend on. */
 const PERMISSIVE = [
-  ...["MIT", "MIT-0", "ISC", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "0BSD"],
-  ...["CC0-1.0", "Unlicense", "BlueOak-1.0.0", "Python-2.0"],
+  "MIT",
+  "MIT-0",
+  "ISC",
+  "Apache-2.0",
+  "BSD-2-Clause",
+  "BSD-3-Clause",
+  "0BSD",
+  "CC0-1.0",
+  "Unlicense",
+  "BlueOak-1.0.0",
+  "Python-2.0",
 ];
 /** Packages that reach snarkjs and the circuits are under the GPL themselves, and may depend on it. */
 const COPYLEFT = ["proofs", "domain", "web"];

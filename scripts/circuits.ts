@@ -50,7 +50,9 @@ function keyFile({ instance, compiled, keys }: Built, { setup }: Config): string
   return prettyJson({
     circuit: instance.name,
     publicSignals: instance.publicSignals,
-    ...{ constraints, wires, privateInputs },
+    constraints,
+    wires,
+    privateInputs,
     r1csSha256: sha256(readFileSync(compiled.r1cs)),
     provingKeySha256: sha256(readFileSync(keys.zkey)),
     made: {

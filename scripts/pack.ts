@@ -135,7 +135,11 @@ function stage(name: string, work: string): string {
       outfile: join(target, script.file),
       // Whoever only checks runs no programs.
       external: ["@quorate/sandbox"],
-      ...{ bundle: true, minify: true, format: "iife", target: "es2022", logLevel: "silent" },
+      bundle: true,
+      minify: true,
+      format: "iife",
+      target: "es2022",
+      logLevel: "silent",
     });
   const manifest = readManifest(source);
   for (const extra of manifest.files ?? []) {

@@ -40,7 +40,9 @@ async function main(): Promise<number> {
   const values = readOptions(USAGE, {
     only: { type: "string", multiple: true, default: [] },
     slowest: { type: "string", default: "10" },
-    ...{ fast: flag, list: flag, json: flag },
+    fast: flag,
+    list: flag,
+    json: flag,
   });
   if (values.positionals.length > 0) throw new Error(`${values.positionals[0]}: name a step with --only`);
   const print = values.json ? console.error : console.log;

@@ -36,7 +36,8 @@ const flag = { type: "boolean" } as const;
 const { only, again, json, ...options } = readOptions(USAGE, {
   only: { type: "string", multiple: true },
   "at-once": { type: "string", default: "2" },
-  ...{ again: flag, json: flag },
+  again: flag,
+  json: flag,
 });
 const unknown = only?.find((name) => !PARTS.includes(name));
 const atOnce = Number(options["at-once"]);

@@ -37,7 +37,9 @@ if (json) {
   });
   const figures = {
     ...Object.fromEntries(bySeats),
-    ...{ marginalSeat: marginal("carried"), marginalSeatSelf: marginal("self"), marginalSeatSet: marginal("set") },
+    marginalSeat: marginal("carried"),
+    marginalSeatSelf: marginal("self"),
+    marginalSeatSet: marginal("set"),
     worstSettlement: Math.max(...Object.values(worst)),
     query: queries,
   };

@@ -25,11 +25,20 @@ const results: Readonly<Record<string, (each: Case) => unknown>> = {
     const offerDigest = core.offerDigest(offer, domain);
     const setDigest = core.commitmentSetDigest({ jobId, termsHash, commitments: set }, domain);
     return {
-      ...{ domain, request, jobId, providerKey, offer, offerDigest },
+      domain,
+      request,
+      jobId,
+      providerKey,
+      offer,
+      offerDigest,
       offerSignature: await signer.sign({ hash: offerDigest }),
-      ...{ vote, commitment, termsHash, signedCommitmentDigest },
+      vote,
+      commitment,
+      termsHash,
+      signedCommitmentDigest,
       signedCommitmentSignature: await signer.sign({ hash: signedCommitmentDigest }),
-      ...{ set, setDigest },
+      set,
+      setDigest,
       setSignature: core.packSetSignature(await signer.sign({ hash: setDigest })),
     };
   },

@@ -6,7 +6,10 @@ export function launchChromium(...more: readonly string[]): Promise<Browser> {
   return chromium.launch({
     executablePath: "/usr/bin/chromium-headless-shell",
     args: [
-      ...["--no-sandbox", "--disable-gpu", "--no-first-run", ...more],
+      "--no-sandbox",
+      "--disable-gpu",
+      "--no-first-run",
+      ...more,
       ...["quic", "background-networking", "component-update", "sync"].map((name) => `--disable-${name}`),
     ],
   });

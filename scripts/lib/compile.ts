@@ -7,7 +7,10 @@ import { root } from "./workspace.ts";
 /** The compiler and its options, up to the project. Several threads would each check what the others do. */
 export const TSC: readonly string[] = [
   join(root, "node_modules/typescript-native/bin/tsc"),
-  ...["--singleThreaded", "--pretty", "false", "-p"],
+  "--singleThreaded",
+  "--pretty",
+  "false",
+  "-p",
 ];
 
 /** Compiles with a configuration on top of the repository's, kept in a folder below it; tells the errors. */

@@ -29,7 +29,11 @@ export const commandLine: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     [
       "leash",
-      ...["agent-process", "chain-process", "relay-process", "requester-process", "web-process"],
+      "agent-process",
+      "chain-process",
+      "relay-process",
+      "requester-process",
+      "web-process",
       ...["applicant-process", "domain-process", "lender-process"].map((name) => `queries/${name}`),
     ].map((name) => [name, `packages/devnet/src/${name}.ts`]),
   ),

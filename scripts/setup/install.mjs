@@ -84,12 +84,18 @@ async function npmCi(root, say) {
     "ci",
     "--ignore-scripts",
     // A NODE_ENV=production or omit=optional of the user would leave a tree that cannot run.
-    ...["--include=dev", "--include=optional"],
+    "--include=dev",
+    "--include=optional",
     // .npmrc keeps the workspaces from whoever installs the command line from git.
-    ...["--workspaces", "--include-workspace-root"],
+    "--workspaces",
+    "--include-workspace-root",
     // A connection that stalls is given up and made anew, instead of after five minutes.
-    ...["--prefer-offline", "--fetch-timeout=60000", "--fetch-retries=4"],
-    ...["--no-audit", "--no-fund", "--loglevel=error"],
+    "--prefer-offline",
+    "--fetch-timeout=60000",
+    "--fetch-retries=4",
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error",
   ];
   // npm ends with this process, however that ends: else it would go on writing beside the next one.
   const leash = 'process.stdin.on("close", () => process.exit(1)).resume().unref()';

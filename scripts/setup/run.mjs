@@ -70,8 +70,13 @@ export async function runCommand({ file, args, env, say, cwd, stdio = "inherit" 
   };
   /** @type {Partial<Record<NodeJS.Signals, (signal: NodeJS.Signals) => void>>} */
   const handlers = {
-    ...{ SIGINT: onEnd, SIGTERM: onEnd, SIGHUP: onEnd, SIGQUIT: onEnd },
-    ...{ SIGTSTP: onStop, SIGCONT: pass, SIGWINCH: pass },
+    SIGINT: onEnd,
+    SIGTERM: onEnd,
+    SIGHUP: onEnd,
+    SIGQUIT: onEnd,
+    SIGTSTP: onStop,
+    SIGCONT: pass,
+    SIGWINCH: pass,
   };
   for (const [signal, handler] of Object.entries(handlers)) process.on(signal, handler);
   // A SIGTERM ends npm and its shell, which does not pass it on.

@@ -52,8 +52,13 @@ export function prove(sources: Sources, file: string, contract: string, toFirst 
       return { contents: "unknown\n" };
     };
     const modelChecker = {
-      ...{ engine: "chc", solvers: ["smtlib2"], targets: ["assert"], timeout: 0 },
-      ...{ contracts: { [file]: [contract] }, showProvedSafe: true, showUnproved: true },
+      engine: "chc",
+      solvers: ["smtlib2"],
+      targets: ["assert"],
+      timeout: 0,
+      contracts: { [file]: [contract] },
+      showProvedSafe: true,
+      showUnproved: true,
     };
     const settings = { modelChecker, outputSelection: { "*": { "": ["ast"] } } };
     const { errors = [] } = runCompiler(sources, settings, { smtSolver });

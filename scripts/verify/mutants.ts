@@ -18,8 +18,31 @@ export type Mutant = {
 
 /** Operators that stand in for each other, in Solidity and in assembly. */
 const PAIRS = [
-  ...["< <=", "< >=", "> >=", "> <=", "== !=", "+ -", "* /", "% *", "<< >>", "& |", "^ &", "&& ||", "++ --"],
-  ...["+= -=", "|= &=", "+= =", "-= =", "|= =", "&= =", "add sub", "mul div", "shl shr", "and or", "xor and", "lt gt"],
+  "< <=",
+  "< >=",
+  "> >=",
+  "> <=",
+  "== !=",
+  "+ -",
+  "* /",
+  "% *",
+  "<< >>",
+  "& |",
+  "^ &",
+  "&& ||",
+  "++ --",
+  "+= -=",
+  "|= &=",
+  "+= =",
+  "-= =",
+  "|= =",
+  "&= =",
+  "add sub",
+  "mul div",
+  "shl shr",
+  "and or",
+  "xor and",
+  "lt gt",
 ].map((pair) => pair.split(" "));
 const standIns = (name: string): readonly string[] =>
   PAIRS.flatMap(([a = "", b = ""]) => (a === name ? [b] : b === name && a !== "=" && b !== "=" ? [a] : []));

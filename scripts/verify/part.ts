@@ -30,7 +30,9 @@ export type Part = {
 
 /** What every piece depends on: contracts, what their tests share, and the tools that compile and run them. */
 const COMMON: readonly string[] = [
-  ...["contracts", "hardhat.config.ts", "scripts/verify/solidity.ts"],
+  "contracts",
+  "hardhat.config.ts",
+  "scripts/verify/solidity.ts",
   ...["harness", "invariants", "support", "tokens"].map((name) => `test/contracts/${name}`),
   ...["@nomicfoundation/edr", "@openzeppelin/contracts", "hardhat", "solc"].map(
     (name) => `node_modules/${name}/package.json`,

@@ -144,8 +144,11 @@ export async function runTests(
   );
   if (suites.length === 0) return [];
   const settings: edr.SolidityTestRunnerConfigArgs = {
-    ...{ projectRoot: root, hardfork: "osaka", testPattern },
-    ...{ disableBlockGasLimit: true, disableTransactionGasCap: true },
+    projectRoot: root,
+    hardfork: "osaka",
+    testPattern,
+    disableBlockGasLimit: true,
+    disableTransactionGasCap: true,
     localPredeploys: edr.l1GenesisState(edr.l1HardforkFromString("osaka")),
     ...config,
     // Of Hardhat's own runner, so that properties see the inputs that they see in `npm test`.

@@ -14,9 +14,18 @@ import { type Organization, type Site, startSite } from "../../packages/devnet/s
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
 /** Jobs that run at the same time, under the same faults: with commitments of their own, and with votes by a set. */
 const kinds: readonly Wishes[] = [false, true].map((setVotes) => ({
-  ...{ seats: 3, quorum: 2, spares: 0, setVotes },
-  ...{ priceCeiling: dollars(150), bond: dollars(100), carrierFee: dollars(5), calloutBps: 1_000, standbyBps: 500 },
-  ...{ commitWindow: 120, revealWindow: 120, offerWindow: 600 },
+  seats: 3,
+  quorum: 2,
+  spares: 0,
+  setVotes,
+  priceCeiling: dollars(150),
+  bond: dollars(100),
+  carrierFee: dollars(5),
+  calloutBps: 1_000,
+  standbyBps: 500,
+  commitWindow: 120,
+  revealWindow: 120,
+  offerWindow: 600,
 }));
 
 /** What is tried, and where. */

@@ -14,13 +14,18 @@ const home = mkdtempSync(join(tmpdir(), "quorate-settings-"));
 after(() => rmSync(home, { recursive: true, force: true }));
 
 const network = {
-  ...{ chainId: 1, rpc: ["https://node.example"], market: testAddress(1), queryMarket: testAddress(2) },
-  ...{
-    verifiers: { scorecard: [testHash(1)] },
-    verificationKeys: { scorecard: { IC: [["1"]] } },
-    token: testAddress(3),
-  },
-  ...{ fromBlock: 5, relays: ["https://relay.example"], confirmations: 2, agreement: 1, maxFeeGwei: 2.5 },
+  chainId: 1,
+  rpc: ["https://node.example"],
+  market: testAddress(1),
+  queryMarket: testAddress(2),
+  verifiers: { scorecard: [testHash(1)] },
+  verificationKeys: { scorecard: { IC: [["1"]] } },
+  token: testAddress(3),
+  fromBlock: 5,
+  relays: ["https://relay.example"],
+  confirmations: 2,
+  agreement: 1,
+  maxFeeGwei: 2.5,
 };
 const provider = { version: 1, provider: testAddress(3), agentKey: "agent" };
 const health = { host: "127.0.0.1", port: 0 };

@@ -98,7 +98,9 @@ export function optionsOfProject<Options extends PackageOptions>(
     arg: args,
     env: env && Object.entries(env).map(([name, value]) => `${name}=${value}`),
     fuel: fuel && String(fuel),
-    ...{ memory, output, wallTime },
+    memory,
+    output,
+    wallTime,
   };
   return { program: inside(project.program), options: { ...given(own), ...given(typed) } as object as Options };
 }

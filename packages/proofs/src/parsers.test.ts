@@ -35,9 +35,24 @@ const scorecard: Statement = {
   asOf: NOW,
 };
 const receipt = {
-  ...{ version: 1, chainId: 31_337, market: MARKET, provider: PROVIDER, dataset: CODE_HASH, asker: ASKER },
-  ...{ verifier: VERIFIER, verifierCodeHash: CODE_HASH, circuit: "sealed-answer", nonce: "99", subjectRef: "5" },
-  ...{ person: "0", statement: AT_LEAST, k: "77", root: "6", cipher: "8", nullifier: "9", proof: Array(8).fill("1") },
+  version: 1,
+  chainId: 31_337,
+  market: MARKET,
+  provider: PROVIDER,
+  dataset: CODE_HASH,
+  asker: ASKER,
+  verifier: VERIFIER,
+  verifierCodeHash: CODE_HASH,
+  circuit: "sealed-answer",
+  nonce: "99",
+  subjectRef: "5",
+  person: "0",
+  statement: AT_LEAST,
+  k: "77",
+  root: "6",
+  cipher: "8",
+  nullifier: "9",
+  proof: Array(8).fill("1"),
 };
 
 describe("what comes as JSON is read as it was written, or refused by its code", () => {

@@ -594,10 +594,15 @@ describe("blocks", () => {
 
 describe("profiles", () => {
   const terms = {
-    ...{ tokens: {}, leastCalloutBps: 0, engines: [] },
+    tokens: {},
+    leastCalloutBps: 0,
+    engines: [],
     windows: {
-      ...{ leastCommitSeconds: 1, longestCommitSeconds: 9, leastRevealSeconds: 1 },
-      ...{ longestRevealSeconds: 9, longestLockSeconds: 99 },
+      leastCommitSeconds: 1,
+      longestCommitSeconds: 9,
+      leastRevealSeconds: 1,
+      longestRevealSeconds: 9,
+      longestLockSeconds: 99,
     },
     limits: { fuel: 1, memoryBytes: 1, outputBytes: 1, wallTimeMs: 1, packageBytes: 1 },
   };

@@ -64,7 +64,11 @@ export const QUICKJS_MODULE: string =
 /** Encodings with one byte a letter, beside Windows-1252. */
 const PAGES = [
   ...[1250, 1251, 1253, 1254, 1255, 1256, 1257].map((number) => `windows-${number}`),
-  ...["iso-8859-2", "iso-8859-9", "iso-8859-15", "koi8-r", "macintosh"],
+  "iso-8859-2",
+  "iso-8859-9",
+  "iso-8859-15",
+  "koi8-r",
+  "macintosh",
 ];
 const UPPER_HALF = Uint8Array.from({ length: 0x80 }, (_, n) => 0x80 + n);
 const pages = Object.fromEntries(PAGES.map((name) => [name, new TextDecoder(name).decode(UPPER_HALF)]));

@@ -20,8 +20,12 @@ test("a trust policy is read as it was written, or refused by its code", () => {
 test("a person's card is read as it was written, or refused by its code", () => {
   const { publicKey: subjectKey } = subjectFromSecret(new Uint8Array(32).fill(7), testAddress(1));
   const card = {
-    ...{ version: 1, ...testDomain, provider: testAddress(1), providerUrl: "https://payroll.example" },
-    ...{ dataset: testHash(2), subjectKey },
+    version: 1,
+    ...testDomain,
+    provider: testAddress(1),
+    providerUrl: "https://payroll.example",
+    dataset: testHash(2),
+    subjectKey,
   };
   const codes = ["SUBJECT_CARD_INVALID", "SUBJECT_CARD_OTHER_MARKET"];
   assertParser({ samples: [card], parse: (json) => parseSubjectCard(json, testDomain), codes, seed: 2, runs: 100 });

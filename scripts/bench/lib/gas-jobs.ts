@@ -51,7 +51,11 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
       contentHash: digest(`content ${name}`),
       requirementsHash: digest(`requirements ${name}`),
       encryptionKey: digest(`encryption key ${name}`),
-      ...{ seats, quorum, commitWindow: 3_600, revealWindow: 3_600, flags: way === "set" ? Flag.SetVotes : 0 },
+      seats,
+      quorum,
+      commitWindow: 3_600,
+      revealWindow: 3_600,
+      flags: way === "set" ? Flag.SetVotes : 0,
     });
     const offers = await Promise.all(
       agents.slice(0, seats).map((agent, place) => {

@@ -81,7 +81,10 @@ export async function measureQueries(): Promise<QueryMeasurement> {
         throw new Error("a measured batch was not taken back");
   }
   return {
-    ...{ codeBytes, ask, answer: { "sealed-answer": answer, scorecard }, answerBatch },
+    codeBytes,
+    ask,
+    answer: { "sealed-answer": answer, scorecard },
+    answerBatch,
     furtherProof: largestStep(Object.values(answerBatch)),
     expire,
   };

@@ -94,7 +94,9 @@ export async function tryCluster(count: number, seed: number, say: (line: string
   const voted = new Set<Hex>();
   const agents = stack.use(
     await Machines.start({
-      ...{ path: join(market.dir, "agent"), key, database: { url, failoverSeconds: 10 } },
+      path: join(market.dir, "agent"),
+      key,
+      database: { url, failoverSeconds: 10 },
       config: { ...market.agentConfig(account.address, policy), workers: url },
       onLog(line) {
         log("agents", line);

@@ -13,7 +13,11 @@ const logger = createLogger({ level: "info", stream: process.stdout });
 const isolation = "process";
 const tasks = await runTasks(
   {
-    ...{ cacheDir, isolation, memoryBytes: 2 ** 28, logger, onBroken: () => process.exit(1) },
+    cacheDir,
+    isolation,
+    memoryBytes: 2 ** 28,
+    logger,
+    onBroken: () => process.exit(1),
     sandbox: {
       supports,
       // The sandbox gives programs no way to sleep.

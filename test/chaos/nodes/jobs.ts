@@ -16,9 +16,18 @@ const SETTLE_MS = 90_000;
 
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
 const wishes: Wishes = {
-  ...{ spares: 0, setVotes: false, priceCeiling: dollars(150), bond: dollars(100), carrierFee: dollars(5) },
-  ...{ calloutBps: 1_000, standbyBps: 500, commitWindow: 300, revealWindow: 300, offerWindow: 1_200 },
-  ...{ seats: 3, quorum: 2 },
+  spares: 0,
+  setVotes: false,
+  priceCeiling: dollars(150),
+  bond: dollars(100),
+  carrierFee: dollars(5),
+  calloutBps: 1_000,
+  standbyBps: 500,
+  commitWindow: 300,
+  revealWindow: 300,
+  offerWindow: 1_200,
+  seats: 3,
+  quorum: 2,
 };
 
 type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
@@ -32,7 +41,10 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
   const anvil = new URL("../../../packages/devnet/src/testing/anvil-process.ts", import.meta.url);
   writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
   const site = await startSite({
-    ...{ folder, port, onStep, random: seededRandom(1).next },
+    folder,
+    port,
+    onStep,
+    random: seededRandom(1).next,
     chain,
     blockTimeMs: Math.max(250, profile.blockMs),
     front: async (who, rpc) => {

@@ -23,7 +23,8 @@ export const plans: readonly Plan[] = [
     name: "Alchemy",
     creditsOfDay: 1_000_000,
     rules: {
-      ...{ creditsPerSecond: 500, logRange: 10 },
+      creditsPerSecond: 500,
+      logRange: 10,
       credits: { eth_getLogs: 60, eth_call: 26, eth_chainId: 0, other: 20 },
     },
   },

@@ -41,14 +41,21 @@ export function simulateChain({ chainId, blockMs }: ChainProfile, history: numbe
     while (blocks.length <= number) {
       const height = blocks.length;
       const header = {
-        ...{ parentHash: blocks.at(-1)?.hash ?? word(0), sha3Uncles: word(1), miner: `0x${"00".repeat(20)}` },
-        ...{ stateRoot: word(height), transactionsRoot: word(2), receiptsRoot: word(3), logsBloom: bloom(height) },
-        ...{ difficulty: "0x0", number: hex(height), gasLimit: "0x1c9c380", gasUsed: "0x0", extraData: "0x" },
-        ...{
-          timestamp: hex(Math.floor((begun + height * blockMs) / 1_000)),
-          mixHash: word(4),
-          nonce: "0x0000000000000000",
-        },
+        parentHash: blocks.at(-1)?.hash ?? word(0),
+        sha3Uncles: word(1),
+        miner: `0x${"00".repeat(20)}`,
+        stateRoot: word(height),
+        transactionsRoot: word(2),
+        receiptsRoot: word(3),
+        logsBloom: bloom(height),
+        difficulty: "0x0",
+        number: hex(height),
+        gasLimit: "0x1c9c380",
+        gasUsed: "0x0",
+        extraData: "0x",
+        timestamp: hex(Math.floor((begun + height * blockMs) / 1_000)),
+        mixHash: word(4),
+        nonce: "0x0000000000000000",
         baseFeePerGas: "0x3b9aca00",
       } as unknown as RpcHeader;
       const block = { ...header, hash: headerHash(header) as Hex };

@@ -147,7 +147,11 @@ async function visit(
   visits += 1;
   const hub = new MarketHub({
     key: `visit-${visits}`,
-    ...{ chainId, confirmations, market: chain.market, fromBlock: 1, firstVisitBlocks: CATCH_UP },
+    chainId,
+    confirmations,
+    market: chain.market,
+    fromBlock: 1,
+    firstVisitBlocks: CATCH_UP,
     sources: urls.map((url) => viemBlockSource(url)),
   });
   hub.start();

@@ -7,8 +7,14 @@ import { type Instance, mainOf, readConfig } from "../../../scripts/circuits/con
 
 /** Its input `in` is below 16, and its signals are the bits of that, lowest first. */
 export const small: Instance = {
-  ...{ name: "small", file: "circomlib/circuits/bitify.circom", template: "Num2Bits", parameters: [4n] },
-  ...{ publicSignals: ["a", "b", "c", "d"], freeInputs: [], maxConstraints: 10, verifier: "SmallVerifier" },
+  name: "small",
+  file: "circomlib/circuits/bitify.circom",
+  template: "Num2Bits",
+  parameters: [4n],
+  publicSignals: ["a", "b", "c", "d"],
+  freeInputs: [],
+  maxConstraints: 10,
+  verifier: "SmallVerifier",
 };
 
 /** Fills a prover's folder of artifacts with it, under the name of every circuit. */

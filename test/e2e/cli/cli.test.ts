@@ -95,9 +95,21 @@ function addNetwork(options: {
 }): Promise<Record<string, unknown>> {
   return ok(
     [
-      ...["network", "add", "local", "--rpc", market.rpc, "--market", market.deployment.market],
-      ...["--token", market.deployment.token, "--relay", ...market.relays.map(({ url }) => url)],
-      ...["--from-block", String(market.deployment.fromBlock), "--confirmations", "1"],
+      "network",
+      "add",
+      "local",
+      "--rpc",
+      market.rpc,
+      "--market",
+      market.deployment.market,
+      "--token",
+      market.deployment.token,
+      "--relay",
+      ...market.relays.map(({ url }) => url),
+      "--from-block",
+      String(market.deployment.fromBlock),
+      "--confirmations",
+      "1",
     ],
     options,
   );

@@ -411,7 +411,13 @@ const packages: readonly HostileProgram[] = [
 
 /** Every program that the sandbox is held against. */
 export const hostilePrograms: readonly HostileProgram[] = [
-  ...[...loops, ...growth, ...deepest, ...searches],
-  ...[...instructions, ...nested, ...malformed],
-  ...[...scripts, ...packages],
+  ...loops,
+  ...growth,
+  ...deepest,
+  ...searches,
+  ...instructions,
+  ...nested,
+  ...malformed,
+  ...scripts,
+  ...packages,
 ];

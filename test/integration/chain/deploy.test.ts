@@ -71,7 +71,11 @@ async function quorate(who: string, ...words: readonly string[]) {
 const deploy = (...more: readonly string[]) =>
   quorate(
     ...(["founder", "network", "deploy", "polygon", "--rpc", `${node.url}/secret`, "--confirmations", "1"] as const),
-    ...["--relay", node.url.replace(/\d+$/, "9"), "--out", file, ...more],
+    "--relay",
+    node.url.replace(/\d+$/, "9"),
+    "--out",
+    file,
+    ...more,
   );
 
 /** Files as a ceremony leaves them, with the keys for development behind a loader that takes every chain. */

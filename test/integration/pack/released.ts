@@ -33,8 +33,13 @@ const TAKE_MORE = ["commitmentSetDigest", "signedCommitmentDigest", "checkReceip
 
 function compile(folder: string, files: readonly string[], more: object = {}): string {
   const compilerOptions = {
-    ...{ target: "es2022", lib: ["es2024", "dom", "dom.iterable", "esnext.disposable"], module: "nodenext" },
-    ...{ strict: true, skipLibCheck: true, types: ["node"], typeRoots: [join(root, "node_modules/@types")] },
+    target: "es2022",
+    lib: ["es2024", "dom", "dom.iterable", "esnext.disposable"],
+    module: "nodenext",
+    strict: true,
+    skipLibCheck: true,
+    types: ["node"],
+    typeRoots: [join(root, "node_modules/@types")],
     ...more,
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));

@@ -197,8 +197,15 @@ test("everyday programs: numbers below zero, either decimal mark, and names that
     { name: "others", amount: "0" },
   ]);
   assert.deepEqual(JSON.parse(await run("statistics", "value\n7\n\n1\n4\n-2\n")), {
-    ...{ count: 4, sum: "10", average: "2.5", median: "2.5", lowest: "-2", highest: "7" },
-    ...{ lowerQuartile: "0.25", upperQuartile: "4.75", standardDeviation: "3.872983346" },
+    count: 4,
+    sum: "10",
+    average: "2.5",
+    median: "2.5",
+    lowest: "-2",
+    highest: "7",
+    lowerQuartile: "0.25",
+    upperQuartile: "4.75",
+    standardDeviation: "3.872983346",
   });
   const found = await rows("compare", "first,second\nAda,bela\nBela,\nDaria,\n");
   assert.deepEqual(

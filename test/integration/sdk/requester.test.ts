@@ -387,8 +387,11 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       },
       leastCalloutBps: 0,
       windows: {
-        ...{ leastCommitSeconds: 1, longestCommitSeconds: 86_400, leastRevealSeconds: 1 },
-        ...{ longestRevealSeconds: 86_400, longestLockSeconds: 604_800 },
+        leastCommitSeconds: 1,
+        longestCommitSeconds: 86_400,
+        leastRevealSeconds: 1,
+        longestRevealSeconds: 86_400,
+        longestLockSeconds: 604_800,
       },
       limits: { fuel: 10 ** 12, memoryBytes: 2 ** 31, outputBytes: 2 ** 26, wallTimeMs: 5_000, packageBytes: 2 ** 28 },
     };

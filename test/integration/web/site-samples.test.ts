@@ -68,7 +68,11 @@ describe("samples for sites", { timeout: 120_000 }, () => {
   test("the component checks a receipt on a page that a server rendered", async (t) => {
     const { outputFiles } = await build({
       stdin: { contents: PAGE, resolveDir: folder, loader: "tsx" },
-      ...{ bundle: true, write: false, jsx: "automatic", platform: "browser", logLevel: "silent" },
+      bundle: true,
+      write: false,
+      jsx: "automatic",
+      platform: "browser",
+      logLevel: "silent",
       define: { "process.env.NODE_ENV": '"production"' },
     });
     const browser = await launchChromium();

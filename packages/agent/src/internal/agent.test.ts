@@ -133,7 +133,9 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
     const end = new AbortController();
     const signal = AbortSignal.any([stop.signal, end.signal]);
     const agent = agentOf({
-      ...{ provider: settings.provider, db, policy: buildPolicy({ retentionSeconds: 7_200 }) },
+      provider: settings.provider,
+      db,
+      policy: buildPolicy({ retentionSeconds: 7_200 }),
       sources: [fakeSource(() => height), fakeSource(() => height)],
       relays: { ...relays.client(), subscribe: subscribing(signal) },
     });
@@ -153,7 +155,11 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   await first.end();
 
   relays.messages.push({
-    ...{ kind: "redelivery", topic: jobId, sender: request.requester, createdAt: 5, body: { reason: "lost" } },
+    kind: "redelivery",
+    topic: jobId,
+    sender: request.requester,
+    createdAt: 5,
+    body: { reason: "lost" },
   } as unknown as Envelope);
   const second = start();
   assert.deepEqual(store.openEntries(), []);
@@ -185,7 +191,10 @@ test("an agent that began with work leaves blocks out once it's over, but none w
     return world.locked;
   };
   const agent = agentOf({
-    ...{ clock, chain: chainOf("base") as ChainProfile, sources: [source], reader: fakeReader({ locked }) },
+    clock,
+    chain: chainOf("base") as ChainProfile,
+    sources: [source],
+    reader: fakeReader({ locked }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
     outbox: { run: untilAborted, pending: () => world.pending } as unknown as AgentOutbox,
     relays: { ...new FakeRelays().client(), subscribe: subscribing(stop.signal) },

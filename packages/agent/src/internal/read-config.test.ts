@@ -7,14 +7,13 @@ import { parseConfig } from "./read-config.ts";
 
 test("settings are read with their policy, or refused by their code", async () => {
   const config = {
-    ...{
-      chainId: 1,
-      market: testAddress(1),
-      provider: testAddress(2),
-      dataDir: "data",
-      relays: ["http://127.0.0.1:7"],
-    },
-    ...{ rpcUrls: ["http://127.0.0.1:8545", "http://127.0.0.1:8546"], profile: { name: "Ada" } },
+    chainId: 1,
+    market: testAddress(1),
+    provider: testAddress(2),
+    dataDir: "data",
+    relays: ["http://127.0.0.1:7"],
+    rpcUrls: ["http://127.0.0.1:8545", "http://127.0.0.1:8546"],
+    profile: { name: "Ada" },
     policy: JSON.parse(examplePolicy({ token: testAddress(3), decimals: 6, requesters: [testAddress(4)] })),
   };
   assert.equal((await parseConfig(config)).policy.version, 1);

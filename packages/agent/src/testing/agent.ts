@@ -59,7 +59,12 @@ export function agentOf(changes: Partial<AgentPorts>): Agent {
 export function settledJob(world: World): readonly JournalEntry[] {
   const { jobId, own } = world;
   const args = {
-    ...{ status: 4, outcome: 1, resultHash: testHash(0xa), carrier: testAddress(3), refunded: 0n, burnt: 0n },
+    status: 4,
+    outcome: 1,
+    resultHash: testHash(0xa),
+    carrier: testAddress(3),
+    refunded: 0n,
+    burnt: 0n,
     results: world.places.map(({ price }) => ({ verdict: 1, paid: price })),
   };
   const vote = { outcome: 1, resultHash: testHash(0xa), commitment: world.commitmentOf(own) } as const;

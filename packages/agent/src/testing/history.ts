@@ -36,7 +36,8 @@ export async function measureHistory(
     const start = async (): Promise<{ readonly head: () => number; readonly stop: () => Promise<void> }> => {
       const end = new AbortController();
       const agent = agentOf({
-        ...{ provider: world.settings.provider, db },
+        provider: world.settings.provider,
+        db,
         sources: [fakeSource(() => height), fakeSource(() => height)],
         relays: { ...new FakeRelays().client(), subscribe: subscribing(end.signal) },
         pollIntervalMs: 20,

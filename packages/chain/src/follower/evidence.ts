@@ -366,7 +366,10 @@ export function createGatherer(options: GathererOptions): Gatherer {
     );
     pool.praise(entry);
     return blocks.map(({ header: { number, hash, parentHash, timestamp }, logs }) => ({
-      ...{ number, hash, parentHash, timestamp },
+      number,
+      hash,
+      parentHash,
+      timestamp,
       logs,
     }));
   }

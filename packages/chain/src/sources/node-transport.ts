@@ -27,7 +27,10 @@ export function nodeTransport(
     const { key, name, type, retryDelay, timeout, methods } = inner.config;
     return createTransport(
       {
-        ...{ key, name, type, retryCount },
+        key,
+        name,
+        type,
+        retryCount,
         ...(retryDelay === undefined ? {} : { retryDelay }),
         ...(timeout === undefined ? {} : { timeout }),
         ...(methods === undefined ? {} : { methods }),

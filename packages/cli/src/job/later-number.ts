@@ -27,7 +27,9 @@ export async function laterNumber(context: Context, pkg: ReadyPackage, name: str
   const { number, source, block } = await readDraw(
     { ...client, agreement },
     {
-      ...{ note, signal, confirmations: network.confirmations },
+      note,
+      signal,
+      confirmations: network.confirmations,
       onWait: (next) =>
         output.progress(next === undefined ? `waiting for ${note}` : `waiting for block ${next}, whose hash decides`),
     },

@@ -186,7 +186,11 @@ async function runJobs(
   const onOpened = (number: number, escrow: bigint): void =>
     output.step(`job ${number + 1} started. The contract holds ${token.format(escrow)}`);
   const rounds = new MapRounds(parameters, state, {
-    ...{ output, next, token, save, onResult },
+    output,
+    next,
+    token,
+    save,
+    onResult,
     run: (work, onJob) => requester.map(work, { signal, offersMs, sending: context.sending, onJob, onOpened }),
     findStoppers: (work, first) =>
       findStoppers({ ...work, perJob: state.perJob }, first, (pkg) => preview(pkg, signal)),

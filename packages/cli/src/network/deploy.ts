@@ -158,8 +158,11 @@ async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Cere
   }
   return {
     ...forJobs,
-    ...{ queryMarket: queries.address, deployments: { ...deployments, queryMarket: queries.hash } },
-    ...{ verifiers, verificationKeys, verifierAddresses },
+    queryMarket: queries.address,
+    deployments: { ...deployments, queryMarket: queries.hash },
+    verifiers,
+    verificationKeys,
+    verifierAddresses,
   };
 }
 

@@ -17,8 +17,12 @@ test("where a node can't search the whole chain, your own agents are listed, and
   t.after(() => rmSync(home, { recursive: true, force: true }));
   const authorization = concat([5_000_000, 0, 2_000_000_000].map((value) => numberToHex(value, { size: 32 })));
   const answers: Record<string, unknown> = {
-    ...{ eth_chainId: "0x2105", eth_blockNumber: "0x100", eth_getCode: "0x60", eth_call: authorization },
-    ...{ eth_getLogs: [], eth_getBlockByNumber: { number: "0x100", timestamp: "0x1" } },
+    eth_chainId: "0x2105",
+    eth_blockNumber: "0x100",
+    eth_getCode: "0x60",
+    eth_call: authorization,
+    eth_getLogs: [],
+    eth_getBlockByNumber: { number: "0x100", timestamp: "0x1" },
   };
   const node = await startLimitedNode({ keeps: 100 }, async (method) => answers[method]);
   t.after(() => node.close());

@@ -116,7 +116,10 @@ async function list(context: Context): Promise<void> {
   let told = 0;
   try {
     await listAgents(await context.reader(), {
-      ...{ provider, fromBlock: network.fromBlock, known, signal },
+      provider,
+      fromBlock: network.fromBlock,
+      known,
+      signal,
       async onFound(found) {
         const token = await readToken(context, found.token);
         const until = new Date(found.validUntil * 1_000).toISOString();

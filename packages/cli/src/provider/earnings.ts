@@ -30,7 +30,9 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   const amount = (token: Address, value: bigint): string => formatUnits(value, known.get(token)?.decimals ?? 0);
   const rows = weeks.flatMap(({ week, tokens, gas }) => {
     const money = tokens.map(({ token, jobs, ...amounts }) => [
-      ...[week, known.get(token)?.symbol ?? token, String(jobs)],
+      week,
+      known.get(token)?.symbol ?? token,
+      String(jobs),
       ...[amounts.paid, amounts.settlementFees, amounts.lost, amounts.onHold].map((value) => amount(token, value)),
       "",
     ]);

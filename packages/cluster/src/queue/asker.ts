@@ -92,7 +92,10 @@ export async function connectWorkers(options: QueueOptions): Promise<Workers> {
       await board.query(
         `WITH added AS (INSERT INTO quorate_work.task (id, asker, asker_key) VALUES ($1, $2, $3) RETURNING id)
          SELECT ${QUEUE}.add_job($4, to_json(id), max_attempts => 1, job_key => id::text) FROM added`,
-        ...[id, board.id, publicKey, kind],
+        id,
+        board.id,
+        publicKey,
+        kind,
       );
       const workerKey = await board.until<Hex>(id, "worker_key", queued);
       if (workerKey === undefined) return undefined;

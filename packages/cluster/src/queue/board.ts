@@ -90,7 +90,11 @@ export class Board {
     await this.query(
       `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))
        ON CONFLICT (id) DO UPDATE SET kinds = excluded.kinds, slots = excluded.slots, until = excluded.until`,
-      ...[this.id, name, kinds, slots, (this.leaseMs * (slots === 0 ? 3 : 1)) / 1_000],
+      this.id,
+      name,
+      kinds,
+      slots,
+      (this.leaseMs * (slots === 0 ? 3 : 1)) / 1_000,
     );
     await this.query("DELETE FROM quorate_work.member WHERE until < now()");
     await this.#listen().catch(() => {});

@@ -70,7 +70,9 @@ async function perform(
   try {
     const [taken] = await board.query<{ asker_key: Hex }>(
       `UPDATE quorate_work.task SET worker = $2, worker_key = $3 WHERE id = $1 AND worker IS NULL RETURNING asker_key, ${NOTIFY}`,
-      ...[id, board.id, publicKey],
+      id,
+      board.id,
+      publicKey,
     );
     const sealed = taken && (await board.until<Uint8Array>(id, "input", signal));
     if (taken === undefined || sealed === undefined) return;

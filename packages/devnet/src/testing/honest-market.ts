@@ -33,7 +33,10 @@ export async function withHonestMarket<T>(
   // Beside the ports that systems give out by themselves.
   const port = 20_000 + (process.pid % 4_000) * 3;
   const market = await startLocalMarket({
-    ...{ folder, port, blockTimeMs, isEverybodyHonest: true },
+    folder,
+    port,
+    blockTimeMs,
+    isEverybodyHonest: true,
     rig: {
       settingsOf: async (_, settings) => ({ ...settings, policy: { ...(settings.policy as object), ...policy } }),
     },
@@ -47,10 +50,17 @@ export async function withHonestMarket<T>(
       market,
       requester: await connectRequester(config, fileKeyStore({ directory: join(config.home, "bench") })),
       wishes: {
-        ...{ token: deployment.token, priceCeiling: dollars(150), bond: dollars(20) },
-        ...{ seats: 3, quorum: 2, spares: 0, setVotes: true },
+        token: deployment.token,
+        priceCeiling: dollars(150),
+        bond: dollars(20),
+        seats: 3,
+        quorum: 2,
+        spares: 0,
+        setVotes: true,
         // Providers decline a job that has to wait longer if every job before it takes all of its time.
-        ...{ commitWindow: 900, revealWindow: 60, offerWindow: 1_800 },
+        commitWindow: 900,
+        revealWindow: 60,
+        offerWindow: 1_800,
       },
     });
   } finally {

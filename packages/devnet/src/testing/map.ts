@@ -67,7 +67,10 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     // One transaction may open several jobs.
     const gas = new Map(seen.flatMap((job) => job.transactions.map(({ hash, gasUsed }) => [hash, Number(gasUsed)])));
     return {
-      ...{ tasks: TASKS, done: right, jobs: seen.length, transactions: gas.size },
+      tasks: TASKS,
+      done: right,
+      jobs: seen.length,
+      transactions: gas.size,
       gasPerTask: Math.round([...gas.values()].reduce((sum, used) => sum + used, 0) / TASKS),
       seconds,
     };

@@ -8,8 +8,12 @@ test("settings are read as they were written, or refused by their code", () => {
   const least = { ...site, rpcUrls: ["http://127.0.0.1:8545"], dataDir: "data" };
   const offer = { dataset: "payroll", circuit: "scorecard", verifier: testAddress(3), token: testAddress(4) };
   const more = {
-    ...{ ...least, name: "Payroll", health: { host: "127.0.0.1", port: 0 }, askers: { mode: "listed", allow: [] } },
-    ...{ offers: [{ ...offer, price: "1", bond: "2", window: 60 }], maxLockedBonds: { [testAddress(4)]: "5" } },
+    ...least,
+    name: "Payroll",
+    health: { host: "127.0.0.1", port: 0 },
+    askers: { mode: "listed", allow: [] },
+    offers: [{ ...offer, price: "1", bond: "2", window: 60 }],
+    maxLockedBonds: { [testAddress(4)]: "5" },
   };
   assertParser({ samples: [least, more], parse: parseDomainConfig, codes: ["DOMAIN_CONFIG"], seed: 1 });
 });
@@ -18,7 +22,9 @@ test("a mapping is read as it was written, or refused by its code", () => {
   const column = (name: string): object => ({ column: name });
   const terms = { validFrom: column("from"), validUntil: "2030-01-01", budget: 5 };
   const mapping = {
-    ...{ version: 1, decimal: ",", subject: column("id") },
+    version: 1,
+    decimal: ",",
+    subject: column("id"),
     papers: { name: column("name"), birthDate: column("born"), documentNumber: column("passport") },
     records: [
       { attribute: "income", unit: column("currency"), scale: 2, signed: false, value: column("income"), ...terms },

@@ -431,7 +431,9 @@ class DomainAgent implements Domain {
     const tipBlocks = Math.max(config.finality.confirmations, config.chain.depth);
     const isDear = (): boolean => sources.some((source) => (source.logRange?.() ?? DEAR_RANGE) < DEAR_RANGE);
     return {
-      ...{ sparse: true, tipBlocks, isCalm },
+      sparse: true,
+      tipBlocks,
+      isCalm,
       calmPollIntervalMs: () => (isDear() ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
       readFrom: async (head, logRange) => {
         const final = head - tipBlocks;

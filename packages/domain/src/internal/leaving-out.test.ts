@@ -18,8 +18,12 @@ test("an idle data provider leaves blocks out while the market's views show no c
   const known = { locked: 0n, root, publishedAt, revoked: false, fails: false };
   const chain = { height: 1_000, searched: 0, views: known, logs: [] as RawLog[] };
   const header = (number: number): BlockHeader => ({
-    ...{ number, hash: testHash(number + 1), parentHash: testHash(number), timestamp: startS + number },
-    ...{ logsBloom: `0x${"ff".repeat(256)}`, verified: true },
+    number,
+    hash: testHash(number + 1),
+    parentHash: testHash(number),
+    timestamp: startS + number,
+    logsBloom: `0x${"ff".repeat(256)}`,
+    verified: true,
   });
   const source: BlockSource = {
     name: "ten blocks a question",
@@ -47,7 +51,13 @@ test("an idle data provider leaves blocks out while the market's views show no c
   const follow = async (views: Partial<typeof known> = {}, pending: readonly object[] = []) => {
     Object.assign(chain, { height: chain.height + 1_000, searched: 0, views: { ...known, ...views } });
     const domain = createDomain({
-      ...{ identity, state, clock, signer: world.account, prover: stubProver, logger: silentLogger, sources: [source] },
+      identity,
+      state,
+      clock,
+      signer: world.account,
+      prover: stubProver,
+      logger: silentLogger,
+      sources: [source],
       config: { ...world.config(), chain: chainOf("base") },
       reader: { ...world.market.reader(new Map()), confirms },
       outbox: { ...world.outbox, run: untilAborted, pending: () => pending } as never,
@@ -65,8 +75,13 @@ test("an idle data provider leaves blocks out while the market's views show no c
   assert.deepEqual(await follow({}, [{}]), [985, root], "a transaction is under way");
   const blockNumber = chain.height + 500;
   chain.logs.push({
-    ...{ address: identity.market, data: "0x", blockNumber, blockHash: header(blockNumber).hash },
-    ...{ transactionHash: testHash(1), transactionIndex: 0, logIndex: 0 },
+    address: identity.market,
+    data: "0x",
+    blockNumber,
+    blockHash: header(blockNumber).hash,
+    transactionHash: testHash(1),
+    transactionIndex: 0,
+    logIndex: 0,
     topics: encodeEventTopics({ abi: queryMarketAbi, eventName: "RootRevoked", args: { dataset, root } }) as never,
   });
   assert.deepEqual(await follow({ revoked: true }), [985, undefined]);

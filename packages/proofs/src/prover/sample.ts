@@ -21,8 +21,16 @@ export function proveSample(prover: Pick<Prover, "prove">, signal?: AbortSignal)
   const terms = { validFrom: now - 86_400, validUntil: now + 86_400, budget: 1 };
   const record: RecordData = { kind: "attribute", attribute, value: encodeValue("30", attribute), ...terms };
   const question: Question = {
-    ...{ chainId: 1, market: nobody, provider: nobody, asker: nobody, verifier: nobody },
-    ...{ nonce: 1n, subjectKey, subjectNonce: 1n, person, k: 1n << 247n },
+    chainId: 1,
+    market: nobody,
+    provider: nobody,
+    asker: nobody,
+    verifier: nobody,
+    nonce: 1n,
+    subjectKey,
+    subjectNonce: 1n,
+    person,
+    k: 1n << 247n,
     statement: { kind: "attribute", attribute, asOf: now, relation: "at-least", value: "18" },
   };
   const leaf = leafOf(record, { subjectId: subjectIdOf(subjectKey, person), nk });

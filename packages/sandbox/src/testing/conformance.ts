@@ -226,8 +226,15 @@ function scripts(): readonly Case[] {
 const BITS = {
   f32: ["0", "80000000", "3f800000", "bfc00000", "7f800000", "ffc00001", "7fa00000", "1", "4b800001"],
   f64: [
-    ...["0", "8000000000000000", "3ff0000000000000", "bff8000000000000", "7ff0000000000000"],
-    ...["fff8000000000001", "7ff4000000000000", "1", "4340000000000001"],
+    "0",
+    "8000000000000000",
+    "3ff0000000000000",
+    "bff8000000000000",
+    "7ff0000000000000",
+    "fff8000000000001",
+    "7ff4000000000000",
+    "1",
+    "4340000000000001",
   ],
 } as const;
 
@@ -508,9 +515,19 @@ const current: readonly Case[] = [
 
 /** Programs that see the most of an engine, for each version that packages may still name. */
 const KEPT = [
-  ...["js: globals", "js: logs", "js: depth of recursion", "js: random numbers", "js: a missing module"],
-  ...["js: files.text() of 355", "js: UTF-8 with a mark as text", "js: dates for people", "js: exit with an object"],
-  ...["wasi: entries of a folder", "wasi: a file to be written", "wasi: random bytes", "wasi: f32x4.min"],
+  "js: globals",
+  "js: logs",
+  "js: depth of recursion",
+  "js: random numbers",
+  "js: a missing module",
+  "js: files.text() of 355",
+  "js: UTF-8 with a mark as text",
+  "js: dates for people",
+  "js: exit with an object",
+  "wasi: entries of a folder",
+  "wasi: a file to be written",
+  "wasi: random bytes",
+  "wasi: f32x4.min",
 ];
 function earlierVersions(): readonly Case[] {
   return current

@@ -99,8 +99,14 @@ export async function fixDraw(
       await store.write(memory, JSON.stringify(next));
     };
     const sender = {
-      ...{ client, signal, timeoutMs, nothingIsPending, confirmations: 1, about: {} },
-      ...{ clock: systemClock, logger: silentLogger },
+      client,
+      signal,
+      timeoutMs,
+      nothingIsPending,
+      confirmations: 1,
+      about: {},
+      clock: systemClock,
+      logger: silentLogger,
       load: async () => (known as Note).progress,
       save: (progress: SendProgress<"note">) => keep({ ...(known as Note), progress }),
     };

@@ -128,7 +128,9 @@ test("agents that you know of are told before a search that doesn't end", async 
   const { client, ranges } = nodeOf({ call, refuses: (length) => length > 10 && tenBlocks });
   const told: unknown[] = [];
   const listing = listAgents(client, {
-    ...{ provider: testAddress(2), fromBlock: 1, known: [{ agent: testAddress(3), token: testAddress(4) }] },
+    provider: testAddress(2),
+    fromBlock: 1,
+    known: [{ agent: testAddress(3), token: testAddress(4) }],
     onFound: ({ agent, validUntil }) => void told.push([agent, validUntil, ranges.length]),
   });
   await assertCode(listing, "SEARCH_INCOMPLETE");

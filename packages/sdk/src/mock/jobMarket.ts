@@ -115,8 +115,16 @@ export function mockJobMarket(): MockJobMarket {
       agreeing: PROVIDERS.length,
       // The market keeps so much of it.
       resultHash: (job?.resultHash ?? WORD).slice(0, 2 + 2 * 27) as Hex,
-      ...{ committed: 0, declined: 0, opened: 0, used: 0, classes: 0, openedAt: 0, lastCommitAt: 0, lastDeclineAt: 0 },
-      ...{ bySet: false, callbackPending: false },
+      committed: 0,
+      declined: 0,
+      opened: 0,
+      used: 0,
+      classes: 0,
+      openedAt: 0,
+      lastCommitAt: 0,
+      lastDeclineAt: 0,
+      bySet: false,
+      callbackPending: false,
     };
     return encodeFunctionResult({ abi: jobMarketAbi, functionName: "jobState", result });
   };

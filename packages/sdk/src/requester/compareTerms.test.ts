@@ -14,7 +14,9 @@ function provider(index: number, { base = 50n, perSecond = 0n, most = 1_000n, ..
   const profile = {
     provider: testAddress(index),
     body: { name: "Lab", agents: [], engines: [manifest.engine], endpoints: [], prices: [{ token, from: base }] },
-    ...{ createdAt: 1, expiry: 2, signature: "0x" as const },
+    createdAt: 1,
+    expiry: 2,
+    signature: "0x" as const,
   };
   const rest = { perMegafuel: 0n, perMebibyteMemory: 0n, perMebibyteOutput: 0n, perMebibytePackage: 0n };
   const terms: ProviderTerms = {
@@ -29,7 +31,11 @@ function provider(index: number, { base = 50n, perSecond = 0n, most = 1_000n, ..
     },
     engines: [manifest.engine],
     limits: {
-      ...{ fuel: 10 ** 12, memoryBytes: 2 ** 31, outputBytes: 2 ** 26, wallTimeMs: 600_000, packageBytes: 2 ** 28 },
+      fuel: 10 ** 12,
+      memoryBytes: 2 ** 31,
+      outputBytes: 2 ** 26,
+      wallTimeMs: 600_000,
+      packageBytes: 2 ** 28,
       ...limits,
     },
   };

@@ -96,8 +96,12 @@ export function fitTasks(
   const common = sizeOf(new Map(own));
   const largest = tasks.reduce((most, task) => Math.max(most, sizeOf(filesOf(task.files ?? {}))), 1);
   const perJob = Math.min(
-    ...[tasks.length, most, share(fuel, usage.fuel), share(wallTimeMs, elapsedMs)],
-    ...[share(outputBytes, usage.outputBytes), Math.floor((MAX_PACKAGE_BYTES / 2 - common) / largest)],
+    tasks.length,
+    most,
+    share(fuel, usage.fuel),
+    share(wallTimeMs, elapsedMs),
+    share(outputBytes, usage.outputBytes),
+    Math.floor((MAX_PACKAGE_BYTES / 2 - common) / largest),
   );
   return { perJob: Math.max(1, perJob), seconds: Math.ceil((elapsedMs * Math.max(1, perJob)) / tried / 1_000) };
 }

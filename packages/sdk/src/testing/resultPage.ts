@@ -17,7 +17,11 @@ export async function openResultPage(
 ): Promise<Page> {
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(import.meta.resolve("../page/script.ts"))],
-    ...{ bundle: true, write: false, platform: "browser", format: "iife", external: ["@quorate/sandbox"] },
+    bundle: true,
+    write: false,
+    platform: "browser",
+    format: "iife",
+    external: ["@quorate/sandbox"],
   });
   const page = await browser.newPage({ permissions: ["local-network-access"] });
   await page.route("http://localhost/**", (route) =>

@@ -13,7 +13,10 @@ function sayings(account: PrivateKeyAccount, hash: Hex, nonce: number): Promise<
   const call = { chainId: 8_453, nonce, to: testAddress(1), data: hash, gas: 50_000n };
   const types = { T: [{ name: "hash", type: "bytes32" }] } as const;
   return Promise.all([
-    ...[account.address, account.publicKey, account.type, account.source],
+    account.address,
+    account.publicKey,
+    account.type,
+    account.source,
     account.sign({ hash }),
     account.signMessage({ message: `größe ${nonce}` }),
     account.signTypedData({ domain: { name: "Quorate" }, types, primaryType: "T", message: { hash } }),

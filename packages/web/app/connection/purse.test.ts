@@ -20,7 +20,9 @@ function marketWith(wei: Map<string, bigint>, free: Map<string, bigint>): Market
   const account = privateKeyToAccount(`0x${"11".repeat(32)}`);
   const transport = custom({ request: async () => assert.fail("a local key signs by itself") });
   return {
-    ...{ public: node as never, chainId: 31337, market: testAddress(1) },
+    public: node as never,
+    chainId: 31337,
+    market: testAddress(1),
     wallet: createWalletClient({ account, transport }),
   };
 }

@@ -73,7 +73,10 @@ function recordOf(provider: Address, seats: readonly ProviderSeat[]): ProviderRe
   });
   const count = (verdict: Verdict): number => results.filter((result) => result.verdict === verdict).length;
   return {
-    ...{ provider, seats, earned, open: seats.length - results.length },
+    provider,
+    seats,
+    earned,
+    open: seats.length - results.length,
     aligned: count(Verdict.Aligned),
     faults: count(Verdict.Fault),
     late: count(Verdict.Late),

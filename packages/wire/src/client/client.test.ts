@@ -616,7 +616,9 @@ describe("lists", () => {
     const limits = { fuel: 1, memoryBytes: 1, outputBytes: 1, wallTimeMs: 1, packageBytes: 1 };
     const windows = { leastCommitSeconds: 1, longestCommitSeconds: 1, leastRevealSeconds: 1 };
     const terms = {
-      ...{ tokens: {}, leastCalloutBps: 0, limits },
+      tokens: {},
+      leastCalloutBps: 0,
+      limits,
       windows: { ...windows, longestRevealSeconds: 1, longestLockSeconds: 1 },
     };
     const termsAt = (createdAt: number, signer = agent) =>

@@ -31,8 +31,17 @@ test("timers run in the order of their times, and take none", async () => {
     print("an hour later", Date.now() - 946684800000);
     setInterval(() => {}, 1000).unref();`;
   assert.deepEqual((await run(source))[0].split("\n"), [
-    ...["first", "soon", "immediate", "zero", "after zero", "dropped", "again 30", "forty", "again 60"],
-    ...["an hour later 3600000", ""],
+    "first",
+    "soon",
+    "immediate",
+    "zero",
+    "after zero",
+    "dropped",
+    "again 30",
+    "forty",
+    "again 60",
+    "an hour later 3600000",
+    "",
   ]);
   const failing = await runPackage(
     quickjsPackage("setTimeout(() => { throw new Error('late') }, 9); export default 1"),
@@ -56,7 +65,13 @@ test("text is read and written in the usual encodings", async () => {
   })()`;
   assert.deepEqual(await value(expression), [
     [0xc3, 0xa9, 0xf0, 0x9f, 0x91, 0x8b, 0, 0xef, 0xbf, 0xbd],
-    ...["é👋\0\ufffd", "é👋\0\ufffd", "ł👋", "€é", "a", "6WE=", "\xe9a"],
+    "é👋\0\ufffd",
+    "é👋\0\ufffd",
+    "ł👋",
+    "€é",
+    "a",
+    "6WE=",
+    "\xe9a",
     ["TypeError", "TypeError", "RangeError"],
   ]);
 });
@@ -75,8 +90,17 @@ test("numbers and dates are written in American English, and nothing else is gue
     }),
   ]`;
   assert.deepEqual(await value(expression), [
-    ...["1,234,567.891", "1.01", "18,446,744,073,709,551,616", "-$1,234.50", ["12.6%", "1,200.0%"], ["1M", "1.2K"]],
-    ...["1/1/1970, 12:00:00 AM", "Thursday, January 1, 1970", "Invalid Date", "January 1 at 00", "UTC"],
+    "1,234,567.891",
+    "1.01",
+    "18,446,744,073,709,551,616",
+    "-$1,234.50",
+    ["12.6%", "1,200.0%"],
+    ["1M", "1.2K"],
+    "1/1/1970, 12:00:00 AM",
+    "Thursday, January 1, 1970",
+    "Invalid Date",
+    "January 1 at 00",
+    "UTC",
     "locale de-DE isn't available here: Intl writes American English and UTC.",
     "timeZone Europe/Paris isn't available here: Intl writes American English and UTC.",
   ]);
@@ -144,17 +168,15 @@ test("bundles for Node run as they are: CommonJS, and what libraries look for", 
       process.argv.slice(2), args, typeof crypto.randomUUID(), require("crypto").createHash("sha1").update("a").update("bc").digest("hex").slice(0, 8), (() => { try { require("net") } catch (error) { return error.code } })()];`;
   const files = { "lib/index.js": "exports.twice = (x) => 2 * x;", "lib/data.json": '{"deep":21}' };
   assert.deepEqual(JSON.parse((await run(source, { files, args: ["x"] }))[0]), [
-    ...[
-      "b",
-      42,
-      "https://xn--exmple-cua.com/c/x?a=1&b=%C3%BC&c=2+3",
-      5,
-      7,
-      ["x"],
-      ["x"],
-      "string",
-      "a9993e36",
-      "MODULE_NOT_FOUND",
-    ],
+    "b",
+    42,
+    "https://xn--exmple-cua.com/c/x?a=1&b=%C3%BC&c=2+3",
+    5,
+    7,
+    ["x"],
+    ["x"],
+    "string",
+    "a9993e36",
+    "MODULE_NOT_FOUND",
   ]);
 });

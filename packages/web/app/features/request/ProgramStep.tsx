@@ -55,16 +55,28 @@ export function ProgramStep({
   const takeExample = async (example: Example): Promise<void> => {
     changeFiles(await loadExample(example));
     change({
-      ...{ source: "example", example: example.id, args: example.args.join("\n"), stdin: "", label: example.title },
-      ...{ limits: emptyDraft.limits, columns: undefined, published: undefined, ...once },
+      source: "example",
+      example: example.id,
+      args: example.args.join("\n"),
+      stdin: "",
+      label: example.title,
+      limits: emptyDraft.limits,
+      columns: undefined,
+      published: undefined,
+      ...once,
     });
   };
   const write = async (): Promise<void> => {
     const own = await filesForOwn(stored.latest(), true);
     changeFiles({ ...own, program: written(BLANK_PROGRAMS["program.js"], "program.js") });
     change({
-      ...{ source: "editor", example: undefined, args: "", stdin: "", reading: undefined },
-      ...{ limits: limitsFor("program.js"), ...once },
+      source: "editor",
+      example: undefined,
+      args: "",
+      stdin: "",
+      reading: undefined,
+      limits: limitsFor("program.js"),
+      ...once,
     });
   };
   const edit = (): void => {
@@ -72,7 +84,11 @@ export function ProgramStep({
     if (prepared.files !== undefined) changeFiles(prepared.files);
     const settings = Object.entries({ ...ready?.settings, ...ready?.later });
     change({
-      ...{ source: "editor", example: undefined, published: undefined, columns: undefined, later: undefined },
+      source: "editor",
+      example: undefined,
+      published: undefined,
+      columns: undefined,
+      later: undefined,
       args: settings.map(([name, value]) => `${name}=${value}`).join("\n"),
     });
   };
@@ -92,7 +108,10 @@ export function ProgramStep({
                 changeFiles({ ...files, program: undefined, data: files.data.map((file) => file.from?.file ?? file) });
                 change({
                   ...(draft.source !== "ready" && { reading: files.data[0]?.from?.reading }),
-                  ...{ source: "example", example: undefined, published: undefined, columns: undefined },
+                  source: "example",
+                  example: undefined,
+                  published: undefined,
+                  columns: undefined,
                   ...once,
                   args: "",
                   label: "",

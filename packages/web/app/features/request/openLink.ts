@@ -39,8 +39,13 @@ async function readyForm(
   return {
     program,
     draft: {
-      ...{ ...emptyDraft, source: "ready", example: `${program.name}@${program.version}`, published },
-      ...{ limits: limitsFor(file.name), columns: {}, ...once },
+      ...emptyDraft,
+      source: "ready",
+      example: `${program.name}@${program.version}`,
+      published,
+      limits: limitsFor(file.name),
+      columns: {},
+      ...once,
     },
     files: { ...noFiles, program: file },
   };

@@ -60,7 +60,10 @@ export function useReady(
     const standIns = missing.map(({ name, comesLater = "number" }) => [name, STAND_INS[comesLater]]);
     const tried = { ...settings, ...later, ...Object.fromEntries(standIns) };
     return {
-      ...{ program, author, settings, later },
+      program,
+      author,
+      settings,
+      later,
       problem: missingSetting(program, tried) ?? programs.settingsProblem(program, tried),
       isTrial: missing.length > 0,
       isFixed: missing.length === 0 && waiting.length > 0 && fixed?.fixed !== undefined,

@@ -6,7 +6,14 @@ const SIGNS = "\t\n\v\f\r _-‐–—,;:!¡?¿.·'‘’\"“”„«»()[]{}§@
 const ACCENTS = "\u0301\u0300\u0306\u0302\u030c\u030a\u0308\u030b\u0303\u0307\u0338\u0327\u0328\u0304\u0335";
 /** Letters that count as others with an accent, though they don't decompose. */
 const SPELLED: Readonly<Record<string, string>> = {
-  ...{ ß: "s\u036fs", æ: "a\u036fe", œ: "o\u036fe", ð: "d\u036f", ø: "o\u0338", ł: "l\u0335", đ: "d\u0335", ς: "σ" },
+  ß: "s\u036fs",
+  æ: "a\u036fe",
+  œ: "o\u036fe",
+  ð: "d\u036f",
+  ø: "o\u0338",
+  ł: "l\u0335",
+  đ: "d\u0335",
+  ς: "σ",
 };
 /** Letters of their own, each with the one that it follows. */
 const AFTER: Readonly<Record<string, string>> = { ı: "i", й: "и", є: "е" };

@@ -10,10 +10,20 @@ type Part = (typeof DATE)[number] | (typeof TIME)[number] | "timeZoneName";
 const NUMBERS = ["numeric", "2-digit"];
 const WORDS = ["long", "short", "narrow"];
 const KNOWN: Readonly<Record<string, readonly unknown[]>> = {
-  ...{ weekday: WORDS, year: NUMBERS, month: [...NUMBERS, ...WORDS], day: NUMBERS },
-  ...{ hour: NUMBERS, minute: NUMBERS, second: NUMBERS, timeZoneName: ["short"] },
-  ...{ calendar: ["gregory"], numberingSystem: ["latn"], hourCycle: ["h12", "h23"], era: [], dayPeriod: [] },
-  ...{ timeZone: ["UTC", "GMT", "Etc/UTC", "Etc/GMT"] },
+  weekday: WORDS,
+  year: NUMBERS,
+  month: [...NUMBERS, ...WORDS],
+  day: NUMBERS,
+  hour: NUMBERS,
+  minute: NUMBERS,
+  second: NUMBERS,
+  timeZoneName: ["short"],
+  calendar: ["gregory"],
+  numberingSystem: ["latn"],
+  hourCycle: ["h12", "h23"],
+  era: [],
+  dayPeriod: [],
+  timeZone: ["UTC", "GMT", "Etc/UTC", "Etc/GMT"],
 };
 const DATE_STYLES: Readonly<Record<string, Options>> = {
   full: { weekday: "long", year: "numeric", month: "long", day: "numeric" },

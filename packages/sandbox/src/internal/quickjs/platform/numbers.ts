@@ -2,8 +2,25 @@ import { type Options, refuse, requireEnglish, whole } from "./locale.ts";
 
 /** Currencies that English writes with a sign; others stand there by their code. */
 const SIGNS: Readonly<Record<string, string>> = {
-  ...{ USD: "$", EUR: "€", GBP: "£", JPY: "¥", INR: "₹", CNY: "CN¥", KRW: "₩", BRL: "R$", CAD: "CA$", AUD: "A$" },
-  ...{ MXN: "MX$", NZD: "NZ$", HKD: "HK$", ILS: "₪", VND: "₫", TWD: "NT$", PHP: "₱", XAF: "FCFA", XOF: "F\u202fCFA" },
+  USD: "$",
+  EUR: "€",
+  GBP: "£",
+  JPY: "¥",
+  INR: "₹",
+  CNY: "CN¥",
+  KRW: "₩",
+  BRL: "R$",
+  CAD: "CA$",
+  AUD: "A$",
+  MXN: "MX$",
+  NZD: "NZ$",
+  HKD: "HK$",
+  ILS: "₪",
+  VND: "₫",
+  TWD: "NT$",
+  PHP: "₱",
+  XAF: "FCFA",
+  XOF: "F\u202fCFA",
 };
 /** Currencies without hundredths, and with thousandths. */
 const WITHOUT_CENTS = /^(JPY|KRW|VND|CLP|ISK|UGX|XAF|XOF|XPF|PYG|RWF|KMF|GNF|DJF|BIF|VUV)$/;

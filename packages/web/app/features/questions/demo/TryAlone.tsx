@@ -17,8 +17,14 @@ export function TryAlone({ demo }: { readonly demo: Demo }): ReactNode {
       const draft = await readAskDraft();
       await writeAskDraft({
         ...draft,
-        ...{ providerUrl: "", dataset: undefined, card: JSON.stringify(toJson(card)), topic: "" },
-        ...{ identity: "papers", name, birthDate, documentNumber },
+        providerUrl: "",
+        dataset: undefined,
+        card: JSON.stringify(toJson(card)),
+        topic: "",
+        identity: "papers",
+        name,
+        birthDate,
+        documentNumber,
         label: `About ${name}`,
         value: draft.value === "" ? EXAMPLE : draft.value,
       });

@@ -41,10 +41,14 @@ export function panelOf(chosen: readonly Company[], wishes: JobWishes): Panel | 
   const own = prices.slice(0, wanted);
   const standby = prices.slice(wanted).reduce((sum, price) => sum + (price * BigInt(standbyBps)) / 10_000n, 0n);
   return {
-    ...{ seats, spares, others: ranked.slice(wanted + standing) },
+    seats,
+    spares,
+    others: ranked.slice(wanted + standing),
     cost: isKnown
       ? {
-          ...{ prices: own, standby, carrierFee },
+          prices: own,
+          standby,
+          carrierFee,
           sum: own.reduce((sum, price) => sum + price, standby + carrierFee),
           most: escrowFor(wishes, prices),
         }

@@ -52,7 +52,9 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   const { perJob, wishes, label } = run;
   const parameters = {
     ...work,
-    ...{ perJob, wishes, label: label.slice(0, 200) },
+    perJob,
+    wishes,
+    label: label.slice(0, 200),
     jobs: new Map(Object.entries(run.jobs).map(([number, jobId]) => [Number(number), jobId])),
     done: new Set(Object.keys(run.costs).map(Number)),
     leaveOut: new Set(run.leftOut),

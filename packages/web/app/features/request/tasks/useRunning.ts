@@ -54,7 +54,11 @@ export function useRunning(run: TaskRun): Running {
   const canStart = isFull || isOwner;
   const ports = useRef<Omit<RunPorts, "signal" | "mayAsk">>(undefined);
   ports.current = {
-    ...{ network, requester, purse, wallet, onStep: setStep },
+    network,
+    requester,
+    purse,
+    wallet,
+    onStep: setStep,
     formatAmount: (amount) => formatAmount(amount, unit),
     onProblem: (words) => setProblems((before) => [...new Set([...before, words])]),
   };
@@ -99,7 +103,10 @@ export function useRunning(run: TaskRun): Running {
   }, [mayStart, id, start]);
   useEffect(() => () => stopper.current?.abort(), []);
   return {
-    ...{ step, problems, error, canStart },
+    step,
+    problems,
+    error,
+    canStart,
     start: () => start(isOwner),
     takeBack: () => work(async (all) => purse && emptyPurse(run, purse, all), "returning"),
   };
