@@ -1,4 +1,4 @@
-// `npm run bench`: every benchmark of scripts/bench one after the other, or the one that the first argument names.
+// `npm run bench`: every benchmark in bench/ one after the other, or the one that the first argument names.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { root } from "./lib/workspace.ts";
 
-const folder = join(root, "scripts/bench");
+const folder = join(root, "bench");
 const names = globSync("*.ts", { cwd: folder })
   .map((file) => basename(file, ".ts"))
   .sort();

@@ -1,12 +1,12 @@
 // The figures of README.md and docs/figures.md come from the snapshots that the tests check, never from memory.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Measurement } from "./bench/lib/gas-jobs.ts";
-import type { QueryMeasurement } from "./bench/lib/gas-queries.ts";
+import type { Measurement } from "../bench/lib/gas-jobs.ts";
+import type { QueryMeasurement } from "../bench/lib/gas-queries.ts";
 import { checkMain, keepFiles } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
 
-/** What of test/vectors/gas.json is shown, as scripts/bench/gas.ts writes it. */
+/** What of test/vectors/gas.json is shown, as bench/gas.ts writes it. */
 export type MeasuredGas = {
   readonly codeBytes: number;
   readonly jobs: readonly Omit<Measurement, "steps">[];

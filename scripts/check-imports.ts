@@ -61,7 +61,7 @@ const forbidden: IForbiddenRuleType[] = [
     "a package is imported by its name",
     { path: "^packages/([^/]+)/" },
     {
-      path: "^(packages|scripts|test)/",
+      path: "^(packages|scripts|test|bench)/",
       pathNot: ["^packages/$1/", "^scripts/lib/programs"],
       dependencyTypes: ["local"],
     },

@@ -44,7 +44,7 @@ const commands = {
     entry: "scripts/verify-contracts.ts",
     about: "everything that is held against the contracts: hours",
   },
-  chaos: { entry: "scripts/chaos.ts", about: "inject faults into a running market; --full for the long version" },
+  chaos: { entry: "bench/chaos/main.ts", about: "inject faults into a running market; --full for the long version" },
 };
 
 const usage = `usage: node scripts/setup.mjs <command> [arguments]

@@ -18,12 +18,15 @@ was ended goes on where it was.
   --json          one line of JSON last on standard output, everything else on standard error
   --help          print this
 
-node scripts/verify/<part>.ts --help tells more of a part, and how to run a piece of it.`;
+Each part is a script with its own --help: scripts/verify/<part>.ts, or test/differential/differential.ts.`;
 
 /** In the order of the last line. */
 const PARTS = ["attacks", "invariants", "fuzz", "differential", "formal", "coverage", "mutation"];
 /** Those that take longest begin first. */
 const LONGEST = ["invariants", "fuzz", "differential", "attacks"];
+
+const scriptFor = (part: string): string =>
+  `${part === "differential" ? "test/differential" : "scripts/verify"}/${part}.ts`;
 
 /** Runs a script, each in a process of its own: they keep a core busy. Its last line is returned, all else is for people. */
 async function run(argv: readonly string[]): Promise<{ readonly held: boolean; readonly line: string }> {
@@ -52,7 +55,7 @@ const fallen: string[] = [];
 const work = async (): Promise<void> => {
   for (let name = wanted.shift(); name !== undefined; name = wanted.shift()) {
     console.error(`${name}: begins`);
-    const { held, line } = await run([`scripts/verify/${name}.ts`, ...(again ? ["--again"] : [])]);
+    const { held, line } = await run([scriptFor(name), ...(again ? ["--again"] : [])]);
     console.error(`${held ? "✔" : "✘"} ${name}: ${line || "did not come to its end"}`);
     figures[name] = line === "" ? null : JSON.parse(line);
     if (!held) fallen.push(name);

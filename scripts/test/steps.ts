@@ -182,6 +182,6 @@ export function listSteps(): readonly Step[] {
     }),
     { name: "solidity", load: 1, after: ["compile"], work: { kind: "hardhat", task: ["test", "solidity"] } },
     ...all.filter(({ name }) => !(name in FOLDERS)),
-    step("gas", { "gas equals the snapshot": "scripts/bench/gas.ts --check" }, { after: ["compile"] }),
+    step("gas", { "gas equals the snapshot": "bench/gas.ts --check" }, { after: ["compile"] }),
   ];
 }

@@ -1,6 +1,6 @@
 // What the parts of `npm run verify:contracts` share: each is a script that runs pieces, keeps what held, and prints its figures.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { isMain, readOptions, tell } from "../lib/check.ts";
 import { digestOf } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
@@ -38,13 +38,14 @@ const COMMON: readonly string[] = [
     (name) => `node_modules/${name}/package.json`,
   ),
 ];
-const NAME = basename(process.argv[1] ?? "", ".ts");
+const SCRIPT = relative(root, process.argv[1] ?? "");
+const NAME = basename(SCRIPT, ".ts");
 const KEPT = join(root, ".cache", "verify", NAME);
 
 /** Runs a part if its module is the script that was started. The last line of standard output is its figures as JSON. */
 export async function runPart(moduleUrl: string, part: Part): Promise<void> {
   if (!isMain(moduleUrl)) return;
-  const usage = `${part.about}\n\nusage: node scripts/verify/${NAME}.ts [--again] [<regular expression for names of pieces>]`;
+  const usage = `${part.about}\n\nusage: node ${SCRIPT} [--again] [<regular expression for names of pieces>]`;
   const flag = { type: "boolean" } as const;
   const { again, check, positionals } = readOptions(usage, { again: flag, check: flag });
   const [only] = positionals;
@@ -79,7 +80,7 @@ export function shortfalls(figures: Figures, least: Figures): readonly string[] 
 /** Runs a piece, unless it held before and nothing has changed since that it depends on. */
 export async function once({ name, sources, run }: Piece, at = { root, kept: KEPT }): Promise<Figures> {
   // Of the sources as they are now, not as they are when it ends.
-  const digest = digestOf([...COMMON, `scripts/verify/${NAME}.ts`, ...sources], at.root);
+  const digest = digestOf([...COMMON, SCRIPT, ...sources], at.root);
   const file = join(at.kept, `${name.replaceAll("/", "-")}.json`);
   const known = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const held = known.digest === digest;

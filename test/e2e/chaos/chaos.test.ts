@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { freePorts } from "../support/free-ports.ts";
 
-const script = fileURLToPath(new URL("../../../scripts/chaos.ts", import.meta.url));
+const script = fileURLToPath(new URL("../../../bench/chaos/main.ts", import.meta.url));
 
 test("two jobs at a time bear two faults at a time: each is settled with the right result, and nobody loses a bond", async () => {
   const port = await freePorts(3);

@@ -28,7 +28,8 @@ const limits: Package["manifest"]["limits"] = {
   fuel: Number.MAX_SAFE_INTEGER,
   memoryBytes: 64 * MEBIBYTE,
   outputBytes: 4 * MEBIBYTE,
-  wallTimeMs: 10_000,
+  // Far more than any of them needs, so that a busy machine doesn't turn another ending into a timeout.
+  wallTimeMs: 90_000,
 };
 /** Of programs that nothing else ends. */
 const SHORT_MS = 500;
@@ -406,7 +407,7 @@ const packages: readonly HostileProgram[] = [
   altered("a file twice", "file2", "file1", { file1: "x", file2: "x" }),
   altered("a name that cuts itself short", "file", "f\0le", { file: "x" }),
   altered("a file that is longer than the package", "\0\0\0\x01x", "\xff\xff\xff\xffx", { file: "x" }),
-  altered("a limit below zero", '"wallTimeMs":10000', '"wallTimeMs":-9999'),
+  altered("a limit below zero", '"wallTimeMs":90000', '"wallTimeMs":-9999'),
 ];
 
 /** Every program that the sandbox is held against. */

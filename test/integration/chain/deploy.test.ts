@@ -27,9 +27,9 @@ import { createContext } from "../../../packages/cli/src/context.ts";
 import { createOutput } from "../../../packages/cli/src/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
-import { withRulesOf } from "../../chaos/nodes/chain-rules.ts";
-import { fund, placeTokens } from "../../chaos/nodes/held-tokens.ts";
 import { devKeys, localChain, startAnvil } from "./anvil.ts";
+import { withRulesOf } from "./chain-rules.ts";
+import { fund, placeTokens } from "./held-tokens.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
 const anvil = await startAnvil("--chain-id", "137");

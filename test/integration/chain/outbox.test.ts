@@ -19,7 +19,6 @@ import {
 import { type FaultProxy, postJson, startFaultProxy, startLimitedNode } from "@quorate/testkit";
 import { type Address, createPublicClient, type Hex, http, type PublicClient, parseGwei } from "viem";
 import { generatePrivateKey, type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
-import { withRulesOf } from "../../chaos/nodes/chain-rules.ts";
 import {
   type Anvil,
   coffeeAbi,
@@ -30,6 +29,7 @@ import {
   reverterDeployment,
   startAnvil,
 } from "./anvil.ts";
+import { withRulesOf } from "./chain-rules.ts";
 
 let anvil: Anvil;
 let proxy: FaultProxy;

@@ -431,7 +431,7 @@ describe("queries attacks", () => {
     });
   });
 
-  test("the proofs on record are those of the scenario; else run node scripts/proofs.ts --write", () => {
+  test("the proofs on record are those of the scenario; else run node test/write-proofs.ts --write", () => {
     for (const { name, opening, example } of scenarioQuestions()) {
       const stored = proven(name);
       assert.deepEqual(stored.opening, opening);

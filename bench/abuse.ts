@@ -1,0 +1,30 @@
+// `npm run bench -- abuse`: what others get of a server, and of the machine, while somebody tries to use it up.
+
+import { readOptions } from "../scripts/lib/check.ts";
+import { bundledSandbox } from "../scripts/lib/programs.ts";
+import { tryWays } from "../test/integration/abuse/ways.ts";
+import { BOUNDS, tryPrograms } from "./lib/hostile-programs.ts";
+
+const USAGE = `usage: npm run bench -- abuse [--calls 20] [--only <text>] [--json]
+
+Tries every known way to use up a relay, a data provider or a health port on loopback, and tells how many of the honest
+calls beside it are served. At least 95 % must be.
+Then runs hostile programs in the providers' sandbox. None may escape, take 64 MiB more than its memory, end 250 ms after
+its time, or keep the process that runs it from other work for 100 ms.
+
+  --only   programs whose name holds this text, and no servers; "" for all`;
+
+const { calls, only, json } = readOptions(USAGE, {
+  calls: { type: "string", default: "20" },
+  only: { type: "string" },
+  json: { type: "boolean" },
+});
+const ways =
+  only === undefined
+    ? await tryWays(Number(calls), (name, percent) => console.log(`${String(percent).padStart(4)} %  ${name}`))
+    : {};
+const honestServedPercentMin = Math.min(100, ...Object.values(ways));
+const programs = await tryPrograms(await bundledSandbox(), only ?? "", console.log);
+console.log(json ? JSON.stringify({ abuse: { ways, honestServedPercentMin, programs } }) : programs);
+const isBroken = (Object.keys(BOUNDS) as (keyof typeof BOUNDS)[]).some((name) => programs[name] > BOUNDS[name]);
+if (honestServedPercentMin < 95 || programs.escapes > 0 || isBroken) process.exitCode = 1;

@@ -1,0 +1,19 @@
+// The leader is killed, frozen and cut off at every step of its journal, and a standby finishes its jobs.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { startPostgres } from "@quorate/testkit";
+import { mishaps } from "../../../test/integration/agent/machines.ts";
+
+/** Plays the stories of a killed agent with two agents, once for each mishap. Returns whether they held. */
+export async function tryStandby(only: readonly string[] = mishaps): Promise<Readonly<Record<string, boolean>>> {
+  await using postgres = await startPostgres();
+  const stories = join(import.meta.dirname, "../../../test/integration/agent/kill.test.ts");
+  const held: Record<string, boolean> = {};
+  for (const mishap of mishaps.filter((name) => only.includes(name))) {
+    const env = { ...process.env, STANDBY_DATABASE: postgres.url, STANDBY_MISHAP: mishap };
+    const [code] = await once(spawn(process.execPath, [stories], { env, stdio: ["ignore", 2, 2] }), "exit");
+    held[mishap] = code === 0;
+  }
+  return held;
+}

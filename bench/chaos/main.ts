@@ -1,0 +1,71 @@
+// `npm run chaos`: runs one of the fault-injection runs in this folder, and prints what came of it.
+
+import { readOptions } from "../../scripts/lib/check.ts";
+import { faults } from "./fault-kinds.ts";
+
+const USAGE = `usage: npm run chaos [-- options]
+       npm run chaos -- nodes [--only <chain,…>] [--json]   endpoints with limits, on each chain that is known
+       npm run chaos -- idle [--json]                       what agents without work take of free plans, in ten minutes
+       npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
+       npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
+       npm run chaos -- upgrade --from <quorate>            an earlier version is replaced while jobs are under way
+
+  --seed <number>   plans the faults; random when absent, printed in any case
+  --jobs <number>   jobs of a run (default: enough for every kind of fault)
+  --full            five seeds one after the other; for nodes, jobs with every endpoint on every chain
+  --only <name,…>   these kinds of fault alone; --list shows them
+  --list            shows the kinds of fault
+  --port <number>   port of the chain; the relays take the next two (default 38545)
+  --json            one JSON line on standard output, the narrative on standard error`;
+
+const flag = { type: "boolean" } as const;
+const text = { type: "string" } as const;
+const options = readOptions(USAGE, {
+  seed: text,
+  jobs: text,
+  only: text,
+  from: text,
+  port: { ...text, default: "38545" },
+  full: flag,
+  list: flag,
+  json: flag,
+});
+const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
+const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
+
+if (options.positionals[0] === "nodes") {
+  const { tryNodes } = await import("./nodes/nodes.ts");
+  const nodes = await tryNodes(options.only?.split(","), options.full === true, Number(options.port), say);
+  console.log(
+    options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed, ${nodes.tooSlow} too slow`,
+  );
+  // Pages of the app keep the process.
+  process.exit(nodes.failed === 0 ? 0 : 1);
+} else if (options.positionals[0] === "idle") {
+  const idle = await (await import("./nodes/nodes.ts")).tellIdle(Number(options.port), say);
+  if (options.json) console.log(JSON.stringify({ idle }));
+  process.exit(Object.values(idle).every((share) => share > 0 && share < 0.5) ? 0 : 1);
+} else if (options.positionals[0] === "cluster") {
+  const { tryCluster } = await import("./cluster/cluster.ts");
+  const cluster = await tryCluster(Number(options.jobs ?? 200), first, say);
+  console.log(JSON.stringify({ cluster }));
+  process.exitCode = cluster.paid === cluster.jobs && cluster.doubleVotes === 0 && cluster.speedup8over1 >= 6 ? 0 : 1;
+} else if (options.positionals[0] === "standby") {
+  const standby = await (await import("./cluster/standby.ts")).tryStandby(options.only?.split(","));
+  console.log(JSON.stringify({ standby }));
+  process.exitCode = Object.values(standby).includes(false) ? 1 : 0;
+} else if (options.positionals[0] === "upgrade")
+  console.log(JSON.stringify({ upgrade: await (await import("./upgrade.ts")).tryUpgrade(options.from) }));
+else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
+else {
+  const { chaos, hasHeld } = await (await import("./faults.ts")).tryFaults({
+    seeds: Array.from({ length: options.full ? 5 : 1 }, (_, n) => first + n),
+    jobs: options.jobs === undefined ? undefined : Number(options.jobs),
+    only: options.only?.split(","),
+    port: Number(options.port),
+    say,
+  });
+  const words = Object.entries(chaos).map(([name, count]) => `${name} ${count}`);
+  console.log(options.json ? JSON.stringify({ chaos }) : words.join(", "));
+  process.exitCode = hasHeld ? 0 : 1;
+}

@@ -1,0 +1,173 @@
+// Agents do whole jobs, each with an endpoint as people have them, on a local chain that passes for a real one.
+import { rmSync, writeFileSync } from "node:fs";
+import { setTimeout as wait } from "node:timers/promises";
+import type { ChainProfile } from "@quorate/chain";
+import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
+import { withRulesOf } from "../../../test/integration/chain/chain-rules.ts";
+import { runJob, type Wishes } from "../../lib/job.ts";
+import { startSite } from "../site.ts";
+import { type Endpoint, rulesOn } from "./endpoints.ts";
+import { createLoss } from "./loss.ts";
+import { plans } from "./plans.ts";
+import type { Trial } from "./trials.ts";
+
+/** Time after the start in which nothing is counted. */
+const SETTLE_MS = 90_000;
+
+const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
+const wishes: Wishes = {
+  spares: 0,
+  setVotes: false,
+  priceCeiling: dollars(150),
+  bond: dollars(100),
+  carrierFee: dollars(5),
+  calloutBps: 1_000,
+  standbyBps: 500,
+  commitWindow: 300,
+  revealWindow: 300,
+  offerWindow: 1_200,
+  seats: 3,
+  quorum: 2,
+};
+
+type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
+
+/** Starts a market whose parties reach the chain through nodes with limits. */
+async function startMarket(profile: ChainProfile, { folder, port, onStep }: Options) {
+  const nodes = new Map<string, LimitedNode[]>();
+  const loss = createLoss();
+  // With the id of a real chain, everybody takes it for that.
+  const chain = `${folder}-chain.mjs`;
+  const anvil = new URL("./anvil-process.ts", import.meta.url);
+  writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
+  const site = await startSite({
+    folder,
+    port,
+    onStep,
+    random: seededRandom(1).next,
+    chain,
+    blockTimeMs: Math.max(250, profile.blockMs),
+    front: async (who, rpc) => {
+      const ask = withRulesOf(rpc, profile);
+      const node = await startLimitedNode({}, who === "requester" ? ask : loss.before(ask));
+      nodes.set(who, [...(nodes.get(who) ?? []), node]);
+      return node.url;
+    },
+  });
+  const stop = async (): Promise<void> => {
+    await site.stop();
+    await Promise.all([...nodes.values()].flat().map((node) => node.close()));
+    for (const path of [folder, chain]) rmSync(path, { recursive: true, force: true });
+  };
+  return { site, nodes, loss, stop };
+}
+
+/**
+ * What agents without work take of free plans: the credits of some minutes, as a share of those of a day.
+ *
+ * @param profile - the chain
+ * @param minutes - how long it is counted
+ * @param options - where, and who is told
+ * @returns by plan, of the endpoint that was asked most; 0.5 is half of the plan
+ */
+export async function measureIdle(
+  profile: ChainProfile,
+  minutes: number,
+  options: Options,
+): Promise<Readonly<Record<string, number>>> {
+  const { site, nodes, stop } = await startMarket(profile, options);
+  try {
+    const counted = plans.map((plan, index) => {
+      const own = nodes.get(site.organizations[index]?.slug ?? "") ?? [];
+      for (const node of own) node.change(plan.rules);
+      return { plan, own };
+    });
+    // The first minutes are those of the start.
+    await wait(SETTLE_MS);
+    const before = counted.map(({ own }) => own.map(({ counts }) => counts.credits));
+    await wait(minutes * 60_000);
+    return Object.fromEntries(
+      counted.map(({ plan, own }, index) => {
+        const most = Math.max(...own.map(({ counts }, place) => counts.credits - (before[index]?.[place] ?? 0)));
+        return [plan.name, Math.round((most * 1_440 * 1_000) / minutes / plan.creditsOfDay) / 1_000];
+      }),
+    );
+  } finally {
+    await stop();
+  }
+}
+
+/**
+ * Has jobs done, until each endpoint was that of an agent on a panel. In the last one the chain loses a call, which has to be cancelled.
+ *
+ * @param profile - the chain
+ * @param endpoints - what is tried
+ * @param options - where, and who is told
+ */
+export async function tryJobs(
+  profile: ChainProfile,
+  endpoints: readonly Endpoint[],
+  options: Options,
+): Promise<readonly Trial[]> {
+  const { onStep } = options;
+  const market = await startMarket(profile, options).catch(String);
+  if (typeof market === "string")
+    return [{ chain: profile.name, endpoint: "the start of a market", behind: 0, seconds: 0, problem: market }];
+  const { site, nodes, loss, stop } = market;
+  const trials: Trial[] = [];
+  try {
+    const left = [...endpoints];
+    while (left.length > 0) {
+      const round = left.splice(0, wishes.seats);
+      const agents = site.organizations.slice(0, wishes.seats);
+      for (const [index, { slug }] of agents.entries()) {
+        const endpoint = round[index] ?? { name: "", rules: {} };
+        const { needsSecond } = endpoint;
+        const rules = rulesOn(endpoint, profile.blockMs);
+        for (const [place, node] of (nodes.get(slug) ?? []).entries())
+          node.change(needsSecond === true && place > 0 ? {} : rules);
+      }
+      if (left.length === 0) loss.begin();
+      const begun = performance.now();
+      // Nobody else may take a seat.
+      const others = site.organizations.slice(wishes.seats);
+      await Promise.all(others.map(({ process }) => process().stop()));
+      const outcome = await runJob(site, wishes, 1_000, (text) => onStep(`  ${text}`)).ending.catch(String);
+      const isFine = typeof outcome !== "string" && outcome.isAccepted && !outcome.isWrong && outcome.bondsLost === 0;
+      const seconds = Math.round((performance.now() - begun) / 1_000);
+      const problem = isFine
+        ? {}
+        : { problem: typeof outcome === "string" ? outcome : `the job ended with ${outcome.summary}` };
+      trials.push(
+        ...round.map(({ name }) => ({
+          chain: profile.name,
+          endpoint: `${name}, a job`,
+          behind: 0,
+          seconds,
+          ...problem,
+        })),
+      );
+    }
+    const begun = performance.now();
+    await site.rpc("evm_increaseTime", 2 * (wishes.commitWindow ?? 0));
+    const problem = await loss.problem(site.market.client);
+    const seconds = Math.round((performance.now() - begun) / 1_000);
+    const expired = { chain: profile.name, endpoint: "a call that expires", behind: 0, seconds };
+    return [...trials, { ...expired, ...(problem === undefined ? {} : { problem }) }];
+  } finally {
+    await stop();
+  }
+}
+
+/**
+ * Endpoints that jobs are done with on a chain: all where tips have a floor or data costs gas, and those of one job on each other chain
+ * with rules of its own. A job takes minutes.
+ *
+ * @param profile - the chain
+ * @param endpoints - what there is
+ */
+export function sampleOn({ name }: ChainProfile, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+  if (name === "polygon" || name === "arbitrum") return endpoints;
+  const index = ["base", "ethereum", "gnosis"].indexOf(name);
+  return index < 0 ? [] : endpoints.slice((index + 1) * wishes.seats, (index + 2) * wishes.seats);
+}

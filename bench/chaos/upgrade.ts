@@ -1,0 +1,95 @@
+// An earlier version begins three jobs as provider, relay and requester. This one finishes them, on the same folders.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { type CliOptions, ok, type Running, startCommand } from "../../test/e2e/cli/quorate.ts";
+import { type HonestMarket, withHonestMarket } from "../lib/honest-market.ts";
+
+/** What became of the jobs. */
+export type Upgrade = { readonly jobs: number; readonly paid: number; readonly secondsAway: number };
+
+/**
+ * Upgrades while the provider has voted in one job, has just been seated in another, and has offered for a third.
+ *
+ * @param from - The command `quorate` of a version with the same contracts.
+ * @throws AssertionError when a result, a payment or a bond is missing afterwards.
+ */
+export async function tryUpgrade(from = ""): Promise<Upgrade> {
+  assert.ok(existsSync(from), "Give the whole path of an earlier quorate after --from.");
+  return withHonestMarket(async (site) => {
+    const servers: Running[] = [];
+    try {
+      return await upgrade(site, resolve(from), servers);
+    } finally {
+      for (const { child } of servers) child.kill("SIGTERM");
+      await Promise.allSettled(servers.map((server) => server.ended()));
+    }
+  });
+}
+
+async function upgrade({ market }: HonestMarket, program: string, servers: Running[]): Promise<Upgrade> {
+  const party = (name: string) => ({ home: join(market.folder, name), env: { QUORATE_PASSPHRASE: "correct horse" } });
+  const [provider, customer] = [party("upgraded"), party("customer")];
+  const earlier = (words: string, who: CliOptions) => ok(words.split(" "), { ...who, program, cwd: market.folder });
+  const serve = async (words: string, version: CliOptions): Promise<Running> => {
+    const server = startCommand([...words.split(" "), "--json"], { ...provider, ...version });
+    servers.push(server);
+    await server.says(/^\{"(url|ready)":.*\n/m);
+    return server;
+  };
+  const { deployment, rpc, relays, providers } = market;
+  const network = `network add local --rpc ${rpc} --market ${deployment.market} --token ${deployment.token} --confirmations 1`;
+  await earlier(network, provider);
+  const relay = await serve("relay start --port 0", { program });
+  const { url } = JSON.parse(relay.stdout()) as { url: string };
+  for (const who of [provider, customer])
+    for (const words of [
+      `${network} --relay ${url} ${relays[0]?.url}`,
+      "account new mine",
+      "devnet fund --amount 2000",
+    ])
+      await earlier(words, who);
+  const made = await earlier("provider init --name Upgraded --price 50", provider);
+  const policy = JSON.parse(readFileSync(made.policy as string, "utf8")) as object;
+  writeFileSync(made.policy as string, JSON.stringify({ ...policy, panel: { unknown: "accept" } }));
+  for (const words of ["provider deposit 1000", "provider agent add --max-bond 100", `devnet fund ${made.agent}`])
+    await earlier(words, provider);
+  const agent = await serve("provider start", { program });
+
+  const peers = providers.slice(0, 2);
+  for (const [n, each] of [made, ...peers].entries())
+    await earlier(`trust allow ${each.provider} --organization company-${n}`, customer);
+  writeFileSync(join(market.folder, "answer.js"), "export default () => 6 * 7;");
+  const jobs: string[] = [];
+  while (jobs.length < 3) {
+    const { jobId } = await earlier("job request answer.js --price 150 --bond 100 --spares 0", customer);
+    await earlier(`job offers ${jobId} --wait 10s`, customer);
+    jobs.push(jobId as string);
+  }
+  // While another seat is away, no job can end.
+  await peers[0]?.kill();
+  await earlier(`job open ${jobs[0]} --yes`, customer);
+  await agent.says(/message_published.*"commitment"|"commitment".*message_published/);
+  await earlier(`job open ${jobs[1]} --yes`, customer);
+  const stoppedAt = performance.now();
+  for (const { child } of [agent, relay]) child.kill("SIGTERM");
+  await Promise.all([agent.ended(), relay.ended()]);
+
+  await ok(["provider", "setup"], provider);
+  await serve(`relay start --port ${new URL(url).port}`, {});
+  await serve("provider start", {});
+  const secondsAway = Math.round((performance.now() - stoppedAt) / 1_000);
+  await ok(["job", "open", jobs[2] as string, "--yes"], customer);
+  await peers[0]?.restart();
+  let paid = 0;
+  for (const job of jobs) {
+    const { panel } = (await ok(["job", "watch", job], customer)) as { panel: { provider: string; paid: string }[] };
+    paid += panel.filter((seat) => seat.provider === made.provider && seat.paid === "50000000").length;
+    const out = join(market.folder, job);
+    await ok(["job", "result", job, "--out", out], customer);
+    assert.equal(readFileSync(out, "utf8").trim(), "42");
+  }
+  const { account } = await ok(["provider", "status"], provider);
+  assert.deepEqual(account, { free: "1150000000", locked: "0" }, "three prices are earned, and every bond is back");
+  return { jobs: jobs.length, paid, secondsAway };
+}

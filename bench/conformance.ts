@@ -1,0 +1,64 @@
+// `npm run bench -- conformance`: whether packages give the same answers wherever they run.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { conformancePackages } from "../packages/sandbox/src/testing/conformance.ts";
+import { answerOf, runBatch } from "../packages/sandbox/src/testing/run-batch.ts";
+import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";
+import { root } from "../scripts/lib/workspace.ts";
+import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
+
+const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
+
+Runs all packages on record in a worker of Chromium, in a child process and under bubblewrap, in three fresh
+processes each, with other compilers of V8, and on little stack and memory. Outcome, bytes, fuel and memory must be those of
+test/vectors/answers.json. Where there is little room, and in a browser, a run may also end without an answer.
+
+  --only   places whose name holds this text
+  --write  write the record, from a child process`;
+
+const RECORD = "test/vectors/answers.json";
+const names = [...conformancePackages.keys()];
+const packages = [...conformancePackages.values()].map((make) => make());
+const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[]) => {
+  return async () => (await runBatch(packages, isolation, flags)).map(answerOf);
+};
+const COMPILERS = ["--liftoff-only", "--no-liftoff", "--no-wasm-tier-up", "--wasm-tiering-budget=1000"];
+const LITTLE_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
+
+/** A run may end without an answer in a `small` place, which has less room than a provider. */
+type Place = { readonly times: number; readonly small?: true; readonly run: () => Promise<readonly string[]> };
+const places: Readonly<Record<string, Place>> = {
+  "child process": { times: 3, run: child("process") },
+  bubblewrap: { times: 3, run: child("bubblewrap") },
+  "web app": { times: 3, small: true, run: () => runInPage(packages) },
+  ...Object.fromEntries(COMPILERS.map((flag) => [`V8 with ${flag}`, { times: 1, run: child("process", flag) }])),
+  "little stack": { times: 1, small: true, run: child("process", "--stack-size=500") },
+  "little memory": { times: 1, small: true, run: child("process", ...LITTLE_MEMORY) },
+};
+
+const { only, json, write } = readOptions(USAGE, {
+  only: { type: "string", default: "" },
+  json: { type: "boolean" },
+  write: { type: "boolean" },
+});
+if (write) {
+  const answers = await child("process")();
+  keepFiles({ [RECORD]: prettyJson(Object.fromEntries(names.map((name, at) => [name, answers[at]]))) }, true);
+} else {
+  const record = JSON.parse(readFileSync(join(root, RECORD), "utf8")) as Record<string, string>;
+  let [runs, differences] = [0, 0];
+  for (const [place, { times, small, run }] of Object.entries(places)) {
+    for (let time = 1; place.includes(only) && time <= times; time += 1) {
+      const answers = await run();
+      const isUntold = (answer: string | undefined): boolean => small === true && answer === "report";
+      const wrong = names.filter((name, at) => answers[at] !== record[name] && !isUntold(answers[at]));
+      runs += answers.length;
+      differences += wrong.length;
+      const told = answers.filter((answer) => !isUntold(answer)).length;
+      console.log(`${place}, ${time} of ${times}: ${told} answers, ${wrong.length} differ`);
+      for (const name of wrong) console.log(`  ${name}: ${answers[names.indexOf(name)]}, on record ${record[name]}`);
+    }
+  }
+  if (json) console.log(JSON.stringify({ conformance: { packages: names.length, runs, differences } }));
+  if (differences > 0) process.exitCode = 1;
+}

@@ -1,0 +1,46 @@
+// `npm run bench -- fuel`: how well fuel follows time, call by call.
+import { runPackage } from "@quorate/sandbox";
+import { readOptions } from "../scripts/lib/check.ts";
+import { type FuelCase, plainLoops, quickjsCases, wasiCases } from "./lib/fuel-cases.ts";
+
+const USAGE = `usage: npm run bench -- fuel [--only <text>] [--json]
+
+Runs each call of the host, and each instruction that does more than one step, until its fuel is used up, and
+compares the processor time of a unit with that of a plain loop. No call may cost more than 10 times as much. Reads that wait
+for each other do: see docs/decisions/0021-metering-by-instrumentation.md.`;
+
+/** Processor time of a measurement: far above what the start of an engine varies by. */
+const ENOUGH_MS = 400;
+
+/** Nanoseconds of a unit of fuel. The start of the engine is taken off by a run with next to no fuel. */
+async function measure({ make }: FuelCase): Promise<number> {
+  const run = async (fuel: number) => {
+    const pkg = make(fuel);
+    const before = process.cpuUsage();
+    const { usage } = await runPackage(pkg);
+    const { user, system } = process.cpuUsage(before);
+    return { ms: (user + system) / 1_000, used: usage.fuel };
+  };
+  for (let fuel = 10_000_000; ; fuel *= 8) {
+    const [least, most] = [await run(1_000_000), await run(fuel)];
+    const ms = most.ms - least.ms;
+    if (ms > ENOUGH_MS || fuel > 1e11 || most.used < fuel) return (ms * 1e6) / (most.used - least.used);
+  }
+}
+
+const { only, json } = readOptions(USAGE, { only: { type: "string", default: "" }, json: { type: "boolean" } });
+const ratios: Record<string, number> = {};
+for (const [engine, loop, cases] of [
+  ["wasi", plainLoops.wasi, wasiCases],
+  ["quickjs", plainLoops.quickjs, quickjsCases],
+] as const) {
+  const plain = await measure(loop);
+  console.log(`${engine}: a unit of a plain loop takes ${plain.toFixed(3)} ns`);
+  for (const fuelCase of cases.filter(({ name }) => name.includes(only))) {
+    const ratio = Number(((await measure(fuelCase)) / plain).toFixed(2));
+    ratios[`${engine} ${fuelCase.name}`] = ratio;
+    console.log(`  ${ratio.toFixed(1).padStart(6)}  ${fuelCase.name}`);
+  }
+}
+const [call, worst] = Object.entries(ratios).sort(([, a], [, b]) => b - a)[0] ?? ["none", 0];
+console.log(json ? JSON.stringify({ fuel: { worst, call, ratios } }) : `worst: ${call}, ${worst} times a plain loop`);

@@ -1,0 +1,47 @@
+// `npm run bench -- gas`: gas of whole jobs and of queries in steady state; snapshot in test/vectors/gas.json.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { renderGas, renderQueries } from "../scripts/check-figures.ts";
+import { keepFiles, prettyJson, readOptions, tell } from "../scripts/lib/check.ts";
+import { root } from "../scripts/lib/workspace.ts";
+import { measureJobs, type Way } from "./lib/gas-jobs.ts";
+import { largestStep, measureQueries } from "./lib/gas-queries.ts";
+import { measureWorst } from "./lib/gas-worst.ts";
+
+const USAGE = `usage: npm run bench -- gas [options]
+
+Runs jobs of 2 to 7 seats on Hardhat's in-process network: each provider commits for itself; one account carries all
+commitments; one call brings a signed set of votes. Settles the worst panels of 16 places. Then each transaction of a query, with real
+proofs. Steady state: deposits made, all accounts and standings used before, offers and quotes by agents.
+
+  --json    print one line of JSON last
+  --write   write the snapshot test/vectors/gas.json
+  --check   compare with the snapshot; exit with 1 if a figure differs`;
+
+const flag = { type: "boolean" } as const;
+const { json, write, check } = readOptions(USAGE, { json: flag, write: flag, check: flag });
+const { codeBytes, jobs } = await measureJobs();
+const [worst, queries] = [await measureWorst(), await measureQueries()];
+const about = "Gas of whole jobs and of queries in steady state; node bench/gas.ts --write";
+const measured = { about, codeBytes, jobs, worst, queries };
+const { circuits } = JSON.parse(readFileSync(join(root, "test/vectors/circuits.json"), "utf8"));
+console.log(`${renderGas(measured)}\n${renderQueries(circuits, queries)}`);
+
+if (check || write) tell(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
+if (json) {
+  const ways = Map.groupBy(jobs, ({ way }) => way);
+  /** Gas of a further seat: the largest difference between n and n + 1. */
+  const marginal = (way: Way): number => largestStep((ways.get(way) ?? []).map(({ gas }) => gas));
+  const bySeats = [...ways].map(([way, same]) => {
+    return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];
+  });
+  const figures = {
+    ...Object.fromEntries(bySeats),
+    marginalSeat: marginal("carried"),
+    marginalSeatSelf: marginal("self"),
+    marginalSeatSet: marginal("set"),
+    worstSettlement: Math.max(...Object.values(worst)),
+    query: queries,
+  };
+  console.log(JSON.stringify({ gas: figures }));
+}

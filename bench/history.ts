@@ -1,0 +1,20 @@
+// `npm run bench -- history`: what jobs that are over cost an agent.
+
+import { readOptions } from "../scripts/lib/check.ts";
+import { measureHistory } from "./lib/history.ts";
+
+const USAGE = `usage: npm run bench -- history [--json]
+
+Starts an agent that has settled 10, 1,000 and 10,000 jobs and still keeps their results, and lets it read blocks. All figures are processor time.`;
+
+const { json } = readOptions(USAGE, { json: { type: "boolean" } });
+const jobs = [10, 1_000, 10_000];
+const startSeconds: number[] = [];
+const cpuMsPerBlock: number[] = [];
+for (const count of jobs) {
+  const measured = await measureHistory(count);
+  startSeconds.push(Number(measured.startSeconds.toFixed(2)));
+  cpuMsPerBlock.push(Number(measured.cpuMsPerBlock.toFixed(1)));
+}
+const history = { jobs, startSeconds, cpuMsPerBlock };
+console.log(json ? JSON.stringify({ history }) : history);

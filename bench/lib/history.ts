@@ -1,0 +1,84 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openDatabase } from "@quorate/service";
+import { testHash, until } from "@quorate/testkit";
+import type { JournalEntry } from "../../packages/agent/src/internal/journal-entry.ts";
+import { createAgentStore } from "../../packages/agent/src/internal/store.ts";
+import { agentOf, settledJob, subscribing } from "../../packages/agent/src/testing/agent.ts";
+import { FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.ts";
+import { World } from "../../packages/agent/src/testing/world.ts";
+
+const BLOCKS = 100;
+/** Milliseconds of the processor. */
+const spent = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+};
+
+/**
+ * Measures what jobs cost an agent that were settled long ago, and whose results it keeps.
+ *
+ * @param jobs How many there are.
+ * @returns Processor time until it has read the chain, and for each block after that.
+ */
+export async function measureHistory(
+  jobs: number,
+): Promise<{ readonly startSeconds: number; readonly cpuMsPerBlock: number }> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-history-"));
+  const db = openDatabase(join(folder, "agent.db"));
+  try {
+    const world = new World({ own: 1 });
+    const entries = settledJob(world);
+    const store = createAgentStore(db);
+    store.append(Array.from({ length: jobs }, (_, n) => entries.map((entry) => withId(entry, n))).flat());
+    let height = 5_000;
+    const start = async (): Promise<{ readonly head: () => number; readonly stop: () => Promise<void> }> => {
+      const end = new AbortController();
+      const agent = agentOf({
+        provider: world.settings.provider,
+        db,
+        sources: [fakeSource(() => height), fakeSource(() => height)],
+        relays: { ...new FakeRelays().client(), subscribe: subscribing(end.signal) },
+        pollIntervalMs: 20,
+      });
+      const running = agent.run(end.signal);
+      const head = (): number => agent.status().head?.number ?? 0;
+      await until(() => head() === height, { timeoutMs: 300_000 });
+      const stop = async (): Promise<void> => {
+        end.abort(new Error("measured"));
+        await running;
+      };
+      return { head, stop };
+    };
+    const first = await start();
+    await until(() => store.counts().restingJobs === jobs, { timeoutMs: 300_000 });
+    await first.stop();
+
+    const before = spent();
+    const second = await start();
+    const started = spent();
+    for (const last = height + BLOCKS; height < last; ) {
+      height += 1;
+      await until(() => second.head() === height);
+    }
+    const read = spent();
+    await second.stop();
+    return { startSeconds: (started - before) / 1000, cpuMsPerBlock: (read - started) / BLOCKS };
+  } finally {
+    db.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** The same of another job. */
+function withId(entry: JournalEntry, number: number): JournalEntry {
+  const jobId = testHash(1_000_000 + number);
+  if (entry.kind !== "chain-fact") return { ...entry, jobId };
+  const { event } = entry.fact;
+  return {
+    ...entry,
+    jobId,
+    fact: { ...entry.fact, event: { ...event, args: { ...event.args, jobId } } as typeof event },
+  };
+}

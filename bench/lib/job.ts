@@ -1,0 +1,209 @@
+// A job as a patient person would have it done: whatever fails is tried again, until the job is over.
+import { setTimeout as wait } from "node:timers/promises";
+import { type Hex, isQuorateError, JobStatus, nameOf, type Package, QuorateError, Verdict } from "@quorate/core";
+import { newestEngine } from "@quorate/sandbox";
+import { getJob, type JobWishes, makePackage, type ReceivedOffer } from "@quorate/sdk";
+import { observeJobs } from "../../packages/devnet/src/observer.ts";
+import { type Phase, phases } from "../chaos/fault-kinds.ts";
+import type { Site } from "../chaos/site.ts";
+
+/** What is wanted of a job, but for the token. */
+export type Wishes = Omit<JobWishes, "token"> & { readonly seats: number };
+
+/** How a job came out, as the chain shows it. */
+export type Ending = {
+  readonly isAccepted: boolean;
+  /** An accepted result that is not what the program computes. */
+  readonly isWrong: boolean;
+  /** Bonds of places that were late or convicted, though everybody was honest. */
+  readonly bondsLost: number;
+  /** For the narrative. */
+  readonly summary: string;
+};
+
+/** A job under way. */
+export type RunningJob = {
+  reaches(phase: Phase): Promise<void>;
+  readonly ending: Promise<Ending>;
+};
+
+/** Longest time for a job, both windows included. */
+const PATIENCE_MS = 600_000;
+const PAUSE_MS = 1_000;
+const RESULT_MS = 90_000;
+const OFFERS_MS = 20_000;
+
+/** Computes a sum in as many steps as its argument says. */
+const source = `export default ({ args }) => {
+  let sum = 0;
+  for (let number = 1; number <= Number(args[0]); number += 1) sum = (sum * 31 + number) % 1000003;
+  return { sum };
+};`;
+
+/** A package of the program that chaos and benchmarks have computed. */
+export const sumPackage: Package = {
+  manifest: {
+    version: 1,
+    engine: newestEngine("quickjs"),
+    program: "sum.js",
+    args: [],
+    env: {},
+    limits: { fuel: 100_000_000, memoryBytes: 33_554_432, outputBytes: 4_096, wallTimeMs: 20_000 },
+  },
+  files: new Map([["sum.js", new TextEncoder().encode(source)]]),
+};
+
+/** What {@link sumPackage} computes, by other code. */
+export function expectedOf(count: number): string {
+  const sum = Array.from({ length: count }, (_, index) => BigInt(index + 1)).reduce(
+    (total, number) => (total * 31n + number) % 1_000_003n,
+    0n,
+  );
+  return JSON.stringify({ sum: Number(sum) });
+}
+
+/**
+ * Requests a job, opens it with whoever offers, and follows it to its end.
+ *
+ * @param site - The market.
+ * @param wishes - Places, windows, money.
+ * @param count - How much the program has to compute.
+ * @param onTrouble - Told what goes wrong for the requester meanwhile.
+ */
+export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (text: string) => void): RunningJob {
+  const deadline = performance.now() + PATIENCE_MS;
+  let jobId: Hex | undefined;
+  let reached: Phase | undefined;
+  const told = new Set<string>();
+  const waiting = new Set<() => void>();
+  const arrive = (phase: Phase): void => {
+    reached = phase;
+    for (const wake of waiting) wake();
+  };
+  const { client, deployment } = site.market;
+  const chain = { public: client, ...deployment };
+
+  /** Where everybody with a node of their own sees the job. */
+  async function phaseOf(id: Hex): Promise<Phase> {
+    const { status, phase, committed } = await getJob(chain, { jobId: id });
+    if (phase === "none") return "requested";
+    if (phase !== "open" || status === JobStatus.Accepted || status === JobStatus.Inconclusive) return "settled";
+    if (committed === 0) return "opened";
+    return committed.toString(2).replaceAll("0", "").length < wishes.seats ? "committing" : "revealing";
+  }
+
+  async function patiently<T>(step: () => Promise<T>, untilMs = deadline): Promise<T> {
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (performance.now() > untilMs) throw error;
+        complain(error);
+        await wait(PAUSE_MS);
+      }
+    }
+  }
+
+  /** What a person would read meanwhile; each message once. */
+  function complain(error: unknown): void {
+    const [text] = (isQuorateError(error) ? error.message : String(error)).split("\n", 1);
+    if (text === undefined || told.has(text)) return;
+    told.add(text);
+    onTrouble(text);
+  }
+
+  async function open(): Promise<void> {
+    const { manifest, files } = sumPackage;
+    const prepared = makePackage({ manifest: { ...manifest, args: [String(count)] }, files });
+    const requested = await patiently(() =>
+      site.requester.requestJob({ prepared, wishes: { ...wishes, token: deployment.token }, label: "chaos" }),
+    );
+    jobId = requested.jobId;
+    const id = jobId;
+    arrive("requested");
+    await patiently(async () => {
+      const { stage } = await site.requester.resume(id);
+      if (stage === "open" || stage === "settled") return;
+      if (stage === "opening") {
+        await site.requester.openJob(id);
+        return;
+      }
+      const offers: ReceivedOffer[] = [];
+      const providers = new Set<string>();
+      for await (const offer of site.requester.collectOffers(id, { timeoutMs: OFFERS_MS })) {
+        offers.push(offer);
+        if (offer.kind === "offer" && offer.judgement.accepted) providers.add(offer.offer.provider);
+        if (providers.size === site.organizations.length) break;
+      }
+      await site.requester.openJob(id, await site.requester.selectOffers(id, offers));
+    });
+  }
+
+  /** The requester looks on, as its page or command does; where it cannot, it tries again. */
+  async function watch(id: Hex, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        for await (const _ of site.requester.watchJob(id, { signal }));
+        return;
+      } catch (error) {
+        complain(error);
+        await wait(PAUSE_MS);
+      }
+    }
+  }
+
+  async function run(): Promise<Ending> {
+    await open();
+    const id = jobId as Hex;
+    const watching = new AbortController();
+    const watched = watch(id, watching.signal);
+    while (reached !== "settled" && performance.now() < deadline) {
+      const phase = await phaseOf(id).catch(() => reached as Phase);
+      if (phases.indexOf(phase) > phases.indexOf(reached as Phase)) arrive(phase);
+      await wait(PAUSE_MS / 4);
+    }
+    const job = await patiently(async () => {
+      const jobs = await observeJobs(client, deployment.market, deployment.fromBlock);
+      const found = jobs.find(({ facts }) => facts.jobId === id);
+      if (found?.facts.settled === undefined)
+        throw new QuorateError("CHAOS_STUCK", `The chain took back the settlement of job ${id}.`);
+      return found;
+    });
+    watching.abort();
+    await watched;
+    const { settled, openings, terms } = job.facts;
+    const results = settled?.results ?? [];
+    const isAccepted = !/^0x0*$/.test(settled?.resultHash ?? "0x");
+    const verdicts = results.map(({ verdict }) => verdict);
+    const bondsLost = verdicts.filter(
+      (verdict) => verdict === Verdict.Fault || (verdict === Verdict.Late && openings.length > 0),
+    ).length;
+    const isWrong = isAccepted && (await resultOf(id)) !== expectedOf(count);
+    return {
+      isAccepted,
+      isWrong,
+      bondsLost,
+      summary: terms.places
+        .map(({ provider }, place) => `${site.market.nameOf(provider)} ${nameOf(Verdict, verdicts[place] ?? 0)}`)
+        .join(", "),
+    };
+  }
+
+  async function resultOf(id: Hex): Promise<string> {
+    const until = performance.now() + RESULT_MS;
+    const { bytes } = await patiently(() => site.requester.fetchResult(id, { timeoutMs: OFFERS_MS }), until);
+    return new TextDecoder().decode(bytes).trim();
+  }
+
+  const ending = run().finally(() => arrive("settled"));
+  return {
+    ending,
+    async reaches(phase) {
+      while (reached === undefined || phases.indexOf(reached) < phases.indexOf(phase)) {
+        await new Promise<void>((resolve) => {
+          waiting.add(resolve);
+        });
+      }
+    },
+  };
+}

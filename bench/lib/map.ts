@@ -1,0 +1,78 @@
+// One program over a thousand tasks, spread over the five organizations of a local market.
+import type { Hex } from "@quorate/core";
+import { isOver } from "@quorate/sdk/tasks";
+import { observeJobs } from "../../packages/devnet/src/observer.ts";
+import { withHonestMarket } from "./honest-market.ts";
+import { expectedOf, sumPackage } from "./job.ts";
+
+/** What the tasks came to. */
+export type MapFigures = {
+  readonly tasks: number;
+  /** With the result that other code computes. */
+  readonly done: number;
+  readonly jobs: number;
+  readonly transactions: number;
+  readonly gasPerTask: number;
+  readonly seconds: number;
+};
+
+const TASKS = 1_000;
+const PER_JOB = 100;
+/** Calls of `map`: each asks again for what the one before didn't get, as a person would. */
+const MOST_CALLS = 3;
+
+/**
+ * Has all tasks computed.
+ *
+ * @param kill - Whether an organization is killed when half of them are done.
+ */
+export async function measureMap(kill: boolean): Promise<MapFigures> {
+  return withHonestMarket(async (site) => {
+    const { market, requester } = site;
+    const { manifest, files } = sumPackage;
+    const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
+    // The panel of `quorate job map` unless told. A job with a seat of whoever is killed waits for a part of the window.
+    const wishes = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
+    const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
+    const jobs = new Map<number, Hex>();
+    const done = new Set<number>();
+    const count = TASKS / PER_JOB;
+    let victim = kill ? market.providers[0] : undefined;
+    let right = 0;
+    const began = performance.now();
+    for (let call = 1; call <= MOST_CALLS && done.size < count; call += 1) {
+      const parameters = { manifest: { ...manifest, limits }, files, tasks, perJob: PER_JOB, wishes, jobs, done };
+      const onJob = (number: number, jobId: Hex): void => void jobs.set(number, jobId);
+      for await (const { number, first, results, error } of requester.map(parameters, { onJob })) {
+        if (results === undefined) {
+          console.log(`job ${number + 1}: ${String(error)}`);
+          // Settled without a result; any other goes on.
+          if (isOver(error)) jobs.delete(number);
+          continue;
+        }
+        done.add(number);
+        right += results.filter((result, index) => {
+          return result.kind === "ok" && Buffer.from(result.output).toString().trim() === expectedOf(first + index);
+        }).length;
+        console.log(`${done.size} of ${count} jobs are done`);
+        if (victim === undefined || done.size < count / 2) continue;
+        console.log(`${victim.name} is killed`);
+        await victim.kill();
+        victim = undefined;
+      }
+    }
+    const seconds = Math.round((performance.now() - began) / 1_000);
+    const { client, deployment } = market;
+    const seen = await observeJobs(client, deployment.market, deployment.fromBlock);
+    // One transaction may open several jobs.
+    const gas = new Map(seen.flatMap((job) => job.transactions.map(({ hash, gasUsed }) => [hash, Number(gasUsed)])));
+    return {
+      tasks: TASKS,
+      done: right,
+      jobs: seen.length,
+      transactions: gas.size,
+      gasPerTask: Math.round([...gas.values()].reduce((sum, used) => sum + used, 0) / TASKS),
+      seconds,
+    };
+  });
+}

@@ -1,0 +1,69 @@
+// What metering costs: the same program with it and without it, in the same V8.
+import type { Package } from "@quorate/core";
+import { randomSeed } from "../../packages/sandbox/src/internal/random.ts";
+import { ProgramExit } from "../../packages/sandbox/src/internal/stops.ts";
+import { WasiHost } from "../../packages/sandbox/src/internal/wasi/host.ts";
+import { meteringOf } from "../../packages/sandbox/src/internal/wasi/run.ts";
+import { instrumentModule } from "../../packages/sandbox/src/internal/wasm/instrument.ts";
+
+/** V8 improves its code on other threads, for an interpreter over many seconds. Rounds of this time go by until they rest. */
+const WARM_UP_MS = 400;
+const MOST_WARM_UPS = 40;
+/** Processor time of a round, as a multiple of its duration. Collecting garbage adds a third, compiling a whole core. */
+const AT_REST = 1.5;
+const MEASURE_MS = 2_000;
+const LEAST_PAIRS = 9;
+
+/** An interpreter is the program of many packages. */
+const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();
+
+/**
+ * Compares the time of a program with and without metering.
+ *
+ * @param pkg Manifest and files.
+ * @returns Undefined for programs of QuickJS, which is metered before it comes here.
+ */
+export async function meteringRatio(pkg: Package): Promise<number | undefined> {
+  const { engine, program } = pkg.manifest;
+  const bytes = pkg.files.get(program) as Uint8Array<ArrayBuffer>;
+  if (engine.name !== "wasi-p1") return undefined;
+  const modules =
+    compiled.get(bytes) ??
+    (await Promise.all(
+      [instrumentModule(bytes, meteringOf(pkg.manifest)).bytes, bytes].map((each) =>
+        WebAssembly.compile(each as Uint8Array<ArrayBuffer>),
+      ),
+    ));
+  compiled.set(bytes, modules);
+  const [metered, plain] = modules as [WebAssembly.Module, WebAssembly.Module];
+  // The machine's speed changes by a tenth within seconds, so only neighbors are compared.
+  const ratiosIn = async (ms: number, leastPairs: number): Promise<number[]> => {
+    const ratios: number[] = [];
+    for (const end = performance.now() + ms; performance.now() < end || ratios.length < leastPairs; )
+      ratios.push((await timeOfRun(metered, pkg)) / (await timeOfRun(plain, pkg)));
+    return ratios.sort((a, b) => a - b);
+  };
+  for (let round = 0; round < MOST_WARM_UPS; round += 1) {
+    const [began, used] = [performance.now(), process.cpuUsage()];
+    await ratiosIn(WARM_UP_MS, 1);
+    const { user, system } = process.cpuUsage(used);
+    if ((user + system) / 1_000 < AT_REST * (performance.now() - began)) break;
+  }
+  const ratios = await ratiosIn(MEASURE_MS, LEAST_PAIRS);
+  return ratios[ratios.length >> 1];
+}
+
+/** By the clock: the system tells a thread's processor time in steps that are longer than many runs. */
+async function timeOfRun(module: WebAssembly.Module, pkg: Package): Promise<number> {
+  const host = new WasiHost(pkg, await randomSeed(pkg));
+  const { exports } = await WebAssembly.instantiate(module, { wasi_snapshot_preview1: host.imports() });
+  const { memory, _start: start } = exports as { readonly memory: WebAssembly.Memory; readonly _start: () => void };
+  host.connect({ memory: () => memory.buffer, charge: () => {}, hold: () => true });
+  const before = performance.now();
+  try {
+    start();
+  } catch (error) {
+    if (!(error instanceof ProgramExit)) throw error;
+  }
+  return performance.now() - before;
+}

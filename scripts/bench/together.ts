@@ -1,8 +1,0 @@
-// `npm run bench -- together`: how much longer fifteen jobs at once take than one.
-import { measureTogether } from "../../packages/devnet/src/testing/together.ts";
-import { readOptions } from "../lib/check.ts";
-
-const usage = "usage: npm run bench -- together [--block <milliseconds between blocks>] [--json]";
-const { json, block } = readOptions(usage, { json: { type: "boolean" }, block: { type: "string", default: "1000" } });
-const together = await measureTogether(Number(block));
-console.log(json ? JSON.stringify({ together }) : together);
