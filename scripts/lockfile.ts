@@ -19,7 +19,9 @@ export function completeLockfile(lockfile: Lockfile): Lockfile {
       if (os?.length !== 1 || cpu?.length !== 1 || !/^\d+\.\d+\.\d+$/.test(version))
         throw new Error(`${name}@${version} of ${path || "package.json"} is not in package-lock.json: run npm install`);
       const dev = entry.dev === true ? { dev: true } : {};
-      packages[`node_modules/${name}`] = { version, cpu, ...dev, ...(libc && { libc }), optional: true, os };
+      // npm links only the commands that the lockfile names.
+      const bin = words[0] === "node" ? { bin: { node: "bin/node" } } : {};
+      packages[`node_modules/${name}`] = { version, cpu, ...dev, ...(libc && { libc }), optional: true, os, ...bin };
     }
   }
   const sorted = Object.entries(packages).sort(([a], [b]) => a.localeCompare(b, "en"));

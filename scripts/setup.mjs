@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ensureInstalled, isInstalled } from "./setup/install.mjs";
 import { acquireLock } from "./setup/lock.mjs";
-import { findRuntime, SetupError } from "./setup/platform.mjs";
+import { checkPlatform, findRuntime, SetupError } from "./setup/platform.mjs";
 import { quietEnvironment, runCommand } from "./setup/run.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -80,6 +80,7 @@ async function main() {
   const say = (/** @type {string} */ line) => process.stderr.write(`${line}\n`);
   const label = `npm ${name === "start" || name === "test" ? name : `run ${name}`}`;
 
+  checkPlatform();
   const release = await acquireLock(root, label, say);
   try {
     await ensureInstalled(root, say);

@@ -68,7 +68,7 @@ export async function buildCommand(target: string): Promise<void> {
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));
   unpackArtifacts(join(target, "packages", "proofs", "artifacts"));
   const market = readManifest(join(root, "packages", "devnet")).optionalDependencies;
-  const node = readManifest(join(root, "packages", "sandbox")).optionalDependencies;
+  const node = readManifest(join(root, "packages", "agent")).optionalDependencies;
   const parts = { private: true, type: "module", optionalDependencies: node, devDependencies: market };
   writeFileSync(join(dist("cli"), "package.json"), `${JSON.stringify(parts, undefined, 2)}\n`);
   writeFileSync(join(dist("cli"), "licences.md"), licencesOf(modules));

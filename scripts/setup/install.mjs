@@ -1,10 +1,21 @@
 // Brings node_modules to the state of package-lock.json, once, and knows when that is done already.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { checkPlatform, findRuntime, missingPart, SetupError } from "./platform.mjs";
+import { getPlatform, NODE_PACKAGES, SetupError } from "./platform.mjs";
 import { quietEnvironment, runCommand } from "./run.mjs";
 
-/** @typedef {Record<string, { version?: string, integrity?: string, link?: boolean, optional?: boolean, extraneous?: boolean }>} LockEntries */
+/**
+ * @typedef {object} LockEntry
+ * @property {string} [version]
+ * @property {string} [integrity]
+ * @property {boolean} [link]
+ * @property {boolean} [optional]
+ * @property {boolean} [extraneous]
+ * @property {string | string[]} [os]
+ * @property {string | string[]} [cpu]
+ * @property {string | string[]} [libc]
+ */
+/** @typedef {Record<string, LockEntry>} LockEntries */
 
 /** Parsed JSON, undefined if the file is missing or broken. @param {string} file @returns {any} */
 function readJson(file) {
@@ -15,6 +26,16 @@ function readJson(file) {
   }
 }
 
+/** @param {string} root @returns {LockEntries} */
+function readLockfile(root) {
+  const packages = readJson(join(root, "package-lock.json"))?.packages;
+  if (packages !== undefined) return packages;
+  throw new SetupError("package-lock.json is missing or broken. Restore it: git checkout package-lock.json");
+}
+
+/** The lockfile's key for the pinned Node. */
+const getNodePath = () => `node_modules/${NODE_PACKAGES[getPlatform()]}`;
+
 /**
  * Compares the tree that npm says it has made (its hidden lockfile, written when it is done) with the lockfile and the disk.
  * @param {string} root
@@ -23,10 +44,7 @@ function readJson(file) {
 export function findDefect(root) {
   /** @type {LockEntries | undefined} */
   const installed = readJson(join(root, "node_modules", ".package-lock.json"))?.packages;
-  /** @type {LockEntries | undefined} */
-  const wanted = readJson(join(root, "package-lock.json"))?.packages;
-  if (wanted === undefined)
-    throw new SetupError("package-lock.json is missing or broken. Restore it: git checkout package-lock.json");
+  const wanted = readLockfile(root);
   if (installed === undefined) return "nothing is installed";
   for (const [path, entry] of Object.entries(installed)) {
     if (!existsSync(join(root, path, "package.json"))) return `${path} is missing`;
@@ -40,14 +58,31 @@ export function findDefect(root) {
       if (entry.optional === true) continue;
       return `${path} is missing`;
     }
-    if (found.version !== entry.version || found.integrity !== entry.integrity || found.link !== entry.link)
-      return `${path} is out of date`;
+    // Some builds for other platforms are locked by version alone (scripts/lockfile.ts).
+    const isSameContent = entry.integrity === undefined || found.integrity === entry.integrity;
+    if (found.version !== entry.version || !isSameContent || found.link !== entry.link) return `${path} is out of date`;
   }
   return undefined;
 }
 
-/** Whether everything is there that the lockfile names, for this platform: a tree of another one carries its binaries. @param {string} root */
-export const isInstalled = (root) => findDefect(root) === undefined && missingPart(root) === undefined;
+/**
+ * The native builds for this platform that aren't installed. They're optional packages, so npm skips them silently if a download fails.
+ * @param {string} root
+ * @returns {string[]} each as `name@version`
+ */
+function findMissingBuilds(root) {
+  const allows = (/** @type {LockEntry["os"]} */ list, /** @type {string} */ value) =>
+    list === undefined || [list].flat().includes(value);
+  return Object.entries(readLockfile(root))
+    .filter(([, { os }]) => os !== undefined && allows(os, process.platform))
+    .filter(([, { cpu, libc }]) => allows(cpu, process.arch) && allows(libc, "glibc"))
+    .filter(([path, { version }]) => path !== getNodePath() || version !== process.versions.node)
+    .filter(([path]) => !existsSync(join(root, path, "package.json")))
+    .map(([path, { version }]) => `${path.split("node_modules/").at(-1)}@${version}`);
+}
+
+/** Whether everything that the lockfile names for this platform is installed. @param {string} root */
+export const isInstalled = (root) => findDefect(root) === undefined && findMissingBuilds(root).length === 0;
 
 /**
  * Installs when something is missing, and leaves a whole tree alone without touching the network.
@@ -56,25 +91,36 @@ export const isInstalled = (root) => findDefect(root) === undefined && missingPa
  * @throws {SetupError} when npm fails or the platform lacks a native part
  */
 export async function ensureInstalled(root, say) {
-  checkPlatform();
   if (isInstalled(root)) return;
-  const count = Object.keys(readJson(join(root, "package-lock.json")).packages).length;
+  const count = Object.keys(readLockfile(root)).length;
   say(`Installing about ${count} packages from the lockfile (once; a minute or two)…`);
   const started = Date.now();
   await npmCi(root, say);
   const defect = findDefect(root);
   if (defect !== undefined)
     throw new SetupError(
-      `npm ci ended well, but ${defect}. Look for a setting of npm that leaves packages out: npm config list`,
+      `npm ci succeeded, but ${defect}. Look for a setting of npm that leaves packages out: npm config list`,
     );
-  const missing = missingPart(root);
-  if (missing !== undefined) throw missing;
-  findRuntime(root);
+  const missing = findMissingBuilds(root);
+  if (missing.length > 0) {
+    const { version } = readLockfile(root)[getNodePath()] ?? {};
+    const alternative = missing.includes(`${NODE_PACKAGES[getPlatform()]}@${version}`)
+      ? `\nIf it lacks Node, install Node ${version} from https://nodejs.org/dist/v${version}/ and run the command with that.`
+      : "";
+    throw new SetupError(
+      `npm skipped packages that ${getPlatform()} needs: ${missing.join(", ")}.\n` +
+        `Check that your registry has them (npm view ${missing[0]}), then run the command again.${alternative}`,
+    );
+  }
   say(`Installed in ${Math.round((Date.now() - started) / 1000)} s.`);
 }
 
-/** @param {string} root @param {(line: string) => void} say */
-async function npmCi(root, say) {
+/**
+ * The `npm ci` that installs a checkout.
+ * @param {string} root
+ * @returns {{ file: string, args: string[], env: NodeJS.ProcessEnv }} npm exits when its standard input closes
+ */
+export function getInstallCommand(root) {
   // The npm that called us, else the one on the path.
   const script = process.env.npm_execpath ?? "";
   const [file, ...start] =
@@ -97,21 +143,32 @@ async function npmCi(root, say) {
     "--no-fund",
     "--loglevel=error",
   ];
-  // npm ends with this process, however that ends: else it would go on writing beside the next one.
-  const leash = 'process.stdin.on("close", () => process.exit(1)).resume().unref()';
+  const preload = [
+    // npm ends with this process, however that ends: else it would go on writing beside the next one.
+    'process.stdin.on("close", () => process.exit(1)).resume().unref()',
+    // npm skips optional packages whose `engines` exclude its own Node, such as Hardhat's engine on Node 20. They will run on the
+    // pinned Node, and npm has no option to say so.
+    `Object.defineProperty(process, "version", { value: "v${readLockfile(root)[getNodePath()]?.version}" })`,
+  ].join(";");
   const env = {
     ...quietEnvironment(process.env, []),
     npm_config_update_notifier: "false",
-    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${encodeURIComponent(leash)}`,
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${encodeURIComponent(preload)}`,
   };
-  const code = await runCommand({ file, args, env, say, cwd: root, stdio: ["pipe", 2, 2] }).catch((error) => {
-    throw new SetupError(`npm could not be started (${error.message}). Install npm: apt-get install -y npm`);
-  });
+  return { file, args, env };
+}
+
+/** @param {string} root @param {(line: string) => void} say */
+async function npmCi(root, say) {
+  const code = await runCommand({ ...getInstallCommand(root), say, cwd: root, stdio: ["pipe", 2, 2] }).catch(
+    (error) => {
+      throw new SetupError(`npm couldn't be started (${error.message}). Install Node with npm: https://nodejs.org`);
+    },
+  );
   if (code > 128) throw new SetupError("Interrupted while installing; the next command starts the install again.", 130);
   if (code !== 0) {
     throw new SetupError(
-      `npm ci failed (exit code ${code}); its words are above.\n` +
-        "The first install needs the npm registry, or npm's cache; later commands work without a network. Then run the command again.",
+      `npm ci failed (exit code ${code}). Fix the error that npm printed above, then run the command again.`,
     );
   }
 }

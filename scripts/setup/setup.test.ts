@@ -1,25 +1,16 @@
 // The set-up in a folder of its own, with an npm that the test writes: what it installs is this Node under the pinned name.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { root } from "../lib/workspace.ts";
+import { getPlatform, NODE_PACKAGES } from "./platform.mjs";
 
-const platform = `linux-${process.arch}`;
-/** Hardhat's engine, which npm installs for one platform only. */
-const edr = `node_modules/@nomicfoundation/edr-linux-${process.arch}-gnu`;
+const node = `node_modules/${NODE_PACKAGES[getPlatform()]}`;
+/** A native build, which npm installs on one platform only. */
+const native = `node_modules/engine-${getPlatform()}`;
 let project = "";
 const running: ChildProcess[] = [];
 
@@ -39,28 +30,32 @@ fs.writeFileSync("npm-busy", String(process.pid));
 const finish = () => {
   if (fs.existsSync("hold")) return setTimeout(finish, 10);
   if (fs.existsSync("break")) { console.error("npm error no network"); process.exit(7); }
-  for (const name of Object.keys(lock.packages).filter(Boolean)) place(name.slice("node_modules/".length));
-  const bin = "node_modules/node-${platform}/bin";
-  fs.mkdirSync(bin, { recursive: true });
-  fs.symlinkSync(${JSON.stringify(process.execPath)}, path.join(bin, "node"));
-  fs.writeFileSync("node_modules/.package-lock.json", JSON.stringify({ packages: Object.fromEntries(Object.entries(lock.packages).filter(([k]) => k)) }));
+  const fits = ({ os = process.platform, cpu = process.arch }) => os === process.platform && cpu === process.arch;
+  const installed = Object.entries(lock.packages).filter(([key, entry]) => key && key !== process.env.UNAVAILABLE && fits(entry));
+  for (const [key, entry] of installed) {
+    place(key.slice("node_modules/".length));
+    if (!entry.bin) continue;
+    fs.mkdirSync(path.join(key, "bin"));
+    fs.symlinkSync(${JSON.stringify(process.execPath)}, path.join(key, "bin", "node"));
+  }
+  fs.writeFileSync("node_modules/.package-lock.json", JSON.stringify({ packages: Object.fromEntries(installed) }));
 };
 finish();
 `;
 
 function lockfile(version: string): string {
   const entry = (version: string): object => ({ version, integrity: `sha512-${version}` });
-  const packages = {
-    "": {},
-    "node_modules/first": entry(version),
-    [`node_modules/node-${platform}`]: entry("24.0.0"),
-    [edr]: { ...entry("1.0.0"), optional: true },
-  };
+  const packages: Record<string, object> = { "": {}, "node_modules/first": entry(version) };
+  for (const [platform, name] of Object.entries(NODE_PACKAGES)) {
+    const [os, cpu] = platform.split("-");
+    packages[`node_modules/${name}`] = { ...entry("24.0.0"), os, cpu, optional: true, bin: { node: "bin/node" } };
+    packages[`node_modules/engine-${platform}`] = { version: "1.0.0", os, cpu, optional: true };
+  }
   return JSON.stringify({ lockfileVersion: 3, packages });
 }
 
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), "quorate-setup-"));
+  project = realpathSync(mkdtempSync(join(tmpdir(), "quorate-setup-")));
   mkdirSync(join(project, "scripts"), { recursive: true });
   cpSync(join(root, "scripts", "setup.mjs"), join(project, "scripts", "setup.mjs"));
   cpSync(join(root, "scripts", "setup"), join(project, "scripts", "setup"), { recursive: true });
@@ -75,22 +70,22 @@ beforeEach(() => {
 
 afterEach(() => {
   for (const child of running.splice(0)) if (child.exitCode === null && child.pid !== undefined) child.kill("SIGKILL");
-  // What a failing test leaves behind runs in this folder: the npm of the test, the command's children.
-  for (const pid of readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)) {
-    if (pid !== process.pid && folderOf(pid)?.startsWith(project) === true) process.kill(pid, "SIGKILL");
-  }
+  // What a failing test leaves behind was started from this folder: the npm of the test, the command and its children.
+  const processes = spawnSync("ps", ["-A", "-ww", "-o", "pid=,args="], { encoding: "utf8" }).stdout ?? "";
+  for (const line of processes.split("\n").filter((each) => each.includes(project)))
+    spawnSync("sh", ["-c", `kill -KILL ${Number.parseInt(line, 10)}`]);
   rmSync(project, { recursive: true, force: true });
 });
 
-function folderOf(pid: number): string | undefined {
-  try {
-    return readlinkSync(`/proc/${pid}/cwd`);
-  } catch {
-    // It has ended, or belongs to somebody else.
-    return undefined;
-  }
+/** An environment in which Node reports another platform or version. */
+function pretend({ platform = getPlatform(), version = "20.20.0", libc = "glibc" }): Record<string, string> {
+  const [os, cpu] = platform.split("-");
+  const header = libc === "glibc" ? { glibcVersionRuntime: "2.36" } : {};
+  const code = `Object.defineProperty(process, "platform", { value: "${os}" });
+    Object.defineProperty(process, "arch", { value: "${cpu}" });
+    Object.defineProperty(process.versions, "node", { value: "${version}" });
+    process.report.getReport = () => (${JSON.stringify({ header })});`;
+  return { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(code)}` };
 }
 
 /** Writes the script behind `npm test`. */
@@ -151,14 +146,16 @@ async function busyNpm(): Promise<number> {
   await until("npm works", () => existsSync(file) && readFileSync(file, "utf8") !== "");
   return Number(readFileSync(file, "utf8"));
 }
-const isRunning = (pid: number): boolean => {
+/** A zombie that nobody has collected yet has ended. */
+function isRunning(pid: number): boolean {
+  if (process.platform !== "linux")
+    return /^\s*[^Z\s]/.test(spawnSync("ps", ["-o", "stat=", "-p", `${pid}`], { encoding: "utf8" }).stdout);
   try {
-    // A zombie that nobody has collected yet has ended.
     return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "latin1"));
   } catch {
     return false;
   }
-};
+}
 
 describe("set-up", { timeout: 120_000 }, () => {
   it("helps without installing or preparing anything", () => {
@@ -210,11 +207,9 @@ describe("set-up", { timeout: 120_000 }, () => {
     spawnSync(process.execPath, [join(project, "npm-cli.cjs")], { cwd: project });
     assert.equal(setup().status, 0);
     assert.equal(calls(), 1);
-    rmSync(join(project, edr), { recursive: true });
-    const record = join(project, "node_modules", ".package-lock.json");
-    writeFileSync(record, readFileSync(record, "utf8").replace(/,"[^"]*edr-linux[^}]*\}/, ""));
+    spawnSync(process.execPath, [join(project, "npm-cli.cjs")], { cwd: project, env: { UNAVAILABLE: native } });
     assert.equal(setup().status, 0);
-    assert.equal(calls(), 2);
+    assert.equal(calls(), 3);
   });
 
   it("ends npm when its command is killed, and repairs the tree", async () => {
@@ -226,7 +221,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     rmSync(join(project, "hold"));
     const { status, stderr } = setup();
     assert.equal(status, 0, stderr);
-    assert.ok(existsSync(join(project, "node_modules", `node-${platform}`, "package.json")));
+    assert.ok(existsSync(join(project, node, "package.json")));
   });
 
   it("makes a second command wait, says for whom, and installs once", async () => {
@@ -254,7 +249,8 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(status, 1);
     assert.equal(stdout, "");
     assert.match(stderr, /npm error no network/);
-    assert.match(stderr, /npm ci failed \(exit code 7\).*\n.*needs the npm registry/);
+    assert.match(stderr, /npm ci failed \(exit code 7\)\. Fix the error that npm printed above/);
+    assert.doesNotMatch(stderr, /registry/);
     rmSync(join(project, "break"));
     assert.equal(setup().status, 0);
   });
@@ -269,24 +265,46 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.ok(!isRunning(npm));
   });
 
-  it("says what to do on a platform without a Node in the lockfile, on an old Node, and without Hardhat's engine", () => {
-    const pretend = (text: string): Record<string, string> => ({
-      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(text)}`,
-    });
-    const old = 'Object.defineProperty(process.versions, "node", { value: "18.20.0" });';
-    assert.match(setup(["test"], pretend(old)).stderr, /Node 18\.20\.0 is too old .*20\.11 or newer/);
-    setup();
-    const strange =
-      'Object.defineProperty(process, "platform", { value: "freebsd" }); Object.defineProperty(process.versions, "node", { value: "20.20.0" });';
-    const { status, stderr } = setup(["test"], pretend(strange));
+  it("refuses an old Node, Windows, Alpine and other unsupported platforms before it installs anything", () => {
+    for (const [machine, message] of [
+      [{ version: "18.20.0" }, /Node 18\.20\.0 is too old .*20\.11 or newer/],
+      [{ platform: "win32-x64", version: "24.0.0" }, /doesn't run on Windows itself\. Use WSL 2/],
+      [{ platform: "linux-x64", version: "24.0.0", libc: "musl" }, /uses musl, as Alpine does.*Use Debian or Ubuntu/],
+      [{ platform: "freebsd-x64" }, /doesn't run on freebsd-x64\. Use one of these: darwin-arm64, /],
+    ] as const) {
+      const { status, stderr } = setup(["test"], pretend(machine));
+      assert.equal(status, 1);
+      assert.match(stderr, message);
+    }
+    assert.equal(calls(), 0);
+  });
+
+  // The locks of the two systems can't be taken on each other: lock.test.ts covers them.
+  it("picks the pinned Node of each supported platform", () => {
+    writeFileSync(join(project, "scripts", "setup", "lock.mjs"), "export const acquireLock = async () => () => {};");
+    for (const [platform, name] of Object.entries(NODE_PACKAGES)) {
+      const { status, stdout, stderr } = setup(["test"], pretend({ platform }));
+      assert.equal(status, 0, stderr);
+      assert.equal(JSON.parse(stdout).path.split(":")[1], join(project, "node_modules", name, "bin"));
+    }
+    assert.equal(calls(), 4);
+  });
+
+  it("names a native build that npm skipped", () => {
+    const { status, stderr } = setup(["test"], { UNAVAILABLE: native });
     assert.equal(status, 1);
-    assert.match(stderr, /This is freebsd-\w+ with Node 20\.20\.0.*\nInstall Node 24/);
-    assert.equal(calls(), 1);
-    const musl = "process.report.getReport = () => ({ header: {} });";
-    assert.match(
-      setup(["test"], pretend(musl)).stderr,
-      /no build of Hardhat's engine for linux-\w+-musl \(@nomicfoundation\/edr-linux-\w+-musl\)/,
+    assert.ok(
+      stderr.includes(`npm skipped packages that ${getPlatform()} needs: engine-${getPlatform()}@1.0.0.`),
+      stderr,
     );
+  });
+
+  it("names the exact Node version when npm can't get it, and then runs with that version", () => {
+    const refused = setup(["test"], { UNAVAILABLE: node, ...pretend({ version: "24.1.0" }) });
+    assert.equal(refused.status, 1);
+    assert.match(refused.stderr, /install Node 24\.0\.0 from https:\/\/nodejs\.org\/dist\/v24\.0\.0\//);
+    const { status, stderr } = setup(["test"], { UNAVAILABLE: node, ...pretend({ version: "24.0.0" }) });
+    assert.deepEqual([status, stderr, calls()], [0, "", 1]);
   });
 
   it("refuses an unknown command with the list of what there is, and hands a benchmark its name", () => {
@@ -307,7 +325,7 @@ describe("running a command", { timeout: 60_000 }, () => {
 
   const family = `
     import { spawn } from "node:child_process";
-    const sleeper = spawn(process.execPath, ["-e", "process.on('SIGINT', () => {}); process.on('SIGTERM', () => {}); setInterval(() => {}, 1000); console.log('up')"], { stdio: ["ignore", "pipe", "inherit"] });
+    const sleeper = spawn(process.execPath, ["-e", "process.on('SIGINT', () => {}); process.on('SIGTERM', () => {}); setInterval(() => {}, 1000); console.log('up')", import.meta.filename], { stdio: ["ignore", "pipe", "inherit"] });
     sleeper.stdout.once("data", () => console.log(sleeper.pid));`;
 
   it("ends what the command leaves behind, also what ignores SIGTERM", async () => {

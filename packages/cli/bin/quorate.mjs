@@ -20,7 +20,8 @@ const here = dirname(fileURLToPath(import.meta.url));
 const dist = join(here, "..", "dist");
 const source = join(here, "..", "src", "main.ts");
 const isCheckout = existsSync(source);
-const node = `node-${process.platform}-${process.arch}`;
+const platform = `${process.platform}-${process.arch}`;
+const node = platform === "darwin-arm64" ? `node-bin-${platform}` : `node-${platform}`;
 
 /** Node runs TypeScript without a build from 22.18 on; Node 23 ended before it had all of node:sqlite. */
 function runsTypeScript() {
