@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
-import { lockState } from "@quorate/service";
+import { type FileLock, lockFile } from "@quorate/service";
 
 /** How long a command waits for another one of the same state folder, milliseconds. */
 const PATIENCE_MS = 300_000;
@@ -31,10 +31,11 @@ export async function exclusively<T>(
   let isTold = false;
   for (;;) {
     signal.throwIfAborted();
-    let lock: ReturnType<typeof lockState> | undefined;
+    let lock: FileLock | undefined;
     try {
-      lock = lockState(join(home, "sending"));
+      lock = lockFile(join(home, "sending"));
     } catch (error) {
+      if (isQuorateError(error, "LOCK_UNAVAILABLE")) throw error;
       if (!isQuorateError(error, "ALREADY_RUNNING")) {
         throw new FatalError(
           "FILE_UNUSABLE",
@@ -71,8 +72,8 @@ export async function exclusively<T>(
  * @param folder - Its absolute path.
  * @throws FatalError `ALREADY_RUNNING`
  */
-export function lockFolder(home: string, kind: "maps" | "series", folder: string): ReturnType<typeof lockState> {
+export function lockFolder(home: string, kind: "maps" | "series", folder: string): FileLock {
   const locks = join(home, kind);
   mkdirSync(locks, { recursive: true, mode: 0o700 });
-  return lockState(join(locks, createHash("sha256").update(folder).digest("hex").slice(0, 16)));
+  return lockFile(join(locks, createHash("sha256").update(folder).digest("hex").slice(0, 16)));
 }

@@ -23,7 +23,7 @@ class Misunderstood extends CommanderError {
   }
 }
 
-type Group = readonly [about: string, load: () => Promise<(group: Command) => void>, needs?: Part];
+type Group = readonly [about: string, load: () => Promise<(group: Command) => void>, needs?: Part | "sqlite"];
 /** Groups of commands: what the help says of each, and what makes its commands. They are loaded for a command line that names them. */
 const groups: Readonly<Record<string, Group>> = {
   job: ["run a program on several providers", async () => (await import("./commands/job.ts")).jobCommand],
@@ -48,14 +48,22 @@ const groups: Readonly<Record<string, Group>> = {
     "see your records, approve questions about you",
     async () => (await import("./commands/subject.ts")).subjectCommand,
   ],
-  domain: ["answer questions about records you hold", async () => (await import("./commands/domain.ts")).domainCommand],
+  domain: [
+    "answer questions about records you hold",
+    async () => (await import("./commands/domain.ts")).domainCommand,
+    "sqlite",
+  ],
   account: ["manage your keys and money", async () => (await import("./commands/account.ts")).accountCommand],
   trust: ["choose which providers may read your data", async () => (await import("./commands/trust.ts")).trustCommand],
   network: [
     "choose a chain and market, or deploy your own",
     async () => (await import("./commands/network.ts")).networkCommand,
   ],
-  relay: ["pass messages between users and providers", async () => (await import("./commands/relay.ts")).relayCommand],
+  relay: [
+    "pass messages between users and providers",
+    async () => (await import("./commands/relay.ts")).relayCommand,
+    "sqlite",
+  ],
   worker: [
     "add machines that compute for you",
     async () => (await import("./commands/worker.ts")).workerCommand,
@@ -64,6 +72,7 @@ const groups: Readonly<Record<string, Group>> = {
   migrate: [
     "move your servers' data to PostgreSQL, or back",
     async () => (await import("./commands/migrate.ts")).migrateCommand,
+    "sqlite",
   ],
   devnet: [
     "try everything here with test money",
@@ -73,27 +82,12 @@ const groups: Readonly<Record<string, Group>> = {
   check: ["check a result that someone shows you", async () => (await import("./commands/check.ts")).checkCommand],
 };
 
-/** What neither sends nor keeps a database, so that every Node runs it. */
-const light: ReadonlySet<string> = new Set([
-  ...["new", "import", "list", "use", "show"].map((name) => `quorate account ${name}`),
-  ...["show", "accept", "allow", "deny", "forget"].map((name) => `quorate trust ${name}`),
-  ...["add", "use", "list", "export", "verify-bytecode"].map((name) => `quorate network ${name}`),
-  ...["init", "build", "run", "inspect", "price"].map((name) => `quorate package ${name}`),
-  ...[
-    "job preview",
-    "job list",
-    "program list",
-    "program show",
-    "provider list",
-    "provider install",
-    "domain install",
-    "relay install",
-    "worker install",
-    "query verify",
-    "check",
-    "completion",
-  ].map((name) => `quorate ${name}`),
-]);
+/** Commands that don't need what the rest of their group needs, so every Node runs them. */
+const light: ReadonlySet<string> = new Set(
+  ["provider list", "provider install", "domain install", "relay install", "worker install"].map(
+    (name) => `quorate ${name}`,
+  ),
+);
 
 /**
  * The tree of commands.
@@ -140,12 +134,11 @@ export async function createProgram(print: (text: string) => void, argv?: readon
   return program;
 }
 
-/** Gives sub-commands the settings of the root, wrong usage the name of its command, and each command the Node that it needs. */
+/** Gives sub-commands the settings of the root, and wrong usage the name of its command. */
 function settle(command: Command, path: string): void {
   command.exitOverride((error) => {
     throw new Misunderstood(error, path);
   });
-  if (command.commands.length === 0 && !light.has(path)) command.hook("preAction", () => requirePart("sqlite"));
   for (const child of command.commands) {
     child.copyInheritedSettings(command);
     settle(child, `${path} ${child.name()}`);

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
 import { action } from "../action.ts";
+import { requirePart } from "../parts.ts";
 
 /** `quorate backup` and `quorate restore`: the whole state folder, keys and votes included. */
 export function backupCommands(): Command[] {
@@ -10,7 +11,8 @@ export function backupCommands(): Command[] {
       .description("save a copy of your keys, jobs and settings")
       .action(
         action(async ({ home, output }, folder: string) => {
-          const { backupState } = await import("@quorate/service");
+          const { backupState, hasDatabase } = await import("@quorate/service");
+          if (await hasDatabase(resolve(home))) requirePart("sqlite");
           const target = resolve(folder);
           const { files, createdAt } = await backupState(resolve(home), target);
           output.result({ folder: target, createdAt, files }, [

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { encodePackage, type Hex, isQuorateError, type Package } from "@quorate/core";
-import { lockState } from "@quorate/service";
+import { type FileLock, lockFile } from "@quorate/service";
 import * as z from "zod";
 import { toJson } from "../output.ts";
 import { writeWhole } from "../write-whole.ts";
@@ -43,12 +43,7 @@ export function takeRunNote(home: string, pkg: Package, terms: unknown, now: num
     return {
       earlier: note !== undefined && now - note.at < KEPT_MS ? note.jobId : undefined,
       write: (jobId) => writeWhole(file, JSON.stringify({ jobId, at: now })),
-      close() {
-        lock.close();
-        // A command that was killed leaves the lock's journal too.
-        if (!existsSync(file))
-          for (const ending of ["lock-journal", "lock"]) rmSync(`${file}.${ending}`, { force: true });
-      },
+      close: () => lock.close({ remove: !existsSync(file) }),
     };
   }
 }
@@ -65,9 +60,9 @@ export function forgetRun(home: string, jobId: Hex): void {
     if (readNote(join(folder, name))?.jobId === jobId) rmSync(join(folder, name), { force: true });
 }
 
-function lockIfFree(file: string): ReturnType<typeof lockState> | undefined {
+function lockIfFree(file: string): FileLock | undefined {
   try {
-    return lockState(file);
+    return lockFile(file);
   } catch (error) {
     if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
     throw error;

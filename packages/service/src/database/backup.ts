@@ -62,6 +62,18 @@ async function sync(path: string): Promise<void> {
   }
 }
 
+/**
+ * Tells whether a state directory holds a SQLite database. Only then does {@link backupState} need `node:sqlite`.
+ *
+ * @param directory State directory.
+ * @throws `STATE_MISSING`.
+ */
+export async function hasDatabase(directory: string): Promise<boolean> {
+  await demandDirectory(directory);
+  for (const file of await filesOf(directory)) if (await isDatabase(join(directory, file))) return true;
+  return false;
+}
+
 /** Locks every database of a directory for the time of `work`. */
 async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> {
   const locks: DatabaseSync[] = [];

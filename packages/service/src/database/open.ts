@@ -57,11 +57,15 @@ function explain(path: string, cause: unknown): unknown {
       options,
     );
   }
-  if (!/unable to open|readonly/i.test(message)) return cause;
+  return /unable to open|readonly/i.test(message) ? notWritable(path, cause) : cause;
+}
+
+/** The folder of `path` can't be written. */
+export function notWritable(path: string, cause: unknown): FatalError {
   return new FatalError(
     "STATE_NOT_WRITABLE",
     `Nothing can be written in ${dirname(path)}. Check that the disk is not read-only and that the folder belongs to this user, or choose another folder.`,
-    options,
+    { cause, details: { path } },
   );
 }
 

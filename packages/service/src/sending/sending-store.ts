@@ -2,7 +2,7 @@ import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { sleep } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
-import { lockState } from "../database/open.ts";
+import { type FileLock, lockFile } from "../files/lock.ts";
 import { replaceSecretFile } from "../keystore/files.ts";
 
 /** Between two tries for a turn, milliseconds. The kernel has no queue for these locks. */
@@ -31,9 +31,9 @@ export function fileSendingStore(folder: string): FileSendingStore {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       for (;;) {
         signal.throwIfAborted();
-        let lock: ReturnType<typeof lockState>;
+        let lock: FileLock;
         try {
-          lock = lockState(join(folder, account));
+          lock = lockFile(join(folder, account));
         } catch (error) {
           if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
           await sleep(PAUSE_MS * (1 + Math.random()), signal);

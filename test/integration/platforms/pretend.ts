@@ -1,0 +1,30 @@
+import { syncBuiltinESMExports } from "node:module";
+import type { TestContext } from "node:test";
+
+/** Makes `process.platform` name another system until the test ends. */
+export function pretendPlatform(t: TestContext, platform: NodeJS.Platform): void {
+  const real = process.platform;
+  Object.defineProperty(process, "platform", { value: platform });
+  t.after(() => Object.defineProperty(process, "platform", { value: real }));
+}
+
+/** Replaces a function of one of Node's modules until the test ends, also for code that imported it by name. */
+export function replaceBuiltin<Module extends object>(
+  t: TestContext,
+  module: Module,
+  name: keyof Module,
+  replacement: (...parameters: never[]) => unknown,
+): void {
+  const real = module[name];
+  module[name] = replacement as Module[keyof Module];
+  syncBuiltinESMExports();
+  t.after(() => {
+    module[name] = real;
+    syncBuiltinESMExports();
+  });
+}
+
+/** An error as a failed system call throws it. */
+export function systemError(code: string): NodeJS.ErrnoException {
+  return Object.assign(new Error(code), { code });
+}
