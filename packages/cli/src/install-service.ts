@@ -70,11 +70,6 @@ export async function install(
 ): Promise<void> {
   const { home, output } = context;
   const { name, key, folder } = server;
-  if (process.platform !== "linux")
-    throw new FatalError(
-      "USAGE_SERVICE",
-      "Services are made for systemd, which runs on Linux only. Find another way to keep the start command running.",
-    );
   const { isSystem } = place;
   const unit = `quorate-${name}`;
   const file = join(place.units, `${unit}.service`);
@@ -99,6 +94,11 @@ export async function install(
       );
     return;
   }
+  if (process.platform !== "linux")
+    throw new FatalError(
+      "USAGE_SERVICE",
+      "Services are made for systemd, which runs on Linux only. Find another way to keep the start command running.",
+    );
   if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {
     throw new FatalError(
       "SERVICE_EXISTS",

@@ -50,10 +50,6 @@ test("a folder is refused, and stays", () => {
   assert.ok(statSync(folder).isDirectory());
 });
 
-test("a folder that can't be made is an error at once", () => {
-  assert.throws(() => writeWhole("/proc/nowhere/file", ""), { code: "ENOENT" });
-});
-
 test("a name may be as long as the file system allows", () => {
   const file = join(folder, "n".repeat(255));
   writeWhole(file, "1");

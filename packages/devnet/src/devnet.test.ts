@@ -157,7 +157,14 @@ test("an actor ends with everything it started, and what it printed stays in its
   const child = Number(await waitForLine(actor, "child ", 20_000));
   const exit = await actor.stop(200);
   assert.equal(exit.signal, "SIGKILL");
-  await until(() => !existsSync(`/proc/${child}`), { timeoutMs: 10_000 });
+  const isGone = (): boolean => {
+    try {
+      return !process.kill(child, 0);
+    } catch {
+      return true;
+    }
+  };
+  await until(isGone, { timeoutMs: 10_000 });
 });
 
 test("an actor that ends before it is ready is named with the end of its log", async (context) => {

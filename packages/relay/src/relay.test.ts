@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, readdir, readFile, readlink, rm, writeFile } from "node:fs/promises";
+import { fstatSync, statSync } from "node:fs";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { type ClientRequest, request as httpRequest } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
@@ -564,9 +565,17 @@ describe("blocks", () => {
       await once(socket, "close");
     }
     assert.equal((await call(relay.url, "GET", `/v1/blocks/${cid}`)).status, 200);
-    const isOpen = async (fd: string) =>
-      (await readlink(`/proc/self/fd/${fd}`).catch(() => "")).startsWith(join(dataDir, "blocks"));
-    await until(async () => !(await Promise.all((await readdir("/proc/self/fd")).map(isOpen))).includes(true));
+    const block = statSync(join(dataDir, "blocks", cid.slice(-3, -1), cid));
+    const isBlock = (fd: string): boolean => {
+      try {
+        const { dev, ino } = fstatSync(Number(fd));
+        return dev === block.dev && ino === block.ino;
+      } catch {
+        // Closed since it was listed.
+        return false;
+      }
+    };
+    await until(async () => !(await readdir("/dev/fd")).some(isBlock));
     await setImmediate();
     assert.deepEqual(collected, []);
   });

@@ -38,7 +38,8 @@ describe("a package with several tasks", () => {
       quickjsPackage("export default ({ args }) => args[0]", { tasks: [task("a"), task("b")] }),
     );
     assert.ok(result.kind === "ok");
-    const tar = (...args: string[]): string => execFileSync("tar", args, { input: result.output, encoding: "utf8" });
+    const tar = (...args: string[]): string =>
+      execFileSync("tar", ["-f", "-", ...args], { input: result.output, encoding: "utf8" });
     assert.equal(tar("-t"), "1\n2\n");
     assert.equal(tar("-xO", "2"), "b");
   });

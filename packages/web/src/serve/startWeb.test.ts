@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { brotliCompressSync } from "node:zlib";
 import { isQuorateError } from "@quorate/core";
-import { until } from "@quorate/testkit";
 import { parseSiteConfig } from "../config.ts";
 import { type RunningWeb, startWeb } from "./startWeb.ts";
 
@@ -76,18 +74,6 @@ describe("the app is served", () => {
   test("and nothing else: other paths are unknown", async () => {
     assert.equal((await get("jobs")).status, 404);
     assert.equal((await get("..%2f..%2fpackage.json")).status >= 400, true);
-  });
-
-  test("to others as well, while one address opens all connections it gets", async () => {
-    const port = Number(new URL(web.url).port);
-    const sockets = Array.from({ length: 140 }, () =>
-      connect({ port, host: "127.0.0.1", localAddress: "127.0.0.2" }).resume(),
-    );
-    for (const socket of sockets) socket.on("error", () => {});
-    const closed = (): number => sockets.filter((socket) => socket.closed).length;
-    await until(() => closed() === 12, { what: "what is too much to be cut" });
-    assert.equal((await get("")).status, 200);
-    for (const socket of sockets) socket.destroy();
   });
 
   test("but not on a port that is taken, and not before it is built", async () => {

@@ -3,11 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { after, before, describe, it } from "node:test";
+import { after, describe, it } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
-import { assertCode, type Postgres, startPostgres } from "@quorate/testkit";
-import { Client } from "pg";
+import { assertCode } from "@quorate/testkit";
 import { income, payroll, World } from "../../testing/world.ts";
 import { openState } from "../context.ts";
 import { domainStatus, importRecords } from "../offline.ts";
@@ -40,12 +39,6 @@ const plain = (rows: readonly Row[]): unknown => rows.map(({ line, values }) => 
 const many = "9007199254740993.10";
 
 describe("rows", () => {
-  let postgres: Postgres;
-  before(async () => {
-    postgres = await startPostgres();
-  });
-  after(() => postgres[Symbol.asyncDispose]());
-
   it("come from CSV with their lines: quotes, line breaks within, byte order mark, empty cells", async () => {
     const path = file("a.csv", `\ufeffid,name,value\nE1,"Ada, ""A""\nLovelace",${many}\n\nE2,,1\n`);
     assert.deepEqual(plain(await read({ format: "csv", path })), [
@@ -81,30 +74,6 @@ describe("rows", () => {
     ]);
     await assertCode(read({ format: "sqlite", path, query: "DELETE FROM t" }), "SOURCE_UNREADABLE");
     await assertCode(read({ format: "sqlite", path, query: "SELECT nothing FROM t" }), "SOURCE_UNREADABLE");
-  });
-
-  it("come from a Postgres server, digits and dates as it writes them, and nothing there can be changed", async () => {
-    const client = new Client({ connectionString: postgres.url });
-    await client.connect();
-    await client.query("CREATE TABLE t (id text, value numeric, day date, at timestamptz, note text)");
-    await client.query(`INSERT INTO t VALUES ('E1', ${many}, '2026-03-01', '2026-03-01 12:00:00+02', NULL)`);
-    await client.query("CREATE TABLE many AS SELECT n AS id FROM generate_series(1, 1203) AS n");
-    const query = "SELECT * FROM t";
-    assert.deepEqual(plain(await read({ format: "postgres", url: postgres.url, query })), [
-      [1, { id: "E1", value: many, day: "2026-03-01", at: "2026-03-01 10:00:00+00" }],
-    ]);
-    const rows = await read({ format: "postgres", url: postgres.url, query: "SELECT id FROM many ORDER BY id" });
-    assert.deepEqual(
-      rows.map(({ line, values }) => [line, values.get("id")]),
-      Array.from({ length: 1203 }, (_, n) => [n + 1, String(n + 1)]),
-    );
-    const secured = (mode: string): string => `${postgres.url}${postgres.url.includes("?") ? "&" : "?"}sslmode=${mode}`;
-    assert.equal((await read({ format: "postgres", url: secured("prefer"), query })).length, 1);
-    await assertCode(read({ format: "postgres", url: secured("require"), query }), "SOURCE_UNREADABLE");
-    for (const wrong of ["DELETE FROM t RETURNING id", "SELECT * FROM nothing", "not SQL"])
-      await assertCode(read({ format: "postgres", url: postgres.url, query: wrong }), "SOURCE_UNREADABLE");
-    assert.equal((await client.query("SELECT count(*) AS n FROM t")).rows[0].n, "1");
-    await client.end();
   });
 
   it("that cannot be read are refused without repeating what they hold", async () => {

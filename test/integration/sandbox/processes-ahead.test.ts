@@ -7,16 +7,16 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import type { Package } from "@quorate/core";
-import type { RunResult } from "../result.ts";
-import { runPackage } from "../run-package.ts";
-import { command, quickjsPackage, wasiPackage } from "../testing/build.ts";
-import { availableIsolations } from "./isolation.ts";
-import { processesBelow } from "./peak-memory.ts";
-import { ProcessesAhead, type StartedProcess } from "./processes-ahead.ts";
-import { runInChild, runIsolated } from "./run-isolated.ts";
-import { processLimits } from "./start-process.ts";
+import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";
+import { processesBelow } from "../../../packages/sandbox/src/node/peak-memory.ts";
+import { ProcessesAhead, type StartedProcess } from "../../../packages/sandbox/src/node/processes-ahead.ts";
+import { runInChild, runIsolated } from "../../../packages/sandbox/src/node/run-isolated.ts";
+import { processLimits } from "../../../packages/sandbox/src/node/start-process.ts";
+import type { RunResult } from "../../../packages/sandbox/src/result.ts";
+import { runPackage } from "../../../packages/sandbox/src/run-package.ts";
+import { command, quickjsPackage, wasiPackage } from "../../../packages/sandbox/src/testing/build.ts";
 
-const hostileChild = fileURLToPath(new URL("../testing/hostile-child.ts", import.meta.url));
+const hostileChild = fileURLToPath(new URL("../../../packages/sandbox/src/testing/hostile-child.ts", import.meta.url));
 
 const saying = (text: string): Package =>
   wasiPackage(command(`(call $write (i32.const 16) (i32.const ${text.length}))`, `(data (i32.const 16) "${text}")`));
@@ -121,7 +121,7 @@ it("a process whose limits can't be set any more gets no package, and another on
 
 it("a process that waits ends with its parent", async () => {
   const { manifest } = quickjsPackage("1");
-  const script = `import { ProcessesAhead } from ${JSON.stringify(import.meta.resolve("./processes-ahead.ts"))};
+  const script = `import { ProcessesAhead } from ${JSON.stringify(import.meta.resolve("../../../packages/sandbox/src/node/processes-ahead.ts"))};
     const expected = new ProcessesAhead({ isolation: "process" }).expect(${JSON.stringify(manifest)});
     await expected.ready;
     console.log((await expected.take(${JSON.stringify(manifest)})).child.pid);`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { startPostgres, until } from "@quorate/testkit";
-import { connectPostgres, openPool } from "./connect.ts";
+import { connectPostgres, openPool } from "../../../packages/cluster/src/connect.ts";
 
 const IS_ENCRYPTED = "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()";
 

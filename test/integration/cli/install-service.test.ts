@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { createKeystore } from "@quorate/service";
 import { assertCode, testAddress } from "@quorate/testkit";
-import { createContext } from "./context.ts";
-import { install } from "./install-service.ts";
-import { createOutput } from "./output.ts";
-import { unitText } from "./service-unit.ts";
+import { createContext } from "../../../packages/cli/src/context.ts";
+import { install } from "../../../packages/cli/src/install-service.ts";
+import { createOutput } from "../../../packages/cli/src/output.ts";
+import { unitText } from "../../../packages/cli/src/service-unit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate services "));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -10,15 +10,20 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { encodePackage, FailureCause, type Package, ReportCode } from "@quorate/core";
 import fc from "fast-check";
-import type { RunResult } from "../result.ts";
-import { runPackage } from "../run-package.ts";
-import { command, type PackageOptions, quickjsPackage, wasiPackage } from "../testing/build.ts";
-import { checkHost } from "./check-host.ts";
-import { availableIsolations } from "./isolation.ts";
-import { runInChild, runIsolated } from "./run-isolated.ts";
+import { checkHost } from "../../../packages/sandbox/src/node/check-host.ts";
+import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";
+import { runInChild, runIsolated } from "../../../packages/sandbox/src/node/run-isolated.ts";
+import type { RunResult } from "../../../packages/sandbox/src/result.ts";
+import { runPackage } from "../../../packages/sandbox/src/run-package.ts";
+import {
+  command,
+  type PackageOptions,
+  quickjsPackage,
+  wasiPackage,
+} from "../../../packages/sandbox/src/testing/build.ts";
 
 const isolations = await availableIsolations();
-const hostileChild = fileURLToPath(new URL("../testing/hostile-child.ts", import.meta.url));
+const hostileChild = fileURLToPath(new URL("../../../packages/sandbox/src/testing/hostile-child.ts", import.meta.url));
 
 function assertReport(result: RunResult, code: ReportCode, detail: RegExp): void {
   assert.ok(result.kind === "report", JSON.stringify(result));
@@ -125,7 +130,7 @@ for (const isolation of isolations) {
 
     it("a host is found good by a run, or the limit that it lacks is named", async () => {
       await checkHost({ isolation, limits: { memoryBytes: 2 ** 30 } });
-      const script = `import { checkHost } from ${JSON.stringify(import.meta.resolve("./check-host.ts"))};
+      const script = `import { checkHost } from ${JSON.stringify(import.meta.resolve("../../../packages/sandbox/src/node/check-host.ts"))};
         await checkHost({ isolation: "${isolation}" }).catch((error) => console.log(error.code, error.message));`;
       const args = ["-c", 'ulimit -s 8192; exec "$@"', "sh", process.execPath, "--input-type=module", "-e", script];
       const { stdout } = await promisify(execFile)("sh", args);
