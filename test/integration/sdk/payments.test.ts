@@ -1,6 +1,6 @@
 // What an account pays: many at once, when fees rise, when a wallet cancels, and from two computers.
 import assert from "node:assert/strict";
-import { after, before, describe, type TestContext, test } from "node:test";
+import { after, before, beforeEach, describe, test } from "node:test";
 import { escrowOf, type Hex, termsOf } from "@quorate/core";
 import {
   depositTokens,
@@ -45,6 +45,21 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   const me = (): Hex => chain.account(1).address;
   const freeOf = async (): Promise<bigint> =>
     (await getAccount(chain.client(1), { token: chain.token, account: me() })).free;
+
+  // Every test starts with cheap gas, a block for each transaction and no free balance.
+  beforeEach(async () => {
+    await chain.test.setNextBlockBaseFeePerGas({ baseFeePerGas: GWEI });
+    await chain.test.mine({ blocks: 1 });
+    await chain.test.setAutomine(true);
+    const amount = await freeOf();
+    if (amount > 0n) await withdraw(chain.client(1), { token: chain.token, to: me(), amount });
+  });
+
+  /** Mints tokens, and deposits half of them. */
+  async function mintAndDeposit(deposit: bigint): Promise<void> {
+    await chain.mint(me(), 2n * deposit);
+    await depositWithPermit(chain.client(1), { token: chain.token, amount: deposit });
+  }
 
   /** A client of its own node connection, as another process or computer has it. */
   function clientOf(options: Partial<MarketClient> = {}): MarketClient {
@@ -136,12 +151,10 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await openAll(jobs);
   });
 
-  test("jobs that the free balance covers do not wait for each other's blocks", async (t) => {
-    await chain.mint(me(), 50_000_000n);
-    await depositWithPermit(chain.client(1), { token: chain.token, amount: 50_000_000n });
+  test("jobs that the free balance covers do not wait for each other's blocks", async () => {
+    await mintAndDeposit(50_000_000n);
     const jobs = [await prepare(clientOf()), await prepare(clientOf()), await prepare(clientOf())];
     await chain.test.setAutomine(false);
-    t.after(() => chain.test.setAutomine(true));
     const opening = openAll(jobs);
     opening.catch(() => {});
     await until(async () => (await pending()) === 3, {
@@ -153,7 +166,8 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   });
 
   test("two processes with one store count the money once", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+    // The free balance covers two of the four jobs.
+    await mintAndDeposit(6_000_000n);
     const folder = await temporaryFolder(t);
     const jobs: Prepared[] = [];
     for (let each = 0; each < 4; each++) jobs.push(await prepare(clientOf({ sending: fileSendingStore(folder) })));
@@ -165,26 +179,20 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     return Number(status.pending) + Number(status.queued);
   }
 
-  /** Holds the chain's price of gas until the test ends. */
-  async function raiseFees(t: TestContext, baseFee: bigint): Promise<void> {
+  async function raiseFees(baseFee: bigint): Promise<void> {
     await chain.test.setNextBlockBaseFeePerGas({ baseFeePerGas: baseFee });
     await chain.test.mine({ blocks: 1 });
-    t.after(async () => {
-      await chain.test.setNextBlockBaseFeePerGas({ baseFeePerGas: GWEI });
-      await chain.test.mine({ blocks: 1 });
-      await chain.test.setAutomine(true);
-    });
   }
 
-  test("a payment that fees have left behind is signed again under its number, and paid once", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+  test("a payment that fees have left behind is signed again under its number, and paid once", async () => {
+    await mintAndDeposit(50_000_000n);
     const job = await prepare(clientOf({ outbidAfterMs: 200 }));
     const had = await wealth();
     await chain.test.setAutomine(false);
     const opening = job.requester.openJob(job.jobId, job.selection, { timeoutMs: 60_000 });
     opening.catch(() => {});
     await until(async () => (await pending()) === 1, { timeoutMs: 20_000, what: "the first version" });
-    await raiseFees(t, 40n * GWEI);
+    await raiseFees(40n * GWEI);
     assert.equal((await getJob(chain.client(1), { jobId: job.jobId })).phase, "none", "too cheap for this block");
     const sent = async (): Promise<readonly { raw?: Hex | undefined; nonce?: number | undefined; hash: Hex }[]> =>
       (await job.requester.resume(job.jobId)).record.transactions;
@@ -206,13 +214,13 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   });
 
   test("what an ended process left behind is raised by the next payment of the key, whatever that is for", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+    await mintAndDeposit(50_000_000n);
     const folder = await temporaryFolder(t);
     const job = await prepare(clientOf({ sending: fileSendingStore(folder) }));
     const had = await wealth();
     await chain.test.setAutomine(false);
     await assertCode(job.requester.openJob(job.jobId, job.selection, { timeoutMs: 300 }), "TRANSACTION_UNKNOWN");
-    await raiseFees(t, 40n * GWEI);
+    await raiseFees(40n * GWEI);
     const client = clientOf({ sending: fileSendingStore(folder), outbidAfterMs: 50 });
     const depositing = depositWithPermit(client, { token: chain.token, amount: 7n, timeoutMs: 60_000 });
     depositing.catch(() => {});
@@ -229,14 +237,14 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("gas above the client's limit is said, and nothing dearer is signed", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+  test("gas above the client's limit is said, and nothing dearer is signed", async () => {
+    await mintAndDeposit(50_000_000n);
     const job = await prepare(clientOf({ outbidAfterMs: 50, maxFeePerGas: 20n * GWEI }));
     await chain.test.setAutomine(false);
     const opening = job.requester.openJob(job.jobId, job.selection, { timeoutMs: 1_500 });
     opening.catch(() => {});
     await until(async () => (await pending()) === 1, { timeoutMs: 20_000, what: "the first version" });
-    await raiseFees(t, 40n * GWEI);
+    await raiseFees(40n * GWEI);
     const error = await assertCode(opening, "TRANSACTION_UNKNOWN");
     assert.match(error.message, /more than your limit/);
     assert.equal((await job.requester.resume(job.jobId)).record.transactions.length, 1);
@@ -273,13 +281,12 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     return { ...clientOf(), wallet };
   }
 
-  test("a payment that was cancelled in the wallet while nobody looked is noticed, and can be sent again", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+  test("a payment that was cancelled in the wallet while nobody looked is noticed, and can be sent again", async () => {
+    await mintAndDeposit(50_000_000n);
     let fee = 2n * GWEI;
     const job = await prepare(walletOf(() => fee));
     const had = await wealth();
     await chain.test.setAutomine(false);
-    t.after(() => chain.test.setAutomine(true));
     const page = new AbortController();
     const opening = job.requester.openJob(job.jobId, job.selection, { signal: page.signal });
     opening.catch(() => {});
@@ -311,13 +318,12 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("a wallet is asked to replace what waits by the same with a higher fee, and the job is paid once", async (t) => {
-    await chain.mint(me(), 50_000_000n);
+  test("a wallet is asked to replace what waits by the same with a higher fee, and the job is paid once", async () => {
+    await mintAndDeposit(50_000_000n);
     // Its tip is a hundredth of what blocks ask for.
     const job = await prepare(walletOf(() => 2n * GWEI));
     const had = await wealth();
     await chain.test.setAutomine(false);
-    t.after(() => chain.test.setAutomine(true));
     await assertCode(job.requester.openJob(job.jobId, job.selection, { timeoutMs: 500 }), "TRANSACTION_UNKNOWN");
     const sent = async (): Promise<readonly { hash: Hex; nonce?: number | undefined }[]> =>
       (await job.requester.resume(job.jobId)).record.transactions;
@@ -338,12 +344,11 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await assertCode(depositWithPermit(clientOf(), { token: chain.token, amount }), "TOKEN_BALANCE_TOO_LOW");
   });
 
-  test("a deposit whose process was stopped is found again, at whatever fee it was mined, and made once", async (t) => {
+  test("a deposit whose process was stopped is found again, at whatever fee it was mined, and made once", async () => {
     const amount = 7n;
     await chain.mint(me(), 10n * amount);
     const had = await freeOf();
     await chain.test.setAutomine(false);
-    t.after(() => chain.test.setAutomine(true));
     const transactions: SignedTransaction[] = [];
     const stopped = new AbortController();
     const onSigned = (signed: SignedTransaction): void => void transactions.push(signed);
@@ -358,8 +363,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     stopped.abort(new Error("stopped"));
     await assert.rejects(paying, /stopped/);
     // Another process, and gas costs far more by now.
-    await chain.test.setNextBlockBaseFeePerGas({ baseFeePerGas: 50n * GWEI });
-    await chain.test.mine({ blocks: 1 });
+    await raiseFees(50n * GWEI);
     const client = clientOf({ sending: memorySendingStore() });
     const finishing = finishTransaction(client, { transactions: [...transactions], signedAt: 0, onSigned });
     // It's noted before it's sent.
@@ -381,6 +385,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   });
 
   test("a transaction whose number another one took is known to have no effect", async () => {
+    await chain.mint(me(), 8n);
     const transactions: SignedTransaction[] = [];
     const client = clientOf({ sending: memorySendingStore() });
     const onSigned = (signed: SignedTransaction): never => {

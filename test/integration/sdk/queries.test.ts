@@ -120,6 +120,10 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
   });
 
   test("a subject sees its own record, recomputed and published", async () => {
+    // A data provider that nobody has asked yet, so the record is unused.
+    const domain = await scriptedDomain(chain, queries, 7);
+    const subject = subjectOf({ provider: domain.provider, fetch: domain.fetch, store: memorySubjectStore() });
+    await subject.enrol({ code: CODE, papers });
     const [view, ...others] = await subject.records();
     assert.deepEqual(others, []);
     assert.deepEqual([view?.name, view?.state, view?.used], ["yearly income", "published", 0]);
@@ -138,6 +142,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
   });
 
   test("a question is consented to, quoted, paid, answered and opened, true as well as false", async () => {
+    const { answered, expired } = await readQueryRecord(queries.client(1), domain);
     for (const [value, expected] of [
       ["100000", true],
       ["102345.51", false],
@@ -172,7 +177,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
       assert.equal(receipt.transaction, hash);
       assert.deepEqual(receipt.proof, [1n, 2n, 3n, 4n, 5n, 6n, 7n, 8n]);
     }
-    assert.deepEqual(await readQueryRecord(queries.client(1), domain), { answered: 2, expired: 0 });
+    assert.deepEqual(await readQueryRecord(queries.client(1), domain), { answered: answered + 2, expired });
   });
 
   test("an asker on a server hears of the consent by relays, also after a restart", async () => {
@@ -457,6 +462,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
   });
 
   test("a record that changed since it was first seen is refused, and shown as changed", async () => {
+    await subject.records();
     const { consentRequest } = await prepare(askerOf(memoryQueryStore()));
     domain.faults.show = (record) => ({ ...record, value: record.value + 1n });
     await assertCode(subject.review(consentRequest), "CONSENT_REFUSED_RECORD_CHANGED");

@@ -38,6 +38,7 @@ import {
   revealJob,
   type TrustedHistory,
   verifyResult,
+  withdraw,
 } from "@quorate/sdk";
 import { assertCode, until } from "@quorate/testkit";
 import { REQUESTS_TOPIC } from "@quorate/wire";
@@ -53,6 +54,7 @@ import {
   toHex,
 } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { lazy } from "../../support/fixtures.ts";
 import {
   type Chain,
   collect,
@@ -78,7 +80,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     chain = await startChain();
     relays = memoryRelays(chain.domain);
     providers = [];
-    for (const index of [2, 3, 4, 5]) providers.push(await scriptedProvider(chain, relays, index));
+    for (const index of [2, 3, 4]) providers.push(await scriptedProvider(chain, relays, index));
     await chain.mint(me(), 1_000_000_000n);
     requester = requesterOf(
       chain,
@@ -140,8 +142,19 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   }
 
   test("a job runs from package to checked result, and every unit of money is accounted for", async () => {
+    // The liar ends up on probation, so no other test may use it.
+    const liar = await scriptedProvider(chain, relays, 5);
+    const panel = [...providers.slice(0, 2), liar];
+    const requester = requesterOf(
+      chain,
+      relays,
+      panel.map(({ address }) => address),
+    );
+    // A free balance would pay part of the escrow.
+    const { free: refunds } = await getAccount(chain.client(1), { token: chain.token, account: me() });
+    if (refunds > 0n) await withdraw(chain.client(1), { token: chain.token, to: me(), amount: refunds });
     const before = await chain.balanceOf(me());
-    const job = await openJob();
+    const job = await openJob({ by: requester, panel });
     const escrow = escrowOf(job.terms);
     assert.equal(before - (await chain.balanceOf(me())), escrow, "the escrow and nothing else left the wallet");
     const opened = job.record.transactions;
@@ -150,14 +163,13 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       ["open"],
       "funding and opening were one transaction",
     );
-    for (const provider of providers.slice(0, 3)) {
+    for (const provider of panel) {
       const wrap = job.record.selection?.offers[placeOf(job.record, provider.address)]?.keyWrap as Hex;
       assert.deepEqual(await provider.unwrap(job.jobId, wrap), job.key, "each provider opens its own key wrap");
     }
     assert.equal((await watchUntil(requester, job.jobId, () => true)).statusName, "committing");
     await assertCode(requester.fetchResult(job.jobId), "JOB_NOT_SETTLED");
 
-    const liar = providers[2] as ScriptedProvider;
     await settleWith(job, [
       [providers[0] as ScriptedProvider, RESULT],
       [providers[1] as ScriptedProvider, RESULT],
@@ -166,8 +178,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const view = await watchUntil(requester, job.jobId, ({ status }) => status === JobStatus.Accepted);
     assert.deepEqual(
       view.panel.map(({ verdict }) => verdict),
-      providers
-        .slice(0, 3)
+      panel
         .map(({ address }) => view.panel.find((seat) => seat.provider === address))
         .sort((a, b) => (a?.place ?? 0) - (b?.place ?? 0))
         .map((seat) => (seat?.provider === liar.address ? Verdict.Fault : Verdict.Aligned)),
@@ -192,9 +203,6 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await requester.resume(job.jobId)).stage, "settled");
     const again = await requester.openJob(job.jobId);
     assert.equal(again.resumed, true, "opening a settled job again sends nothing");
-
-    // The liar is on probation from now on: a shadow at most. The others go on with a provider less.
-    providers.splice(2, 1);
   });
 
   const panelOf = (): readonly ScriptedProvider[] => providers.slice(0, 3);
@@ -861,7 +869,26 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await chain.public.getTransaction({ hash: log.transactionHash })).from, me().toLowerCase());
   });
 
+  /** Six accepted jobs of a requester account that no other test uses. Returns its client. */
+  const regularRequester = lazy(async (): Promise<MarketClient> => {
+    const client = chain.client(0);
+    await chain.mint(chain.account(0).address, 100n * PRICE);
+    const by = requesterOf(
+      chain,
+      relays,
+      panelOf().map(({ address }) => address),
+      { client },
+    );
+    for (let count = 0; count < 6; count++)
+      await settleWith(
+        await openJob({ by }),
+        panelOf().map((provider) => [provider, RESULT] as const),
+      );
+    return client;
+  });
+
   test("history counts own jobs, and a plan from it asks for fewer seats than one for strangers", async () => {
+    await regularRequester();
     const jobs = await readJobs({
       domain: chain.domain,
       sources: [viemBlockSource(chain.rpcUrl)],
@@ -869,18 +896,19 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     });
     assert.ok(jobs.length > 5);
     const policy = parseTrustPolicy({ version: 1, replication: { target: 0.6 } });
-    const history = buildHistory(jobs, policy, me());
+    const history = buildHistory(jobs, policy, chain.account(0).address);
     const best = history.get((providers[0] as ScriptedProvider).address.toLowerCase());
-    assert.ok((best?.aligned ?? 0) >= 3, `${best?.aligned} alignments`);
+    assert.equal(best?.aligned, 6);
     assert.ok(planReplication(history, policy).chance >= planReplication(new Map(), policy).chance);
     assert.equal(buildHistory(jobs, policy, chain.account(11).address).size, 0, "a stranger's jobs count for nothing");
   });
 
   test("a stranger is seated for a track record that two nodes confirm, not for one that somebody made up", async () => {
+    const oneNode = await regularRequester();
     const rule = { leastAligned: 2, mostFaults: 9, mostMissedShare: 1 };
     const trustPolicy = parseTrustPolicy({ version: 1, accept: "history", history: rule });
     const jobs = await readJobs({ domain: chain.domain, sources: [viemBlockSource(chain.rpcUrl)], fromBlock: 0 });
-    const known = buildHistory(jobs, trustPolicy, me());
+    const known = buildHistory(jobs, trustPolicy, chain.account(0).address);
     const [provider] = panelOf() as [ScriptedProvider];
     const real = known.get(provider.address.toLowerCase());
     assert.ok(real && real.aligned >= 2);
@@ -889,7 +917,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     // The same chain under two names stands for two nodes.
     const urls = [chain.rpcUrl, chain.rpcUrl.replace("127.0.0.1", "localhost")];
     const nodes = fallback(urls.map((url) => http(url, { retryCount: 0 })));
-    const two = { ...chain.client(1), public: createPublicClient({ transport: nodes }) as PublicClient };
+    const two = { ...oneNode, public: createPublicClient({ transport: nodes }) as PublicClient };
     const reasonsWith = async (history: TrustedHistory, client: MarketClient): Promise<string> => {
       const by = requesterOf(chain, relays, [], { trustPolicy, history, client });
       const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
@@ -899,7 +927,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     };
     assert.match(await reasonsWith(known, two), /^its answer was accepted in \d+ of \d+ jobs that count$/);
     assert.match(await reasonsWith(madeUp, two), /^only one node, or an index, reports its track record/);
-    assert.match(await reasonsWith(known, chain.client(1)), /^only one node, or an index, reports its track record/);
+    assert.match(await reasonsWith(known, oneNode), /^only one node, or an index, reports its track record/);
   });
 
   test("a request can be announced on chain, and the wallet can be one that signs and sends by itself", async () => {
