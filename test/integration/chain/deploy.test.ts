@@ -27,6 +27,7 @@ import { createContext } from "../../../packages/cli/src/context.ts";
 import { createOutput } from "../../../packages/cli/src/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
+import { lazy, step } from "../../support/fixtures.ts";
 import { devKeys, localChain, startAnvil } from "./anvil.ts";
 import { withRulesOf } from "./chain-rules.ts";
 import { fund, placeTokens } from "./held-tokens.ts";
@@ -52,10 +53,12 @@ const tokens = [...tokensOf(137), { symbol: "Mute", decimals: 2, address: testAd
 const addressOf = (name: string): Address => tokens.find(({ symbol }) => symbol === name)?.address as Address;
 await placeTokens(anvil.url, tokens);
 
-const file = join(folder, "network.json");
+const ceremony = join(folder, "ceremony");
+writeCeremony(join(ceremony, "final"));
 const passphrase = join(folder, "passphrase");
 writeFileSync(passphrase, "correct horse", { mode: 0o600 });
-const published = () => JSON.parse(readFileSync(file, "utf8"));
+const networkFileOf = (who: string): string => join(folder, `${who}-network.json`);
+const publishedBy = (who: string) => JSON.parse(readFileSync(networkFileOf(who), "utf8"));
 const sentBy = (address: Address): Promise<number> => anvil.public.getTransactionCount({ address });
 
 /** The JSON that a command prints, with what it said on the way. */
@@ -68,13 +71,13 @@ async function quorate(who: string, ...words: readonly string[]) {
   return { ...JSON.parse(text.out), said: text.said };
 }
 
-const deploy = (...more: readonly string[]) =>
+const deployAs = (who: string, ...more: readonly string[]) =>
   quorate(
-    ...(["founder", "network", "deploy", "polygon", "--rpc", `${node.url}/secret`, "--confirmations", "1"] as const),
+    ...([who, "network", "deploy", "polygon", "--rpc", `${node.url}/secret`, "--confirmations", "1"] as const),
     "--relay",
     node.url.replace(/\d+$/, "9"),
     "--out",
-    file,
+    networkFileOf(who),
     ...more,
   );
 
@@ -98,53 +101,76 @@ function writeCeremony(final: string): void {
   writeFileSync(join(final, "transcript.json"), JSON.stringify({ circuits: Object.fromEntries(circuits) }));
 }
 
-let founder: Address;
-
-test("nothing is sent with a wrong token, a folder that is no ceremony, too little money, or without a yes", async () => {
-  assert.match(
-    (await deploy("--token", "EURC", "-y")).error.message,
-    /Use USDC, USDT, DAI, WETH or the token's address/,
-  );
-  assert.equal((await deploy("--token", testAddress(0x7777), "-y")).error.code, "USAGE_TOKEN");
-  assert.equal((await deploy("--ceremony", folder, "-y")).error.code, "USAGE_CEREMONY");
-  const elsewhere = await quorate("founder", "network", "deploy", "base", "--rpc", `${node.url}/secret`);
-  assert.match(elsewhere.error.message, /^127\.0\.0\.1:\d+ serves chain 137/);
-  const { error } = await deploy("-y");
-  assert.match(error.message, /needs [\d.]+ POL more/);
-  founder = error.details.account;
-  // What it asks for is enough.
-  await anvil.test.setBalance({ address: founder, value: BigInt(error.details.wei) });
-  assert.equal((await deploy()).error.code, "USAGE_CONFIRM");
-  assert.deepEqual([await sentBy(founder), existsSync(file)], [0, false]);
+/** The network file of a finished deployment. */
+const deployed = lazy(async () => {
+  await fund(anvil.url, [], (await deployAs("operator", "-y")).error.details.account);
+  assert.equal((await deployAs("operator", "--ceremony", ceremony, "-y")).error, undefined);
+  return publishedBy("operator");
 });
 
-test("a deployment that was stopped goes on, deploys each contract once, and keeps the node's URL to itself", async () => {
-  onBroadcast = () => process.listeners("SIGTERM").at(-1)?.("SIGTERM");
-  assert.equal((await deploy("-y")).error.code, "INTERRUPTED");
-  onBroadcast = () => {};
-  await fund(anvil.url, [], founder);
-  writeCeremony(join(folder, "ceremony", "final"));
-  const { findings, error } = await deploy("--ceremony", join(folder, "ceremony"), "-y");
-  assert.equal(error, undefined);
-  assert.deepEqual(
-    findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
-    [1, 1, 1, 1],
+/** Adds the deployed network to somebody's configuration, from a file with these changes. */
+async function joinWith(who: string, changes: object = {}) {
+  const file = networkFileOf(who);
+  writeFileSync(file, JSON.stringify({ ...(await deployed()), ...changes }));
+  return await quorate(who, "network", "add", "ours", "--file", file, "--rpc", node.url);
+}
+
+test("one command deploys a market", async (t) => {
+  const deploy = (...more: readonly string[]) => deployAs("founder", ...more);
+  t.after(() => {
+    onBroadcast = () => {};
+  });
+
+  const founder = await step(
+    t,
+    "nothing is sent with a wrong token, a folder that is no ceremony, too little money, or without a yes",
+    async () => {
+      assert.match(
+        (await deploy("--token", "EURC", "-y")).error.message,
+        /Use USDC, USDT, DAI, WETH or the token's address/,
+      );
+      assert.equal((await deploy("--token", testAddress(0x7777), "-y")).error.code, "USAGE_TOKEN");
+      assert.equal((await deploy("--ceremony", folder, "-y")).error.code, "USAGE_CEREMONY");
+      const elsewhere = await quorate("founder", "network", "deploy", "base", "--rpc", `${node.url}/secret`);
+      assert.match(elsewhere.error.message, /^127\.0\.0\.1:\d+ serves chain 137/);
+      const { error } = await deploy("-y");
+      assert.match(error.message, /needs [\d.]+ POL more/);
+      const founder: Address = error.details.account;
+      // What it asks for is enough.
+      await anvil.test.setBalance({ address: founder, value: BigInt(error.details.wei) });
+      assert.equal((await deploy()).error.code, "USAGE_CONFIRM");
+      assert.deepEqual([await sentBy(founder), existsSync(networkFileOf("founder"))], [0, false]);
+      return founder;
+    },
   );
-  const first = published();
-  assert.deepEqual(first.verifiers.scorecard, [keccak256(scorecardVerifierArtifact.deployedBytecode)]);
-  assert.doesNotMatch(JSON.stringify(first), /secret/);
-  assert.equal((await deploy()).market, first.market);
-  assert.deepEqual([await sentBy(founder), published()], [5, first]);
+
+  await step(
+    t,
+    "a deployment that was stopped goes on, deploys each contract once, and keeps the node's URL to itself",
+    async () => {
+      onBroadcast = () => process.listeners("SIGTERM").at(-1)?.("SIGTERM");
+      assert.equal((await deploy("-y")).error.code, "INTERRUPTED");
+      onBroadcast = () => {};
+      await fund(anvil.url, [], founder);
+      const { findings, error } = await deploy("--ceremony", ceremony, "-y");
+      assert.equal(error, undefined);
+      assert.deepEqual(
+        findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
+        [1, 1, 1, 1],
+      );
+      const first = publishedBy("founder");
+      assert.deepEqual(first.verifiers.scorecard, [keccak256(scorecardVerifierArtifact.deployedBytecode)]);
+      assert.doesNotMatch(JSON.stringify(first), /secret/);
+      assert.equal((await deploy()).market, first.market);
+      assert.deepEqual([await sentBy(founder), publishedBy("founder")], [5, first]);
+    },
+  );
 });
 
 test("others join by the file, which sets neither their trust nor their fees, and never other code", async () => {
-  const joinWith = (who: string, changes: object) => {
-    writeFileSync(join(folder, "changed.json"), JSON.stringify({ ...published(), ...changes }));
-    return quorate(who, "network", "add", "ours", "--file", join(folder, "changed.json"), "--rpc", node.url);
-  };
-  const { market, queryMarket, deployments } = published();
+  const { market, queryMarket, deployments, fromBlock } = await deployed();
   const joined = await joinWith("guest", { agreement: 1, maxFeeGwei: 1e9, confirmations: 1, fromBlock: 1e8 });
-  assert.equal(joined.fromBlock, published().fromBlock);
+  assert.equal(joined.fromBlock, fromBlock);
   assert.deepEqual(
     [joined.market, joined.agreement, joined.maxFeeGwei, joined.confirmations],
     [market, undefined, undefined, 5],
@@ -165,28 +191,36 @@ test("others join by the file, which sets neither their trust nor their fees, an
     /don't pay in.*calls itself USDC, but/s,
   );
   assert.equal((await quorate("victim", "network", "verify-bytecode")).error.code, "BYTECODE_UNCHECKED");
-  assert.match((await quorate("victim", "account", "show", founder)).said, /calls itself USDC, but/);
-  assert.equal((await quorate("victim", "account", "show", founder, "--token", "usdc")).token, addressOf("USDC"));
+  assert.match((await quorate("victim", "account", "show", testAddress(1))).said, /calls itself USDC, but/);
+  assert.equal(
+    (await quorate("victim", "account", "show", testAddress(1), "--token", "usdc")).token,
+    addressOf("USDC"),
+  );
 
   const { said: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
   assert.deepEqual(parseSiteConfig(site).networks[0]?.tokens, tokensOf(137));
 });
 
 test("a data provider is set up with the keys of the verifiers' ceremony alone", async () => {
+  await joinWith("provider");
   const nowhere = { write: () => true };
   const output = createOutput({ json: true, stdout: nowhere, stderr: nowhere });
-  const context = createContext({ home: join(folder, "guest"), json: true }, output, new AbortController().signal);
-  const [ceremony, hashes] = [join(folder, "ceremony"), published().verifiers.scorecard];
+  const context = createContext({ home: join(folder, "provider"), json: true }, output, new AbortController().signal);
+  const hashes = (await deployed()).verifiers.scorecard;
   await assertCode(chooseKeys(context, undefined, undefined, hashes), "USAGE_COMMAND_LINE");
   await assertCode(chooseKeys(context, undefined, ceremony, [keccak256("0x00")]), "USAGE_CEREMONY");
   await assertCode(chooseKeys(context, undefined, ceremony, hashes), "ARTIFACTS_MISSING");
 });
 
-test("each token is paid in and out with the approval that it knows, and no allowance stays", async () => {
+test("each token is paid in and out with the approval that it knows, and no allowance stays", async (t) => {
+  const { market } = await joinWith("payer");
+  // It ends with USDC paused.
+  const id = await anvil.test.snapshot();
+  t.after(() => anvil.test.revert({ id }));
   const account = privateKeyToAccount(devKeys[1] as Hex);
   const me = account.address;
   const wallet = createWalletClient({ account, chain: { ...localChain, id: 137 }, transport: http(anvil.url) });
-  const client: MarketClient = { public: anvil.public, wallet, chainId: 137, market: published().market };
+  const client: MarketClient = { public: anvil.public, wallet, chainId: 137, market };
   await fund(anvil.url, tokens, me);
   await assertCode(signPermit(client, { token: addressOf("DAI"), value: 1n }), "PERMIT_UNSUPPORTED");
   for (const [symbol, transactions] of Object.entries({ USDC: 1, DAI: 2, WETH: 2, Mute: 2, USDT: 3 })) {
@@ -205,7 +239,7 @@ test("each token is paid in and out with the approval that it knows, and no allo
     await withdraw(client, { token, to: me, amount: 20n });
     assert.equal((await getAccount(client, { token, account: me })).free, 50n, symbol);
   }
-  const { free, otherTokens } = await quorate("guest", "account", "show", me);
+  const { free, otherTokens } = await quorate("payer", "account", "show", me);
   assert.deepEqual([free, ...otherTokens.map((each: { free: string }) => each.free)], ["50", "50", "50", "50"]);
 
   const hash = await wallet.sendTransaction({ to: addressOf("USDC"), data: toFunctionSelector("pause()") });

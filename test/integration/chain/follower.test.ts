@@ -127,6 +127,8 @@ test("anvil's header hashes and blooms are recomputed exactly", async () => {
 });
 
 test("a forged field of a header is refused once hashes can be recomputed", async () => {
+  await emitNow(1);
+  await anvil.mine();
   const proxy = await proxied();
   const source = viemBlockSource(proxy.url);
   await source.latest();
@@ -182,14 +184,16 @@ test("behind a node that omits logs, drops, delays and rate-limits, nothing is l
 });
 
 test("an endpoint that hangs does not stop the follower while another answers", async () => {
+  // A follower that waited for it at every block would ask it more often than this test allows.
+  await anvil.mine(30);
   const proxy = await proxied();
   proxy.add({ do: "hang" });
   const held = consumer();
   const follower = followerOf([proxy.url, anvil.url], held.onBatch);
-  const started = Date.now();
   await follower.sync(signal());
   assert.deepEqual(heldView(held.blocks), await truth());
-  assert.ok(Date.now() - started < 10_000);
+  const timeouts = proxy.struck.get("hang") ?? 0;
+  assert.ok(timeouts > 0 && timeouts < 20, `the hanging endpoint got ${timeouts} requests`);
 });
 
 test("a local chain that was restarted is named, and the stored state is left as it was", async () => {

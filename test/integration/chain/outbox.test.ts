@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, afterEach, before, beforeEach, test } from "node:test";
+import { afterEach, beforeEach, test } from "node:test";
 import { type ChainProfile, chainOf } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
 import {
@@ -48,26 +48,21 @@ const policy: OutboxPolicy = {
   requestTimeoutMs: 10_000,
 };
 
-before(async () => {
+// Tests change the chain's fees, clock and pool, so each gets its own.
+beforeEach(async () => {
   anvil = await startAnvil();
   proxy = await startFaultProxy({ target: anvil.url });
   emitter = await deploy(anvil, emitterDeployment);
   reverter = await deploy(anvil, reverterDeployment);
-});
-after(async () => {
-  await proxy.close();
-  await anvil.stop();
-});
-beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "quorate-outbox-"));
   db = openDatabase(join(directory, "state.db"));
-  // A key of its own for each test: nonces begin at zero.
   account = privateKeyToAccount(generatePrivateKey());
   await anvil.rpc("anvil_setBalance", account.address, "0x56bc75e2d63100000");
   now = 1_800_000_000_000;
 });
-afterEach(() => {
-  proxy.heal();
+afterEach(async () => {
+  await proxy.close();
+  await anvil.stop();
   db.close();
   rmSync(directory, { recursive: true, force: true });
 });
