@@ -1,5 +1,5 @@
 // The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and not needed by
-// everybody is named in a package.json beside them; packages/cli/bin/quorate.mjs installs it when a command needs it.
+// everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a command needs it.
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";

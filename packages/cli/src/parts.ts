@@ -1,8 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** What an installation gets with the first command that needs it: the Node that providers share, or all of the local market. */
-export type Part = "node" | "market";
+/**
+ * What a command may need that an installation doesn't bring: a Node with SQLite, the exact Node that providers share, or that Node
+ * and the local market. The launcher in `bin/` provides it.
+ */
+export type Part = "sqlite" | "node" | "market";
 
 /** Stops a command before it begins. */
 export class PartMissing extends Error {
@@ -18,20 +21,22 @@ export class PartMissing extends Error {
 /**
  * Stops a command that this process can't run. A checkout has everything.
  *
- * @param needs - What the command needs: `sqlite` is there from Node 22.16 on.
+ * @param part - What the command needs.
  * @throws PartMissing
  */
-export function requirePart(needs: Part | "sqlite"): void {
-  const file = fileURLToPath(new URL("./package.json", import.meta.url));
-  if (!existsSync(file)) return;
-  if (needs === "sqlite") {
-    if (process.getBuiltinModule("node:sqlite") === undefined) throw new PartMissing("node");
-    return;
-  }
-  const { optionalDependencies } = JSON.parse(readFileSync(file, "utf8")) as {
+export function requirePart(part: Part): void {
+  const manifest = fileURLToPath(new URL("./package.json", import.meta.url));
+  if (existsSync(manifest) && !hasPart(part, manifest)) throw new PartMissing(part);
+}
+
+function hasPart(part: Part, manifest: string): boolean {
+  // Node has SQLite from 22.13 on, but its backups only from 22.16.
+  if (part === "sqlite") return process.getBuiltinModule("node:sqlite")?.backup !== undefined;
+  // The launcher sends Windows users to WSL 2.
+  if (process.platform === "win32") return false;
+  const { optionalDependencies } = JSON.parse(readFileSync(manifest, "utf8")) as {
     readonly optionalDependencies: Readonly<Record<string, string>>;
   };
-  if (!Object.values(optionalDependencies).includes(process.versions.node)) throw new PartMissing("node");
-  if (needs === "market" && !existsSync(fileURLToPath(new URL("./node_modules/hardhat", import.meta.url))))
-    throw new PartMissing("market");
+  if (!Object.values(optionalDependencies).includes(process.versions.node)) return false;
+  return part === "node" || process.env.QUORATE_MARKET_FOLDER !== undefined;
 }

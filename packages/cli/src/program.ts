@@ -23,7 +23,7 @@ class Misunderstood extends CommanderError {
   }
 }
 
-type Group = readonly [about: string, load: () => Promise<(group: Command) => void>, needs?: Part | "sqlite"];
+type Group = readonly [about: string, load: () => Promise<(group: Command) => void>, needs?: Part];
 /** Groups of commands: what the help says of each, and what makes its commands. They are loaded for a command line that names them. */
 const groups: Readonly<Record<string, Group>> = {
   job: ["run a program on several providers", async () => (await import("./commands/job.ts")).jobCommand],
@@ -74,11 +74,7 @@ const groups: Readonly<Record<string, Group>> = {
     async () => (await import("./commands/migrate.ts")).migrateCommand,
     "sqlite",
   ],
-  devnet: [
-    "try everything here with test money",
-    async () => (await import("./commands/devnet.ts")).devnetCommand,
-    "market",
-  ],
+  devnet: ["try everything here with test money", async () => (await import("./commands/devnet.ts")).devnetCommand],
   check: ["check a result that someone shows you", async () => (await import("./commands/check.ts")).checkCommand],
 };
 

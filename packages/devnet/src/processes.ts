@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError, isQuorateError } from "@quorate/core";
@@ -36,7 +36,7 @@ export type ActorSpec = {
   readonly logFile: string;
   /** Module that is loaded before the program. */
   readonly preload?: string | undefined;
-  /** Whole environment of the process; nothing is inherited but PATH, HOME, the language and where compiled modules are kept. */
+  /** Whole environment of the process; it inherits only PATH, HOME, the language, Node's options and where modules are kept. */
   readonly env?: Readonly<Record<string, string>>;
 };
 
@@ -65,7 +65,8 @@ export function startActor(spec: ActorSpec): Actor {
     const preloaded = [siblingModule("leash"), spec.preload].flatMap((module) =>
       module === undefined ? [] : ["--import", module],
     );
-    child = spawn(process.execPath, [...preloaded, spec.main, ...spec.args], {
+    const sourceMaps = existsSync(`${spec.main}.map`) ? ["--enable-source-maps"] : [];
+    child = spawn(process.execPath, [...sourceMaps, ...preloaded, spec.main, ...spec.args], {
       detached: true,
       serialization: "advanced",
       stdio: ["ignore", log, log, "ipc"],
@@ -227,7 +228,8 @@ export async function waitForServer(actor: Actor, prefix: string, port: number, 
 
 function inheritedEnvironment(): Record<string, string> {
   const kept: Record<string, string> = {};
-  for (const name of ["PATH", "HOME", "LANG", "TZ", "NODE_COMPILE_CACHE"]) {
+  // With the last two, an installed command line tells its processes where Hardhat is.
+  for (const name of ["PATH", "HOME", "LANG", "TZ", "NODE_COMPILE_CACHE", "NODE_OPTIONS", "QUORATE_MARKET_FOLDER"]) {
     const value = process.env[name];
     if (value !== undefined) kept[name] = value;
   }

@@ -144,25 +144,23 @@ describe("the installed command line", () => {
     assert.match(quorate("package", "init", "own").text, /^own has .*quorate\.json/);
   });
 
-  it("says when npm is missing, in a command that can be pasted, and keeps nothing of an installation that was killed", (t) => {
+  it("says when npm is missing, and names the exact Node that a provider needs", (t) => {
     t.after(() => {
       searchPath = process.env.PATH;
     });
-    searchPath = join(folder, "tools");
-    mkdirSync(searchPath);
-    const missing = quorate("provider", "start");
-    assert.match(missing.text, /^PARTS_MISSING: .*npm wasn't found/m);
-    const dist = join(installed, "packages", "cli", "dist");
-    const [command] = /npm install .*/.exec(missing.text) ?? [];
-    assert.equal(run("sh", ["-c", `npm() { echo "$3"; }; ${command}`], folder), `${dist}\n`);
-
-    const halfway = `/bin/mkdir -p "$3/node_modules/node-linux-${process.arch}"; kill -9 $PPID`;
-    writeFileSync(join(searchPath, "npm"), `#!/bin/sh\n${halfway}\n`, { mode: 0o755 });
-    assert.equal(quorate("provider", "start").status, null);
-    assert.equal(existsSync(join(dist, "node_modules")), false);
+    searchPath = join(folder, "no tools");
+    const { status, text } = quorate("provider", "start");
+    assert.match(text, /^PARTS_MISSING: This command needs Node 24\.\d+\.\d+, .*npm wasn't found/m);
+    assert.equal(status, 2);
   });
 
-  it("keeps keys, trust and networks without another Node, and installs that with the first command that pays", () => {
+  it("refuses a bad port for the local market before it downloads anything", () => {
+    const { status, text } = quorate("devnet", "start", "--port", "6000");
+    assert.match(text, /^USAGE_NUMBER: --port 6000 /);
+    assert.equal(status, 2);
+  });
+
+  it("downloads no second Node for a requester, and puts a provider's into the user's cache", () => {
     const passphrase = join(folder, "passphrase");
     writeFileSync(passphrase, "correct horse\n");
     const network = ["--rpc", "http://127.0.0.1:9", "--chain-id", "31337", "--market", testAddress(1)];
@@ -175,13 +173,19 @@ describe("the installed command line", () => {
       assert.equal(status, 0, text);
       assert.doesNotMatch(text, /Installing/);
     }
-    const deposit = quorate("account", "deposit", "5", "--passphrase-file", passphrase);
-    assert.match(deposit.text, /^Installing the Node that runs programs[\s\S]*^NODE_UNREACHABLE/m);
-    assert.equal(deposit.status, 3);
-    assert.deepEqual(globSync("packages/cli/dist/installing-*", { cwd: installed }), []);
+    const parts = (): string[] => globSync("{.cache,Library/Caches}/quorate/parts/*", { cwd: folder });
+    for (const words of ["account deposit 5", "devnet fund"]) {
+      const { status, text } = quorate(...words.split(" "), "--passphrase-file", passphrase);
+      assert.match(text, /^NODE_UNREACHABLE/m);
+      assert.equal(status, 3);
+    }
+    assert.deepEqual(parts(), []);
+    const before = filesOf(installed);
     const { status, text } = quorate("provider", "status");
-    assert.match(text, /^CONFIG_NO_PROVIDER/);
+    assert.match(text, /^Installing Node 24\.[\s\S]*^CONFIG_NO_PROVIDER/m);
     assert.equal(status, 2);
+    assert.match(parts().join(), /^[^,]*\/node-24\.[^,]*$/);
+    assert.deepEqual(filesOf(installed), before);
   });
 
   it("is the same when it comes from git", async () => {

@@ -3,6 +3,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { isLocal } from "../config.ts";
+import { requirePart } from "../parts.ts";
 import { parsePorts } from "../ports.ts";
 import { chooseToken } from "../token.ts";
 import { parseAddress, parseWhole } from "../units.ts";
@@ -29,6 +30,7 @@ export function devnetCommand(command: Command): void {
       action(async ({ output, signal }, options: DevnetOptions) => {
         const port = parsePorts(options.port, "--port", 6);
         const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
+        requirePart("market");
         // Loaded when needed: a whole tool chain hangs on it.
         const { runDevnet } = await import("@quorate/devnet");
         const summary = await runDevnet(
@@ -62,7 +64,7 @@ export function devnetCommand(command: Command): void {
         }
         const token = await chooseToken(context, options.token);
         const tokens = token.parse(options.amount, "--amount");
-        const { createFaucet } = await import("@quorate/devnet");
+        const { createFaucet } = await import("@quorate/devnet/faucet");
         const ether = "1";
         await createFaucet(await context.publicClient(), token.address).fund([{ account, ether, tokens }]);
         context.output.result({ account, ether, tokens }, [`${account} got ${token.format(tokens)} and ${ether} ETH.`]);

@@ -1,0 +1,90 @@
+// Installs npm packages into a folder of the user's cache. The folder appears complete or not at all.
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
+
+/** The folder that holds all downloaded parts. */
+export function getPartsFolder() {
+  const { XDG_CACHE_HOME = "", LOCALAPPDATA } = process.env;
+  const below = (/** @type {string} */ cache) => join(cache, "quorate", "parts");
+  if (isAbsolute(XDG_CACHE_HOME)) return below(XDG_CACHE_HOME);
+  if (process.platform === "win32") return below(LOCALAPPDATA || join(homedir(), "AppData", "Local"));
+  return below(join(homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache"));
+}
+
+/** The command that starts npm. On Windows `npm` is a batch file, which needs a shell, so Node runs npm's script instead. */
+function findNpm() {
+  const { npm_execpath: caller = "", PATH = "" } = process.env;
+  const folders = process.platform === "win32" ? [...PATH.split(delimiter), dirname(process.execPath)] : [];
+  const script = [
+    ...(basename(caller) === "npm-cli.js" ? [caller] : []),
+    ...folders.filter(isAbsolute).map((folder) => join(folder, "node_modules", "npm", "bin", "npm-cli.js")),
+  ].find((path) => existsSync(path));
+  return script === undefined ? { file: "npm", args: [] } : { file: process.execPath, args: [script] };
+}
+
+/** @param {string} folder @param {string} nodeVersion */
+function runNpmInstall(folder, nodeVersion) {
+  const { file, args } = findNpm();
+  const scope = ["--no-global", "--include=optional", "--ignore-scripts", "--no-package-lock"];
+  const options = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
+  // npm skips optional packages whose `engines` exclude its own Node, and has no option to say which Node will run them.
+  const preload = encodeURIComponent(`Object.defineProperty(process, "version", { value: "v${nodeVersion}" })`);
+  const { status, error } = spawnSync(file, [...args, "install", ...scope, ...options], {
+    // Not --prefix: that would hide the machine's npmrc, which may name a proxy or a certificate authority.
+    cwd: folder,
+    stdio: ["ignore", 2, 2],
+    env: { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${preload}` },
+  });
+  if (error !== undefined) throw "code" in error && error.code === "ENOENT" ? new Error("npm wasn't found") : error;
+  if (status !== 0) throw new Error("npm failed with the error above");
+}
+
+/** @param {number} pid */
+function isRunning(pid) {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return /** @type {NodeJS.ErrnoException} */ (error).code === "EPERM";
+  }
+}
+
+/** Removes this process's drafts, and those of commands that were killed. @param {string} parent */
+function removeDrafts(parent) {
+  for (const name of readdirSync(parent)) {
+    const pid = Number(/^draft-(\d+)-/.exec(name)?.[1]);
+    if (Number.isNaN(pid) || (pid !== process.pid && isRunning(pid))) continue;
+    try {
+      rmSync(join(parent, name), { recursive: true, force: true });
+    } catch {
+      // The npm of a killed command still writes there. The next download removes it.
+    }
+  }
+}
+
+/**
+ * Has npm fill a draft, then renames it. When two commands do this at once, the first rename wins and both use its result.
+ * @param {string} folder
+ * @param {object} options
+ * @param {Record<string, string>} options.dependencies versions by package name
+ * @param {string} options.nodeVersion of the Node that will run them
+ * @param {(folder: string) => boolean} options.isComplete
+ */
+export function download(folder, { dependencies, nodeVersion, isComplete }) {
+  const parent = dirname(folder);
+  mkdirSync(parent, { recursive: true, mode: 0o700 });
+  const draft = mkdtempSync(join(parent, `draft-${process.pid}-`));
+  try {
+    writeFileSync(join(draft, "package.json"), JSON.stringify({ private: true, dependencies }));
+    runNpmInstall(draft, nodeVersion);
+    if (!isComplete(draft)) throw new Error("npm skipped the build for this platform");
+    // A cache cleaner may have deleted some of an earlier download.
+    if (existsSync(folder) && !isComplete(folder)) rmSync(folder, { recursive: true, force: true });
+    renameSync(draft, folder);
+  } catch (error) {
+    if (!isComplete(folder)) throw error;
+  } finally {
+    removeDrafts(parent);
+  }
+}
