@@ -8,7 +8,7 @@ import { until } from "@quorate/testkit";
 import { createOutput } from "../../../packages/cli/src/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 
-const binary = fileURLToPath(new URL("../../../packages/cli/bin/quorate.mjs", import.meta.url));
+const binary = fileURLToPath(new URL("../../../scripts/quorate.ts", import.meta.url));
 
 /** Longest time for one command: the machine may be busy with much else. */
 const COMMAND_MS = 120_000;

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import type { NetworkConfig } from "@quorate/web";
 import { freePorts } from "../../support/free-ports.ts";
 
-const cli = fileURLToPath(new URL("../../../../packages/cli/bin/quorate.mjs", import.meta.url));
+const cli = fileURLToPath(new URL("../../../../scripts/quorate.ts", import.meta.url));
 
 /** Somebody who has a code at the payroll provider and has not enrolled yet; as the local market writes it. */
 export type Enrollee = {
