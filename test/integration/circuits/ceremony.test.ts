@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { parseVerificationKey } from "@quorate/receipt-check";
 import { keccak256 } from "viem";
-import { beginCeremony, checkCeremony, checkClosed, closeCeremony, contribute } from "../../circuits/ceremony.ts";
-import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
-import { mainOf, readConfig } from "../../scripts/circuits/config.ts";
-import { root } from "../../scripts/lib/workspace.ts";
-import { small } from "./support/small.ts";
+import { beginCeremony, checkCeremony, checkClosed, closeCeremony, contribute } from "../../../circuits/ceremony.ts";
+import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../../scripts/circuits/compile.ts";
+import { mainOf, readConfig } from "../../../scripts/circuits/config.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { small } from "./small.ts";
 
 const { setup } = readConfig();
 const phase1 = join(root, "node_modules", setup.phase1.package, setup.phase1.path);

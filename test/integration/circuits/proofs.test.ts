@@ -6,12 +6,12 @@ import { after, before, describe, test } from "node:test";
 import { getBytes } from "ethers";
 import { network } from "hardhat";
 import { type Groth16Proof, groth16, type VerificationKey } from "snarkjs";
-import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
-import { type Instance, mainOf, readConfig } from "../../scripts/circuits/config.ts";
-import { root } from "../../scripts/lib/workspace.ts";
-import { madeOnce } from "../made-once.ts";
-import { type Example, scorecard, sealedAnswer } from "./support/reference.ts";
-import { P } from "./support/witness.ts";
+import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../../scripts/circuits/compile.ts";
+import { type Instance, mainOf, readConfig } from "../../../scripts/circuits/config.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { type Example, scorecard, sealedAnswer } from "../../circuits/support/reference.ts";
+import { P } from "../../circuits/support/witness.ts";
+import { madeOnce } from "../../made-once.ts";
 
 /** Modulus of the coordinates. */
 const Q = 21888242871839275222246405745257275088696311157297823662689037894645226208583n;

@@ -8,13 +8,13 @@ import { after, before, describe, test } from "node:test";
 import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verifyProof } from "@quorate/proofs";
 import { createProver, type Prover, proveSample } from "@quorate/proofs/node";
 import { assertCode, until } from "@quorate/testkit";
-import scorecardKey from "../../circuits/keys/scorecard.json" with { type: "json" };
-import { endWorkers } from "../../scripts/circuits/compile.ts";
-import { scorecard, sealedAnswer } from "./support/reference.ts";
-import { writeSmallArtifacts } from "./support/small.ts";
+import scorecardKey from "../../../circuits/keys/scorecard.json" with { type: "json" };
+import { endWorkers } from "../../../scripts/circuits/compile.ts";
+import { scorecard, sealedAnswer } from "../../circuits/support/reference.ts";
+import { writeSmallArtifacts } from "./small.ts";
 
 const GIB = 2 ** 30;
-const artifacts = join(import.meta.dirname, "../../packages/proofs/artifacts");
+const artifacts = join(import.meta.dirname, "../../../packages/proofs/artifacts");
 const question = (value: bigint): { readonly inputs: CircuitInputs; readonly signals: Signals } => {
   const { inputs, signals } = sealedAnswer({ value });
   return { inputs: inputs as CircuitInputs, signals: signals as unknown as Signals };
@@ -216,7 +216,7 @@ describe("an external prover", () => {
       `const { spawnSync } = require("node:child_process");
        const [key, witness, proof, signals] = process.argv.slice(2);
        require("node:fs").writeFileSync(${JSON.stringify(join(folder, "seen"))}, witness);
-       const cli = ${JSON.stringify(join(import.meta.dirname, "../../node_modules/snarkjs/build/cli.cjs"))};
+       const cli = ${JSON.stringify(join(import.meta.dirname, "../../../node_modules/snarkjs/build/cli.cjs"))};
        process.exit(spawnSync(process.execPath, [cli, "groth16", "prove", key, witness, proof, signals]).status);`,
     );
     const prover = await createProver({ executable: path });

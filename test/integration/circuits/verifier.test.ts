@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { verifierOf } from "../../circuits/ceremony.ts";
-import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../scripts/circuits/compile.ts";
-import { mainOf, readConfig } from "../../scripts/circuits/config.ts";
-import { root } from "../../scripts/lib/workspace.ts";
+import { verifierOf } from "../../../circuits/ceremony.ts";
+import { compileCircuit, endWorkers, makeDevelopmentKeys } from "../../../scripts/circuits/compile.ts";
+import { mainOf, readConfig } from "../../../scripts/circuits/config.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
 
 const { instances, setup } = readConfig();
 after(endWorkers);

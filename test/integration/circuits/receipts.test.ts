@@ -49,7 +49,7 @@ import {
   toFunctionSelector,
   toHex,
 } from "viem";
-import { mined, TestQueryMarket } from "../integration/queries/support/market.ts";
+import { mined, TestQueryMarket } from "../queries/support/market.ts";
 
 const INCOME: AttributeDefinition = { name: "income", unit: "EUR", scale: 2, signed: false, description: "Yearly" };
 const DEFINITION = definitionHash({
@@ -231,7 +231,7 @@ describe("a receipt", () => {
   });
 
   test("is checked against the published key of a ceremony, by circuit or by verifier", async () => {
-    const file = new URL("../../circuits/keys/sealed-answer.json", import.meta.url);
+    const file = new URL("../../../circuits/keys/sealed-answer.json", import.meta.url);
     const { verificationKey } = JSON.parse(readFileSync(file, "utf8")) as { verificationKey: Record<string, unknown> };
     const key = parseVerificationKey(verificationKey);
     const foreign = { ...key, delta: key.beta };
