@@ -18,6 +18,8 @@ export type BundleOptions = {
   readonly note?: (path: string) => void;
   /** One file an entry, with nothing shared. */
   readonly whole?: boolean;
+  /** Writes a source map beside each file. */
+  readonly sourcemap?: boolean;
   readonly plugins?: readonly Plugin[];
 };
 
@@ -29,7 +31,7 @@ const SOURCE = /^(?!.*node_modules).*[\\/](?:packages[\\/](\w+)[\\/]src|test)[\\
  * the paths of all modules that are in the bundle.
  */
 export async function bundle(options: BundleOptions): Promise<readonly string[]> {
-  const { entries, folder, external, place, note, whole = false, plugins = [] } = options;
+  const { entries, folder, external, place, note, whole = false, sourcemap = false, plugins = [] } = options;
   const ownFiles: Plugin = {
     name: "files beside sources",
     load: {
@@ -56,6 +58,9 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
   // Errors are called by their classes, so these keep their names.
   const { output } = await build.write({
     dir: folder,
+    sourcemap,
+    // The sources are in the checkout, and Node parses every map at startup.
+    sourcemapExcludeSources: true,
     keepNames: true,
     minify: false,
     comments: { legal: true, annotation: false, jsdoc: false },

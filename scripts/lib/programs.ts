@@ -100,7 +100,7 @@ export async function currentPrograms(): Promise<string> {
     for (const file of [path, ...(manifest ? [`${manifest}package.json`] : [])]) sources[file] ??= look(file);
   };
   for (const path of ["package-lock.json", "scripts/lib/bundle.ts", "scripts/lib/programs.ts"]) note(path);
-  const options = { external, place: place.bind(undefined, work), note };
+  const options = { external, place: place.bind(undefined, work), note, sourcemap: true };
   await bundle({ ...options, entries: programs, folder: work });
   const children = ["node/child", "testing/batch-child", "testing/hostile-child"];
   const entries = Object.fromEntries(children.map((name) => [name, `packages/sandbox/src/${name}.ts`]));
