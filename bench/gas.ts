@@ -20,10 +20,10 @@ proofs. Steady state: deposits made, all accounts and standings used before, off
 
 const flag = { type: "boolean" } as const;
 const { json, write, check } = readOptions(USAGE, { json: flag, write: flag, check: flag });
-const { codeBytes, jobs } = await measureJobs();
+const { codeBytes, jobs, defaultJob } = await measureJobs();
 const [worst, queries] = [await measureWorst(), await measureQueries()];
 const about = "Gas of whole jobs and of queries in steady state; node bench/gas.ts --write";
-const measured = { about, codeBytes, jobs, worst, queries };
+const measured = { about, codeBytes, jobs, defaultJob, worst, queries };
 const { circuits } = JSON.parse(readFileSync(join(root, "test/vectors/circuits.json"), "utf8"));
 console.log(`${renderGas(measured)}\n${renderQueries(circuits, queries)}`);
 

@@ -10,6 +10,7 @@ import { root } from "./lib/workspace.ts";
 export type MeasuredGas = {
   readonly codeBytes: number;
   readonly jobs: readonly Omit<Measurement, "steps">[];
+  readonly defaultJob: Omit<Measurement, "steps">;
   readonly worst: Readonly<Record<string, number>>;
   readonly queries: Omit<QueryMeasurement, "answerBatch">;
 };
@@ -26,7 +27,7 @@ const count = (value: number | undefined): string => value?.toLocaleString("en-U
 const row = (...cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
 /** A row for each number of seats with its least quorum, the worst settlements and the sizes. */
-export function renderGas({ jobs, worst, codeBytes, queries }: MeasuredGas): string {
+export function renderGas({ jobs, defaultJob, worst, codeBytes, queries }: MeasuredGas): string {
   const ways = ["self", "carried", "set"] as const;
   const seats = [...new Set(jobs.map((job) => job.seats))].sort((a, b) => a - b);
   const find = (way: string, seats: number) => jobs.find((job) => job.way === way && job.seats === seats);
@@ -46,6 +47,8 @@ export function renderGas({ jobs, worst, codeBytes, queries }: MeasuredGas): str
 |---:|---:|---:|---:|
 ${seats.map((n) => row(`${n}`, ...ways.map((way) => cell(way, n)))).join("\n")}
 ${row("a further seat, at most", ...ways.map(marginal))}
+
+The table's panels have no spare. By default, \`job run\`, the SDK and the web app order three seats and one spare, and one provider carries the commitments: ${count(defaultJob.gas)} gas in ${defaultJob.transactions} tx. A signed set needs \`--set-votes\`.
 
 The largest panels, 16 places, providers new to standing: ${settlements.join("; ")}.
 Code: \`JobMarket\` ${size(codeBytes)}, \`QueryMarket\` ${size(queries.codeBytes)}.
@@ -74,11 +77,12 @@ ${each("gas: `expire`", () => queries.expire)}
 }
 
 /** The three figures that a reader of the README takes along. */
-function renderHeadline({ jobs, queries }: MeasuredGas): string {
-  const gasOf = (seats: number) => jobs.find((job) => job.way === "set" && job.seats === seats)?.gas ?? Number.NaN;
-  const figures = [gasOf(3), gasOf(4) - gasOf(3), queries.ask + (queries.answer["sealed-answer"] ?? Number.NaN)];
+function renderHeadline({ jobs, defaultJob, queries }: MeasuredGas): string {
+  const gasOf = (seats: number) =>
+    jobs.find((job) => job.way === defaultJob.way && job.seats === seats)?.gas ?? Number.NaN;
+  const figures = [defaultJob.gas, gasOf(4) - gasOf(3), queries.ask + (queries.answer["sealed-answer"] ?? Number.NaN)];
   const [job, seat, question] = figures.map((figure) => count(Math.round(figure / 1_000) * 1_000));
-  return `A whole job with three providers takes about **${job} gas**, each further provider **${seat}**, and a question with its answer **${question}**. [All figures](docs/figures.md)\n`;
+  return `A job with the defaults (three providers and a spare) takes about **${job} gas** in all, each further provider **${seat}**, and a question with its answer **${question}**. An account's first job takes more. [docs/figures.md](docs/figures.md) has all figures.\n`;
 }
 
 /** Puts text between the markers `<!-- name:begin … -->` and `<!-- name:end -->` of a document; throws when they are gone. */

@@ -10,6 +10,7 @@ import {
   typedDomain,
 } from "@quorate/core";
 import { type ContractTransactionResponse, getBytes, id, Wallet } from "ethers";
+import { completeWishes } from "../../packages/sdk/src/requester/buildRequest.ts";
 import { actorKey, mined, mutable, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 
 /** How the votes come: each agent commits, one carrier brings all commitments, or one call brings a signed set with its openings. */
@@ -26,8 +27,8 @@ export type Measurement = {
 
 const digest = (text: string): Hex => id(text) as Hex;
 
-/** Measures each way with panels of 2 to 7 seats, by the least quorum. */
-export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurement[] }> {
+/** Measures each way with panels of 2 to 7 seats, by the least quorum, and the panel of `quorate job run` without options. */
+export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurement[]; defaultJob: Measurement }> {
   const market = await TestMarket.create();
   const { provider } = market.connection.ethers;
   const agents = market.providers.map((_, index) => new Wallet(actorKey(`agent ${index}`), provider));
@@ -38,7 +39,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
   }
 
   /** Runs one job with a unanimous panel and adds up its gas. */
-  async function measure(way: Way, seats: number): Promise<Measurement> {
+  async function measure(way: Way, seats: number, spares = 0): Promise<Measurement> {
     const quorum = leastQuorum(seats);
     const steps: { name: string; gas: number }[] = [];
     const send = async (name: string, sending: Promise<ContractTransactionResponse>): Promise<void> => {
@@ -53,17 +54,18 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
       encryptionKey: digest(`encryption key ${name}`),
       seats,
       quorum,
+      spares,
       commitWindow: 3_600,
       revealWindow: 3_600,
       flags: way === "set" ? Flag.SetVotes : 0,
     });
     const offers = await Promise.all(
-      agents.slice(0, seats).map((agent, place) => {
+      agents.slice(0, seats + spares).map((agent, place) => {
         const terms = { price: 900_000n - BigInt(place) * 1_001n, encryptionKey: digest(`key ${name} ${place}`) };
         return market.offer(request, market.providers[place] as Wallet, terms, agent);
       }),
     );
-    const opening = market.market.connect(market.requester).open(request, 0, plain(offers));
+    const opening = market.market.connect(market.requester).open(request, spares, plain(offers));
     await send("open", opening);
     let facts = await market.follow(undefined, opening);
     const { jobId } = facts;
@@ -105,5 +107,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
   for (const way of ways) await measure(way, 7);
   const jobs: Measurement[] = [];
   for (const way of ways) for (const seats of [2, 3, 4, 5, 6, 7]) jobs.push(await measure(way, seats));
-  return { codeBytes: getBytes(await provider.getCode(market.domain.market)).length, jobs };
+  const defaults = completeWishes({ token: market.token.target as Hex, priceCeiling: 1n });
+  const defaultJob = await measure(defaults.flags & Flag.SetVotes ? "set" : "carried", defaults.seats, defaults.spares);
+  return { codeBytes: getBytes(await provider.getCode(market.domain.market)).length, jobs, defaultJob };
 }

@@ -8,7 +8,7 @@ import { delimiter, dirname, join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { promisify } from "node:util";
 import { until } from "@quorate/testkit";
-import { root } from "../../../scripts/lib/workspace.ts";
+import { readExample } from "../support/examples.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { installCommandFromGit } from "../support/installed.ts";
 
@@ -51,10 +51,9 @@ function processesOf(path: string): number[] {
     .map(Number);
 }
 
-/** Runs the example of a page as it stands there, on the market of these tests. Returns what it prints. */
-async function runExample(page: string): Promise<string> {
-  const example = /```sh\n(export QUORATE_HOME.*?)```/s.exec(readFileSync(join(root, page), "utf8"))?.[1];
-  assert.ok(example !== undefined, `${page} has an example to try`);
+/** Runs one of the README's examples on the market of these tests. Returns what it prints. */
+async function runExample(name: "job" | "question"): Promise<string> {
+  const example = readExample(name);
   const env = { ...process.env, PATH: [dirname(cli), dirname(process.execPath), process.env.PATH].join(delimiter) };
   return (await promisify(execFile)("bash", ["-e", "-c", example], { cwd: folder, env, timeout: 240_000 })).stdout;
 }
@@ -74,7 +73,7 @@ test("the next one begins clean and says so, stays up for the reader's own job a
   assert.match(next.text(), /the market stays up/);
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 
-  const [job, question] = await Promise.all(["README.md", "docs/guides/devnet.md"].map(runExample));
+  const [job, question] = await Promise.all([runExample("job"), runExample("question")]);
   assert.match(question ?? "", /^(True|False): annual income is at least 100.*^\1\nAs registered by/ms);
   const winners = (JSON.parse(job ?? "") as { winners: { name: string }[] }).winners.map(({ name }) => name);
   assert.equal(new Set(winners).size, 3);
