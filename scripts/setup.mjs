@@ -26,7 +26,13 @@ const commands = {
     needs: [artifacts, ["scripts/web.ts"]],
     about: "bring up a local market and run the stories",
   },
-  test: { entry: "scripts/test.ts", needs: [artifacts], about: "run every check and test" },
+  test: { entry: "scripts/test.ts", needs: [artifacts], about: "the quick tests, which need only Node and npm" },
+  "test:full": {
+    entry: "scripts/test.ts",
+    args: ["--tier", "full"],
+    needs: [artifacts],
+    about: "every other test: browser, packing, clusters, long scenarios",
+  },
   "test:web": {
     entry: "scripts/test-web.ts",
     needs: [artifacts],
@@ -34,8 +40,8 @@ const commands = {
   },
   check: {
     entry: "scripts/test.ts",
-    args: ["--fast"],
-    about: "types, lint, format, imports: the checks that take seconds",
+    args: ["--tier", "check"],
+    about: "types, lint, format, imports: the static checks",
   },
   format: { entry: "scripts/format.ts", about: "format and sort imports" },
   build: { entry: "scripts/pack.ts", about: "pack every package that users install" },

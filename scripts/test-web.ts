@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 import { readOptions } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
-import { debianPackages, ensureDebianPackages, thisMachine } from "./test/debian.ts";
+import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
 
 const USAGE = `usage: npm run test:web -- [options]
 
@@ -19,11 +19,9 @@ const { full, screenshots, only } = readOptions(USAGE, {
   only: { type: "string" },
 });
 const chromium = debianPackages.filter(({ name }) => name.startsWith("chromium"));
-const line = ensureDebianPackages(thisMachine, console.error, chromium);
+const line = ensureDebianPackages(chromium, isCi);
 if (line !== undefined) {
-  console.error(
-    `The tests need a Debian package. This account may not install it; run this, then try again:\n  ${line}`,
-  );
+  console.error(line);
   process.exitCode = 1;
 } else {
   const pattern = only === undefined ? [] : ["--test-name-pattern", only];

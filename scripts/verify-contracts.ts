@@ -1,4 +1,4 @@
-// `npm run verify:contracts`: everything that is held against the contracts, in full. `npm test` runs short profiles of most of it.
+// `npm run verify:contracts`: everything that is held against the contracts, in full. The test tiers run short profiles of most of it.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -162,7 +162,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     writeFileSync(join(project, "scripts", "circuits.ts"), `throw new Error("not needed for help");`);
     const before = setup(["test", "--help"]);
     assert.equal(before.status, 0, before.stderr);
-    assert.match(before.stdout, /^test: run every check and test\./);
+    assert.match(before.stdout, /^test: the quick tests, which need only Node and npm\./);
     assert.equal(existsSync(join(project, "npm-calls")), false);
     writeFileSync(join(project, "scripts", "circuits.ts"), "");
     assert.equal(setup().status, 0);

@@ -1,19 +1,19 @@
-// Debian packages that the tests need beyond Node: the one list of them, and how they come onto the machine.
+// The Debian packages that `npm run test:full` needs, and their installation.
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, resolve } from "node:path";
 
-/** A Debian package and the program by which it is recognised. */
+/** A Debian package. It counts as installed if `program`, a name on the path or an absolute file, exists. */
 export type DebianPackage = { readonly name: string; readonly program: string; readonly why: string };
 
-/** Everything that `npm test` needs from Debian. */
+/** Everything that `npm run test:full` needs from Debian. */
 export const debianPackages: readonly DebianPackage[] = [
-  { name: "bubblewrap", program: "bwrap", why: "the stronger isolation of the sandbox" },
+  { name: "bubblewrap", program: "bwrap", why: "the sandbox's stronger isolation" },
   { name: "postgresql", program: "pg_ctlcluster", why: "imports, workers and standbys on a real server" },
-  { name: "chromium-headless-shell", program: "chromium-headless-shell", why: "the tests of the web app" },
+  { name: "chromium-headless-shell", program: "chromium-headless-shell", why: "the web app's tests" },
 ];
 
-/** What {@link ensureDebianPackages} uses of the machine; tests put their own in. */
+/** What this module uses of the machine; tests put their own in. */
 export type Machine = {
   readonly path: string;
   readonly isRoot: boolean;
@@ -22,7 +22,7 @@ export type Machine = {
 };
 
 /** The machine that this process runs on. */
-export const thisMachine: Machine = {
+const thisMachine: Machine = {
   path: process.env.PATH ?? "",
   isRoot: process.getuid?.() === 0,
   run: ([program = "", ...args]) => {
@@ -35,32 +35,40 @@ export const thisMachine: Machine = {
 function has(machine: Machine, program: string): boolean {
   // /usr/sbin and the like are on root's path only, and that is where some tools live.
   const folders = [...machine.path.split(delimiter), "/usr/sbin", "/sbin"];
-  return folders.some((folder) => existsSync(join(folder, program)));
+  return folders.some((folder) => existsSync(resolve(folder, program)));
 }
 
 /**
- * Installs the missing Debian packages if this process may, by `apt-get` as root or through a sudo that asks for no password. Returns
- * undefined when all are there, else the line to paste into a shell.
+ * Checks that packages are there. With `mayInstall` it installs the missing ones, as root or through a sudo that needs no password.
+ *
+ * @returns Undefined if all are there, else a message with what is missing and the command that installs it.
  */
 export function ensureDebianPackages(
-  machine: Machine,
-  say: (line: string) => void,
-  packages: readonly DebianPackage[] = debianPackages,
+  packages: readonly DebianPackage[],
+  mayInstall: boolean,
+  machine: Machine = thisMachine,
 ): string | undefined {
   const missing = packages.filter(({ program }) => !has(machine, program));
   if (missing.length === 0) return undefined;
   const names = missing.map(({ name }) => name);
   const prefix = machine.isRoot ? [] : ["sudo", "-n"];
   const maySudo = (): boolean => has(machine, "sudo") && machine.run(["sudo", "-n", "true"]);
-  if (has(machine, "apt-get") && (machine.isRoot || maySudo())) {
-    say(`Installing from Debian: ${missing.map(({ name, why }) => `${name} (${why})`).join(", ")}`);
-    // A new machine often updates itself just then, and apt-get would fail at once instead of waiting for it.
+  if (mayInstall && has(machine, "apt-get") && (machine.isRoot || maySudo())) {
+    // A new machine is often updating itself, and apt-get would fail instead of waiting for the lock.
     const wait = ["-o", "DPkg::Lock::Timeout=300"];
     const install = [...prefix, "apt-get", "install", "-y", "-qq", ...wait, "--no-install-recommends", ...names];
-    // The package lists of a fresh container are empty; those of a used machine mostly do.
+    // A fresh container has no package lists.
     if (machine.run(install)) return undefined;
     if (machine.run([...prefix, "apt-get", "update", "-qq"]) && machine.run(install)) return undefined;
   }
   const sudo = machine.isRoot ? "" : "sudo ";
-  return `${sudo}apt-get update && ${sudo}apt-get install -y ${names.join(" ")}`;
+  return [
+    "These Debian packages are missing:",
+    ...missing.map(({ name, why }) => `  ${name}, for ${why}`),
+    "To install them:",
+    `  ${sudo}apt-get update && ${sudo}apt-get install -y ${names.join(" ")}`,
+  ].join("\n");
 }
+
+/** Whether this is a continuous-integration machine, where packages are installed without asking. */
+export const isCi: boolean = !["", "0", "false"].includes(process.env.CI ?? "");

@@ -67,7 +67,7 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
       ) {
         return undefined;
       }
-      if (type === "test:fail") return { type: "fail", name, file, ms, detail: describe(data.details.error) };
+      if (type === "test:fail") return { type: "fail", name, file, ms, detail: formatError(data.details.error) };
       if (data.skip !== undefined || data.todo !== undefined) return { type: "skip", name, file, ms };
       return { type: "pass", name, file, ms };
     }
@@ -87,7 +87,7 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
 }
 
 /** What a test threw, with its stack and fields; node:test wraps it. */
-function describe(error: unknown): string {
+function formatError(error: unknown): string {
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
   return typeof cause === "string" ? cause : inspect(cause, { depth: 6 });
 }

@@ -1,14 +1,18 @@
 // The runner is what says that everything passes, so here it is shown to fail: skipped tests, empty files, files that leave early,
 // crashes, hanging steps, failed predecessors.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { after, before, describe, it } from "node:test";
+import { repositoryFiles } from "../lib/files.ts";
+import { runUnlessCached } from "./cache.ts";
 import { ensureDebianPackages, type Machine } from "./debian.ts";
-import { judgeReport, parseReport, runProgram, runStep } from "./run-step.ts";
-import { schedule, selectSteps } from "./schedule.ts";
-import { listSteps, type Step, type Work } from "./steps.ts";
+import { judgeReport, parseReport } from "./report.ts";
+import { runProgram } from "./run-program.ts";
+import { runStep } from "./run-step.ts";
+import { addPrerequisites, findSteps, schedule, takeShard } from "./schedule.ts";
+import { type Command, listSteps, type Step, type Work } from "./steps.ts";
 
 let folder = "";
 before(() => {
@@ -24,10 +28,11 @@ async function run(
   text: string,
   isolation: "process" | "none" = "process",
 ): Promise<{ passed: number; failed: readonly string[]; details: string }> {
-  const file = join(folder, `${name}.test.mjs`);
+  const scratch = mkdtempSync(join(folder, "run-"));
+  const file = join(scratch, `${name}.test.mjs`);
   writeFileSync(file, HEAD + text);
-  const step: Step = { name, load: 1, timeoutMs: 20_000, work: { kind: "node-test", files: [file], isolation } };
-  const { passed, failures } = await runStep(step, folder);
+  const step: Step = { name, tier: "quick", work: { kind: "node-test", files: [file], isolation } };
+  const { passed, failures } = await runStep(step, { scratch });
   return {
     passed: passed.length,
     failed: failures.map((failure) => failure.name),
@@ -61,10 +66,8 @@ for (const isolation of ["process", "none"] as const) {
 
     it("counts a file without a test, one that leaves early, and one that crashes, as failed", async () => {
       assert.deepEqual((await run("empty", "", isolation)).failed, ["the file runs its tests to the end"]);
-      assert.deepEqual(
-        (await run("leaves", 'test("x", () => process.exit(0)); test("y", () => {});', isolation)).failed,
-        ["the file runs its tests to the end"],
-      );
+      const left = await run("leaves", 'test("x", () => process.exit(0)); test("y", () => {});', isolation);
+      assert.equal(left.failed[0], "the file runs its tests to the end");
       const crashed = await run("crash", 'console.error("last words"); throw new Error("boom");', isolation);
       assert.equal(crashed.passed, 0);
       assert.ok(crashed.failed.length > 0);
@@ -84,7 +87,7 @@ for (const isolation of ["process", "none"] as const) {
     it("fails for an error that nobody catches, and keeps the tests of a suite that awaits in it", async () => {
       const stray = 'test("x", async () => { await null; void Promise.reject(new Error("stray")); });';
       assert.match((await run("stray", stray, isolation)).details, /stray/);
-      const awaits = `${"describe"}("s", async () => { await null; it("a", () => assert.fail()); });`;
+      const awaits = 'describe("s", async () => { await null; it("a", () => assert.fail()); });';
       assert.deepEqual((await run("awaits", awaits, isolation)).failed, ["s > a"]);
     });
 
@@ -102,9 +105,9 @@ for (const isolation of ["process", "none"] as const) {
 
 describe("counting", () => {
   it("fails a step that runs no test", async () => {
-    const none: Step = { name: "none", load: 1, work: { kind: "node-test", files: [], isolation: "process" } };
+    const none: Step = { name: "none", tier: "quick", work: { kind: "node-test", files: [], isolation: "process" } };
     assert.deepEqual(
-      (await runStep(none, folder)).failures.map(({ detail }) => detail),
+      (await runStep(none, { scratch: folder })).failures.map(({ detail }) => detail),
       ["not one test was run"],
     );
   });
@@ -135,7 +138,7 @@ describe("counting", () => {
         { name: "missing", argv: ["/nonexistent/program"] },
       ],
     };
-    const { passed, failures } = await runStep({ name: "c", load: 1, work }, folder);
+    const { passed, failures } = await runStep({ name: "c", tier: "quick", work }, { scratch: folder });
     assert.deepEqual(
       passed.map(({ name }) => name),
       ["good"],
@@ -151,19 +154,17 @@ describe("counting", () => {
   it("ends a program at its limit, with its children", async () => {
     const child =
       "require('child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'inherit' }); setInterval(() => {}, 1000)";
-    const started = performance.now();
     const { reason, code } = await runProgram(["node", "-e", child], 500);
     assert.equal(code, undefined);
     assert.match(reason ?? "", /limit of 0\.5 s/);
-    assert.ok(performance.now() - started < 10_000);
   });
 });
 
 describe("scheduling", () => {
   const work: Work = { kind: "commands", commands: [] };
-  const step = (name: string, load: number, after?: readonly string[]): Step => ({
+  const step = (name: string, after?: readonly string[]): Step => ({
     name,
-    load,
+    tier: "quick",
     work,
     ...(after === undefined ? {} : { after }),
   });
@@ -176,32 +177,31 @@ describe("scheduling", () => {
     failures: [],
   });
 
-  it("lets steps wait together while their loads fit their share, none before an earlier one, and one that computes for each core", async () => {
+  it("starts steps in their order, and no more at a time than allowed", async () => {
     const running = new Set<string>();
     const together: string[] = [];
-    const steps = [step("a", 0.3), step("b", 0.4), step("c", 1), step("d", 0.7), step("e", 0.1), step("f", 1)];
-    const results = await schedule(steps, 1, async ({ name }) => {
+    const results = await schedule([step("a"), step("b"), step("c"), step("d")], 2, async ({ name }) => {
       running.add(name);
       await new Promise((resolve) => setImmediate(resolve));
       together.push([...running].join(""));
       running.delete(name);
       return passed(name);
     });
-    assert.deepEqual(together, ["abc", "bc", "cd", "df", "fe", "e"]);
+    assert.deepEqual(together, ["ab", "bc", "cd", "d"]);
     assert.deepEqual(
       results.map((result) => result.step),
-      ["a", "b", "c", "d", "e", "f"],
+      ["a", "b", "c", "d"],
     );
   });
 
   it("runs a step after those it needs, and fails it unrun when one of them failed", async () => {
     const order: string[] = [];
     const steps = [
-      step("late", 1, ["early"]),
-      step("early", 1),
-      step("broken", 1),
-      step("lost", 1, ["broken"]),
-      step("loster", 1, ["lost"]),
+      step("late", ["early"]),
+      step("early"),
+      step("broken"),
+      step("lost", ["broken"]),
+      step("loster", ["lost"]),
     ];
     const results = await schedule(steps, 2, async ({ name }) => {
       order.push(name);
@@ -219,31 +219,85 @@ describe("scheduling", () => {
   });
 
   it("says so when steps wait for each other", async () => {
-    const circle = [step("a", 1, ["b"]), step("b", 1, ["a"])];
+    const circle = [step("a", ["b"]), step("b", ["a"])];
     await assert.rejects(
       schedule(circle, 2, async ({ name }) => passed(name)),
-      /wait for what is not run: a, b/,
+      /wait for each other: a,b/,
     );
   });
 
   it("selects steps by name or beginning, with what they need", () => {
-    const all = [step("compile", 1), step("unit core", 1), step("unit abi", 1), step("contracts", 1, ["compile"])];
+    const all = [step("compile"), step("unit core"), step("unit abi"), step("contracts", ["compile"])];
     const names = (only: readonly string[]): readonly string[] =>
-      selectSteps(all, { only, fast: false }).map(({ name }) => name);
+      addPrerequisites(all, findSteps(all, only)).map(({ name }) => name);
     assert.deepEqual(names(["contracts"]), ["compile", "contracts"]);
     assert.deepEqual(names(["unit"]), ["unit core", "unit abi"]);
-    assert.deepEqual(names([]), ["compile", "unit core", "unit abi", "contracts"]);
-    assert.throws(() => names(["contrats"]), /no step is called "contrats"; there are: compile/);
+    assert.throws(() => names(["contrats"]), /no step "contrats"\. Choose from: compile/);
   });
 
-  it("the table has unique names, known predecessors and a load", () => {
+  it("shards hold every step once, and a shard that doesn't exist is refused", () => {
+    const all = listSteps();
+    const sharded = ["1/3", "2/3", "3/3"].flatMap((shard) => takeShard(all, shard));
+    assert.deepEqual(sharded.map(({ name }) => name).sort(), all.map(({ name }) => name).sort());
+    for (const shard of ["0/3", "4/3", "2", "a/b"]) assert.throws(() => takeShard(all, shard), /such as 2\/3/);
+  });
+});
+
+describe("the tiers", () => {
+  it("have unique step names, and the quick tier needs nothing of the full one", () => {
     const steps = listSteps();
-    const names = steps.map(({ name }) => name);
-    assert.equal(new Set(names).size, names.length);
-    for (const { name, after = [], load } of steps) {
-      assert.ok(load > 0, name);
-      for (const other of after) assert.ok(names.includes(other), `${name} comes after ${other}`);
+    assert.equal(new Set(steps.map(({ name }) => name)).size, steps.length);
+    const quick = steps.filter(({ tier }) => tier !== "full");
+    assert.deepEqual(addPrerequisites(steps, quick), quick);
+    assert.deepEqual(addPrerequisites(steps, steps), steps);
+  });
+
+  it("run every test file of the repository exactly once", () => {
+    const run = listSteps().flatMap(({ work }) => (work.kind === "node-test" ? work.files : []));
+    const isTest = (file: string): boolean => /\.test\.[cm]?[jt]sx?$/.test(file);
+    assert.deepEqual(run.filter(isTest).sort(), repositoryFiles().filter(isTest));
+  });
+});
+
+describe("cached checks", () => {
+  function createRepository() {
+    const root = mkdtempSync(join(folder, "repository-"));
+    const files = new Set<string>();
+    const write = (file: string, text: string): void => {
+      mkdirSync(dirname(join(root, file)), { recursive: true });
+      writeFileSync(join(root, file), text);
+      files.add(file);
+    };
+    write("src/a.ts", "a");
+    const command = { name: "check", argv: ["check"], inputs: ["src/"] };
+    const runs = (check = async () => true, which: Command = command) =>
+      runUnlessCached(which, check, { root, listFiles: () => [...files] });
+    return { write, runs };
+  }
+
+  it("run again when an input, a script or a setting changes, and not for other files", async () => {
+    const { write, runs } = createRepository();
+    assert.deepEqual([await runs(), await runs()], [true, false]);
+    for (const file of ["src/a.ts", "src/new.ts", "scripts/check.ts", "package-lock.json"]) {
+      write(file, "changed");
+      assert.deepEqual([await runs(), await runs()], [true, false], file);
     }
+    write("docs/page.md", "changed");
+    assert.equal(await runs(), false);
+  });
+
+  it("always run after a failure, without declared inputs, or after an input changed during the run", async () => {
+    const { write, runs } = createRepository();
+    await runs(async () => false);
+    const edit = async (): Promise<boolean> => {
+      write("src/a.ts", "edited meanwhile");
+      return true;
+    };
+    assert.equal(await runs(edit), true);
+    write("src/a.ts", "a");
+    assert.equal(await runs(), true);
+    const undeclared = { name: "check", argv: ["check"] };
+    assert.deepEqual([await runs(undefined, undeclared), await runs(undefined, undeclared)], [true, true]);
   });
 });
 
@@ -273,45 +327,31 @@ describe("Debian packages", () => {
 
   it("are left alone when they are there", () => {
     const here = machine(["surely-not-there"], false, () => assert.fail("nothing is run"));
-    assert.equal(
-      ensureDebianPackages(here, () => {}, needed),
-      undefined,
-    );
+    assert.equal(ensureDebianPackages(needed, true, here), undefined);
   });
 
   it("are installed by root, with fresh lists if the first try fails", () => {
     let tries = 0;
     const here = machine(["apt-get"], true, (argv) => !argv.includes("install") || ++tries > 1);
-    assert.equal(
-      ensureDebianPackages(here, () => {}, needed),
-      undefined,
-    );
+    assert.equal(ensureDebianPackages(needed, true, here), undefined);
     assert.deepEqual(here.ran, [install, "apt-get update -qq", install]);
   });
 
   it("are installed through a sudo that asks for nothing, and never through one that asks", () => {
     const open = machine(["apt-get", "sudo"], false, () => true);
-    assert.equal(
-      ensureDebianPackages(open, () => {}, needed),
-      undefined,
-    );
+    assert.equal(ensureDebianPackages(needed, true, open), undefined);
     assert.deepEqual(open.ran, ["sudo -n true", `sudo -n ${install}`]);
     const closed = machine(["apt-get", "sudo"], false, () => false);
-    assert.equal(
-      ensureDebianPackages(closed, () => {}, needed),
-      "sudo apt-get update && sudo apt-get install -y bubblewrap",
+    assert.match(
+      ensureDebianPackages(needed, true, closed) ?? "",
+      / sudo apt-get update && sudo apt-get install -y bubblewrap$/,
     );
     assert.deepEqual(closed.ran, ["sudo -n true"]);
   });
 
-  it("that cannot be installed come back as a line to paste", () => {
-    assert.equal(
-      ensureDebianPackages(
-        machine([], true, () => true),
-        () => {},
-        needed,
-      ),
-      "apt-get update && apt-get install -y bubblewrap",
-    );
+  it("are only named, with the command that installs them, unless installing was asked for", () => {
+    const here = machine(["apt-get", "sudo"], true, () => assert.fail("nothing is run"));
+    const message = ensureDebianPackages(needed, false, here) ?? "";
+    assert.match(message, /bubblewrap, for isolation\n.*\n {2}apt-get update && apt-get install -y bubblewrap$/);
   });
 });

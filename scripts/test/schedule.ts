@@ -1,74 +1,59 @@
-// Which steps run, and when: as many at a time as the machine has cores for, each after those it needs.
+// Which steps run, and when: a fixed number at a time, each after those it needs.
 import type { StepResult } from "./run-step.ts";
 import type { Step } from "./steps.ts";
 
-/** Picks steps by names or prefixes of names, with all that they need; nothing chosen means all, or the fast ones. */
-export function selectSteps(
-  all: readonly Step[],
-  choice: { readonly only: readonly string[]; readonly fast: boolean },
-): readonly Step[] {
-  if (choice.only.length === 0) return choice.fast ? all.filter((step) => step.fast === true) : all;
-  const named = (wanted: string): readonly Step[] => {
-    const exact = all.filter((step) => step.name === wanted);
-    const fitting = exact.length > 0 ? exact : all.filter((step) => step.name.startsWith(wanted));
-    if (fitting.length > 0) return fitting;
-    throw new Error(`no step is called "${wanted}"; there are: ${all.map((step) => step.name).join(", ")}`);
-  };
-  const withNeeded = (step: Step): readonly Step[] => [step, ...(step.after ?? []).flatMap(named).flatMap(withNeeded)];
-  const chosen = new Set(choice.only.flatMap(named).flatMap(withNeeded));
-  return all.filter((step) => chosen.has(step));
+/** The steps with these names, or whose names begin with them. */
+export function findSteps(all: readonly Step[], names: readonly string[]): readonly Step[] {
+  return names.flatMap((wanted) => {
+    const exact = all.filter(({ name }) => name === wanted);
+    const found = exact.length > 0 ? exact : all.filter(({ name }) => name.startsWith(wanted));
+    if (found.length > 0) return found;
+    throw new Error(`There is no step "${wanted}". Choose from: ${all.map(({ name }) => name).join(", ")}`);
+  });
 }
 
-/** Share of the cores for steps that wait. With more, each is slowed down, and its idle market takes processor time for longer. */
-const WAITING_SHARE = 0.7;
+/** The part of the steps that a shard such as `2/3` names. */
+export function takeShard(steps: readonly Step[], shard: string): readonly Step[] {
+  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
+  if (index < 1 || index > count) throw new Error(`--shard takes a part and a total, such as 2/3, not "${shard}"`);
+  return steps.filter((_, at) => at % count === index - 1);
+}
 
-/**
- * Runs steps side by side, in their order: those that wait while their loads fit their share of the cores, and beside them one that
- * computes for each core, which gives way. When only those are left, one more runs, since they wait at times too.
- * One that throws, or whose predecessor failed, counts as one failed test.
- */
+/** The chosen steps and all that they need, in the table's order. */
+export function addPrerequisites(all: readonly Step[], chosen: readonly Step[]): readonly Step[] {
+  const expand = (step: Step): readonly Step[] => [step, ...findSteps(all, step.after ?? []).flatMap(expand)];
+  const needed = new Set(chosen.flatMap(expand));
+  return all.filter((step) => needed.has(step));
+}
+
+/** Runs steps in their order, `concurrency` at a time. One that throws, or whose prerequisite failed, counts as a failed test. */
 export async function schedule(
   steps: readonly Step[],
-  cores: number,
+  concurrency: number,
   run: (step: Step) => Promise<StepResult>,
 ): Promise<readonly StepResult[]> {
   const done = new Map<string, StepResult>();
   const waiting = new Set(steps);
-  const running = new Map<Step, Promise<unknown>>();
-  const start = async (step: Step, broken: StepResult | undefined): Promise<void> => {
-    let result: StepResult;
+  const running = new Set<Promise<unknown>>();
+  const finish = async (step: Step): Promise<void> => {
     try {
-      if (broken !== undefined) throw new Error(`"${broken.step}", which it needs, failed`);
-      result = await run(step);
+      const broken = step.after?.find((name) => done.get(name)?.failures.length !== 0);
+      if (broken !== undefined) throw new Error(`"${broken}", which it needs, failed`);
+      done.set(step.name, await run(step));
     } catch (error) {
-      const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-      const failure = { name: "the step is run", file: step.name, ms: 0, detail };
-      result = { step: step.name, ms: 0, passed: [], failures: [failure] };
+      const failure = { name: "the step runs", file: step.name, ms: 0, detail: String(error) };
+      done.set(step.name, { step: step.name, ms: 0, passed: [], failures: [failure] });
     }
-    done.set(step.name, result);
-    running.delete(step);
   };
   while (waiting.size + running.size > 0) {
-    let isFull = false;
-    for (const step of waiting) {
-      const before = (step.after ?? []).map((name) => done.get(name));
-      const broken = before.find((result) => (result?.failures.length ?? 0) > 0);
-      const loads = [...running.keys()].map(({ load }) => load);
-      const busy = loads.filter((load) => load < 1).reduce((sum, load) => sum + load, 0);
-      const computing = loads.filter((load) => load >= 1).length;
-      if (broken === undefined && before.includes(undefined)) continue;
-      // A heavy step would never get its turn if light ones could pass it.
-      isFull ||= step.load < 1 && busy > 0 && busy + step.load > cores * WAITING_SHARE + 1e-9;
-      if (broken === undefined && (step.load < 1 ? isFull : computing >= cores + (busy > 0 ? 0 : 1))) continue;
+    const ready = [...waiting].filter(({ after = [] }) => after.every((name) => done.has(name)));
+    for (const step of ready.slice(0, concurrency - running.size)) {
       waiting.delete(step);
-      running.set(
-        step,
-        Promise.resolve().then(() => start(step, broken)),
-      );
+      const task: Promise<unknown> = finish(step).then(() => running.delete(task));
+      running.add(task);
     }
-    if (running.size === 0)
-      throw new Error(`wait for what is not run: ${[...waiting].map(({ name }) => name).join(", ")}`);
-    await Promise.race(running.values());
+    if (running.size === 0) throw new Error(`Steps wait for each other: ${[...waiting].map(({ name }) => name)}`);
+    await Promise.race(running);
   }
-  return steps.map(({ name }) => done.get(name) as StepResult);
+  return steps.flatMap(({ name }) => done.get(name) ?? []);
 }

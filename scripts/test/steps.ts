@@ -1,187 +1,180 @@
-// The steps of `npm test`, as data: add a step by a line. `scripts/test.ts` runs them, this table says what they are.
+// The steps of each test tier. Packages with tests, and the folders in test/integration and test/e2e, are found automatically.
 import { globSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join } from "node:path";
 import { TSC } from "../lib/compile.ts";
 import { packageNames, root } from "../lib/workspace.ts";
 
-/** One command of a step; counts as one test, passed when it exits with 0. */
+/** `check` is `npm run check` and part of `npm test`, `quick` the rest of `npm test`, `full` is `npm run test:full`. */
+export type Tier = "check" | "quick" | "full";
+
+/** A command that counts as one test, and passes when it exits with 0. */
 export type Command = {
-  /** Names it in reports, as a claim. */
   readonly name: string;
-  /** Program and arguments, run in the repository's root; `node` is the running Node. */
+  /** Run in the repository's root; `node` is the running Node. */
   readonly argv: readonly string[];
+  /** Path prefixes of all it reads, besides scripts/ and the root's settings. It's rerun only when one of them changes. */
+  readonly inputs?: readonly string[];
 };
 
 /** What a step runs. */
 export type Work =
   | { readonly kind: "commands"; readonly commands: readonly Command[] }
-  /**
-   * node:test over files, one after the other: each in a process of its own, or all in one, which loads what they share once. In one
-   * process, hooks outside of any `describe` are those of all files.
-   */
-  | {
-      readonly kind: "node-test";
-      readonly files: readonly string[];
-      readonly isolation: "process" | "none";
-    }
-  /** A test task of Hardhat, as `["test", "solidity"]`. */
-  | { readonly kind: "hardhat"; readonly task: readonly string[] };
+  /** With isolation `none` the files share a process, and so their top-level hooks. */
+  | { readonly kind: "node-test"; readonly files: readonly string[]; readonly isolation: "process" | "none" }
+  | { readonly kind: "solidity" }
+  | { readonly kind: "playwright"; readonly config: string };
 
-/** A step of `npm test`. */
+/** What the runner starts as a unit, and reports on one line. */
 export type Step = {
   readonly name: string;
-  /** The part of a core that it keeps busy. What takes all of one, and has others waiting for blocks beside it, gets what they leave. */
-  readonly load: number;
-  /** Steps that must have passed before. */
+  readonly tier: Tier;
+  /** Steps that must pass first. */
   readonly after?: readonly string[];
-  /** Part of `npm run check`. */
-  readonly fast?: true;
-  /** The step is ended and failed after this; 20 minutes unless told. */
-  readonly timeoutMs?: number;
   readonly work: Work;
 };
 
-/** Limit of steps that start chains and processes, on a machine that is busy with others as well. */
-const LONG_MS = 45 * 60_000;
+type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "process" };
 
-/** Folders of tests that aren't like the others, the longest first. Files with hooks that others mustn't get have a process each. */
-const FOLDERS: Readonly<Record<string, Partial<Step> & { readonly isolation?: "process" }>> = {
-  "e2e web": { load: 0.9, after: ["compile", "sizes"] },
-  "e2e start": { load: 0.5, after: ["packed"], isolation: "process" },
-  "e2e cli": { load: 0.5 },
-  "integration agent": { load: 0.4 },
-  "e2e chaos": { load: 0.4 },
-  "integration sdk": { load: 0.4 },
-  "e2e queries": { load: 0.4 },
-  "integration attacks": { load: 0.4, after: ["compile"] },
-  "integration cluster": { load: 0.5 },
-  "unit domain": { load: 0.4 },
-  // Its programs have limits of time.
-  "unit sandbox": { load: 0.9 },
+/** Test folders that need something special or take long. The longest come first, so that they don't finish alone. */
+const FOLDERS: Readonly<Record<string, Folder>> = {
+  "e2e smoke": { tier: "quick" },
+  "e2e start": { after: ["packed"], isolation: "process" },
   "integration pack": { after: ["packed"], isolation: "process" },
+  "e2e cli": {},
+  "integration agent": {},
   "integration chain": { isolation: "process" },
+  "integration sdk": {},
+  "integration circuits": { after: ["keys"] },
+  "e2e chaos": {},
+  "e2e queries": {},
+  "integration attacks": { after: ["compile"] },
   "integration contracts": { after: ["compile"] },
   "integration queries": { after: ["compile"] },
   "integration differential": { after: ["compile"] },
+  "integration web": { after: ["web build"] },
 };
+/** The packages whose tests take longest. */
+const SLOW_PACKAGES = ["cli", "domain", "sandbox", "runtimes"];
+const SOLIDITY = ["contracts/", "test/contracts/"];
 
-/** The steps of all folders below `test/e2e` and `test/integration`, in the order of the table, then the rest. */
-function folders(): readonly Step[] {
-  const files = globSync("test/{e2e,integration}/*/**/*.test.ts", { cwd: root });
-  const found = new Set(files.map((file) => file.split(sep).slice(1, 3).join(" ")));
-  const names = [...Object.keys(FOLDERS), ...[...found].sort()].filter((name) => found.has(name));
-  return [...new Set(names)].map((name) => {
-    const { isolation = "none", ...step } = FOLDERS[name] ?? {};
-    const work = tests(`test/${name.replace(" ", "/")}/**/*.test.ts`, isolation);
-    return { load: 1, timeoutMs: LONG_MS, ...step, name, work };
+const findTests = (pattern: string): readonly string[] =>
+  globSync(pattern, { cwd: root, exclude: (path) => path.includes("node_modules") }).sort();
+
+function nodeTests(pattern: string, isolation: "process" | "none" = "none"): Work {
+  return { kind: "node-test", files: findTests(pattern), isolation };
+}
+
+const commands = (...list: readonly Command[]): Work => ({ kind: "commands", commands: list });
+
+function script(name: string, line: string, inputs?: readonly string[]): Command {
+  return { name, argv: ["node", ...line.split(" ")], ...(inputs && { inputs }) };
+}
+
+function tool(name: string, line: string, inputs?: readonly string[]): Command {
+  return { name, argv: `node_modules/.bin/${line}`.split(" "), ...(inputs && { inputs }) };
+}
+
+const typeCheck = (name: string, folder: string): Command => ({ name, argv: ["node", ...TSC, join(root, folder)] });
+
+function listFolderSteps(): readonly Step[] {
+  const found = findTests("test/{e2e,integration}/*/**/*.test.ts").map((file) => file.split("/").slice(1, 3).join(" "));
+  return [...new Set([...Object.keys(FOLDERS), ...found])].map((name) => {
+    const { isolation, ...rest } = FOLDERS[name] ?? {};
+    return { name, tier: "full", ...rest, work: nodeTests(`test/${name.replace(" ", "/")}/**/*.test.ts`, isolation) };
   });
 }
 
-/** Its cache takes a file with warnings for a good one, so it doesn't outlive a failure. */
-const SOLHINT =
-  "node_modules/.bin/solhint --disc --cache --max-warnings 0 '{contracts,test/contracts}/**/*.sol' || { rm -rf node_modules/.cache/solhint; exit 1; }";
-
-/** A command of an installed tool; steps run in the root. */
-const tool = (command: string): readonly string[] => `node_modules/.bin/${command}`.split(" ");
-const tests = (pattern: string, isolation: "process" | "none" = "none"): Work => ({
-  kind: "node-test",
-  files: globSync(pattern, { cwd: root, exclude: (path) => path.includes("node_modules") }).sort(),
-  isolation,
-});
-
-/** A step of commands by what they claim; those that aren't lists are scripts, with their arguments. */
-function step(name: string, claims: Readonly<Record<string, string | readonly string[]>>, rest: Partial<Step>): Step {
-  const commands = Object.entries(claims).map(([claim, what]): Command => {
-    const [file = "", ...args] = typeof what === "string" ? what.split(" ") : [];
-    return { name: claim, argv: typeof what === "string" ? ["node", join(root, file), ...args] : what };
-  });
-  return { load: 1, ...rest, name, work: { kind: "commands", commands } };
+function listPackageSteps(): readonly Step[] {
+  return [...new Set([...SLOW_PACKAGES, ...packageNames()])]
+    .map((name): Step => ({ name: `unit ${name}`, tier: "quick", work: nodeTests(`packages/${name}/**/*.test.ts`) }))
+    .filter(({ work }) => work.kind === "node-test" && work.files.length > 0);
 }
 
-/**
- * All steps in the order in which they are started.
- *
- * @returns the table, with a step for each package that has tests
- */
+/** All steps, in the order in which they start. */
 export function listSteps(): readonly Step[] {
-  const tsc = ["node", ...TSC];
-  const all = folders();
   return [
-    // Others wait for these three.
-    step(
-      "compile",
-      { "the contracts compile": tool("hardhat build --quiet") },
-      { fast: true, load: 0.5, timeoutMs: LONG_MS },
-    ),
-    // Builds the web app, which others look at: two builds at a time would write over each other.
-    step("sizes", { "no page of the web app is above its limit": "scripts/web.ts --sizes" }, { fast: true, load: 0.9 }),
-    step(
-      "packed",
-      { "every package is packed, and npm installs from git": "test/integration/pack/packed.ts" },
-      { after: ["sizes"], timeoutMs: LONG_MS },
-    ),
-    // What waits comes early, and the rest runs beside it.
-    ...all.filter(({ name }) => name in FOLDERS),
-    step(
-      "keys",
-      { "keys and verifiers of the circuits are current": "scripts/circuits.ts --check" },
-      { timeoutMs: LONG_MS },
-    ),
-    { name: "circuits", load: 1, after: ["keys"], timeoutMs: LONG_MS, work: tests("test/circuits/**/*.test.ts") },
-    step(
-      "lint",
-      {
-        "Biome finds nothing": tool("biome ci --diagnostic-level=info --colors=off --max-diagnostics=100 ."),
-        "solhint finds nothing": ["sh", "-c", SOLHINT],
-        "Solidity is formatted": tool(
+    { name: "compile", tier: "check", work: commands(tool("the contracts compile", "hardhat build --quiet")) },
+    {
+      name: "web build",
+      tier: "full",
+      work: commands(script("no page of the web app is above its size limit", "scripts/web.ts --sizes")),
+    },
+    { name: "browser", tier: "full", after: ["web build"], work: { kind: "playwright", config: "test/e2e/web" } },
+    {
+      name: "packed",
+      tier: "full",
+      after: ["web build"],
+      work: commands(script("every package is packed, and npm installs from git", "test/integration/pack/packed.ts")),
+    },
+    {
+      name: "keys",
+      tier: "full",
+      work: commands(script("proving keys and verifiers match the circuits", "scripts/circuits.ts --check")),
+    },
+    { name: "circuits", tier: "quick", work: nodeTests("test/circuits/**/*.test.ts") },
+    ...listFolderSteps(),
+    ...listPackageSteps(),
+    { name: "solidity", tier: "quick", after: ["compile"], work: { kind: "solidity" } },
+    { name: "scripts", tier: "quick", work: nodeTests("scripts/**/*.test.ts", "process") },
+    {
+      name: "lint",
+      tier: "check",
+      work: commands(
+        tool("Biome finds nothing", "biome ci --diagnostic-level=info --colors=off --max-diagnostics=100 ."),
+        tool("solhint finds nothing", "solhint --disc --max-warnings 0 {contracts,test/contracts}/**/*.sol", SOLIDITY),
+        tool(
+          "Solidity is formatted",
           "prettier --check --cache --cache-strategy=content --log-level=warn {contracts,test}/**/*.sol",
         ),
-      },
-      { fast: true },
-    ),
-    step(
-      "types",
-      {
-        "TypeScript accepts the packages": [...tsc, root],
-        "TypeScript accepts scripts and tests": [...tsc, join(root, "test")],
-        "TypeScript accepts the set-up": [...tsc, join(root, "scripts")],
-      },
-      { fast: true, after: ["compile"] },
-    ),
-    step(
-      "structure",
-      {
-        "the lockfile is whole": "scripts/lockfile.ts",
-        "imports point one way": "scripts/check-imports.ts",
-        "packages run on every Node of their engines": "scripts/check-engines.ts",
-        "licences are those allowed": "scripts/check-licences.ts",
-        "figures in the documentation are those on record": "scripts/check-figures.ts",
-        "branch trees name the Solidity tests": "scripts/check-trees.ts",
-        "every attack has its test, patch and row": "scripts/check-attacks.ts",
-        "invariants and fuzz properties are those on record": "scripts/check-claims.ts",
-      },
-      { fast: true },
-    ),
-    { name: "surface", load: 1, fast: true, work: tests("scripts/surface.ts") },
-    step(
-      "generated",
-      {
-        "generated files are current": "scripts/generate.ts --check",
-        "the metered engine is current": "packages/sandbox/scripts/generate.ts --check",
-        "the bytecode is that on record": "scripts/verify-bytecode.ts",
-        "the report on mutants is current": "scripts/verify/mutation.ts --check",
-      },
-      { after: ["compile"], timeoutMs: LONG_MS },
-    ),
-    { name: "house", load: 1, work: tests("scripts/**/*.test.ts", "process") },
-    ...packageNames().flatMap((name): readonly Step[] => {
-      const work = tests(`packages/${name}/**/*.test.ts`);
-      return work.kind === "node-test" && work.files.length === 0
-        ? []
-        : [{ load: 1, ...FOLDERS[`unit ${name}`], name: `unit ${name}`, work }];
-    }),
-    { name: "solidity", load: 1, after: ["compile"], work: { kind: "hardhat", task: ["test", "solidity"] } },
-    ...all.filter(({ name }) => !(name in FOLDERS)),
-    step("gas", { "gas equals the snapshot": "bench/gas.ts --check" }, { after: ["compile"] }),
+      ),
+    },
+    {
+      name: "types",
+      tier: "check",
+      after: ["compile"],
+      work: commands(
+        typeCheck("TypeScript accepts the packages", "."),
+        typeCheck("TypeScript accepts scripts, tests and benchmarks", "test"),
+        typeCheck("TypeScript accepts the setup", "scripts"),
+      ),
+    },
+    {
+      name: "structure",
+      tier: "check",
+      work: commands(
+        script("the lockfile is complete", "scripts/lockfile.ts"),
+        script("imports point one way", "scripts/check-imports.ts", ["packages/"]),
+        script("packages run on every Node of their engines", "scripts/check-engines.ts", ["packages/"]),
+        script("licenses are those allowed", "scripts/check-licences.ts"),
+        script("figures in the documentation are those on record", "scripts/check-figures.ts"),
+        script("branch trees name the Solidity tests", "scripts/check-trees.ts"),
+        script("every attack has its test, patch and row", "scripts/check-attacks.ts"),
+        script("invariants and fuzz properties are those on record", "scripts/check-claims.ts"),
+      ),
+    },
+    { name: "surface", tier: "check", work: nodeTests("scripts/surface.ts") },
+    {
+      name: "generated",
+      tier: "full",
+      after: ["compile"],
+      work: commands(
+        script("ABIs and vectors are current", "scripts/generate.ts --check"),
+        script("the metered engine is current", "packages/sandbox/scripts/generate.ts --check", ["packages/"]),
+        script("the bytecode is that on record", "scripts/verify-bytecode.ts", [
+          ...SOLIDITY,
+          "packages/",
+          "test/vectors/",
+        ]),
+        script("the report on mutants is current", "scripts/verify/mutation.ts --check"),
+      ),
+    },
+    {
+      name: "gas",
+      tier: "full",
+      after: ["compile"],
+      work: commands(
+        script("gas equals the snapshot", "bench/gas.ts --check", [...SOLIDITY, "packages/", "test/", "bench/"]),
+      ),
+    },
   ];
 }

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ensureDebianPackages, thisMachine } from "../test/debian.ts";
+import { ensureDebianPackages, isCi } from "../test/debian.ts";
 import { type Figures, runPart } from "./part.ts";
 import { readSources, runCompiler, type Sources } from "./solidity.ts";
 
@@ -76,8 +76,8 @@ export function prove(sources: Sources, file: string, contract: string, toFirst 
 
 function proveAndPlant([contract, file, buggy, found, planted]: (typeof PROOFS)[number]): Figures {
   const z3 = { name: "z3", program: "z3", why: "proofs about the contracts" };
-  const line = ensureDebianPackages(thisMachine, console.error, [z3]);
-  if (line !== undefined) throw new Error(`z3 is missing. Run this, then again: ${line}`);
+  const missing = ensureDebianPackages([z3], isCi);
+  if (missing !== undefined) throw new Error(missing);
   const sources = readSources([file]);
   const source = sources.get(buggy) ?? "";
   if (!source.includes(found)) throw new Error(`${contract}: ${buggy} has no "${found}"`);
@@ -91,7 +91,7 @@ function proveAndPlant([contract, file, buggy, found, planted]: (typeof PROOFS)[
 
 await runPart(import.meta.url, {
   about: `Proves every assert of ${FORMAL}, from any state and for every argument, then plants a bug for each contract in a copy of the
-sources and sees that an assert is refuted, or proved no more. Installs z3 from Debian if it is missing and this account may.`,
+sources and sees that an assert is refuted, or proved no more. Needs z3.`,
   least: { proved: 12 },
   pieces: () => PROOFS.map((proof) => ({ name: proof[0], sources: [FORMAL], run: () => proveAndPlant(proof) })),
 });

@@ -1,5 +1,5 @@
-// Runs a test task of Hardhat and writes its counts, as Hardhat returns them, in the form of scripts/test/reporter.ts.
-//   node scripts/test/run-hardhat.ts <report file> <task>…
+// Runs the Solidity tests and writes their results in the form of scripts/test/reporter.ts.
+//   node scripts/test/run-solidity.ts <report file>
 import { writeFileSync } from "node:fs";
 import hre from "hardhat";
 import type { ReportLine } from "./reporter.ts";
@@ -16,13 +16,13 @@ type TaskValue = {
 };
 type TaskResult = { readonly success: boolean; readonly value?: TaskValue; readonly error?: TaskValue };
 
-const [reportFile, ...task] = process.argv.slice(2);
-if (reportFile === undefined || task.length === 0) throw new Error("usage: run-hardhat.ts <report file> <task>…");
+const [reportFile] = process.argv.slice(2);
+if (reportFile === undefined) throw new Error("usage: run-solidity.ts <report file>");
 
 // Numbered from 1 on, a task of Hardhat returns its counts and leaves the summary to its caller.
-const result = (await hre.tasks.getTask(task).run({ testSummaryIndex: 1 })) as TaskResult;
+const result = (await hre.tasks.getTask(["test", "solidity"]).run({ testSummaryIndex: 1 })) as TaskResult;
 const value = result.value ?? result.error;
-if (value === undefined) throw new Error(`hardhat ${task.join(" ")} returned no result`);
+if (value === undefined) throw new Error("hardhat test solidity returned no result");
 
 const lines: ReportLine[] = [];
 const kinds: Record<string, "pass" | "fail" | "skip"> = { Success: "pass", Failure: "fail", Skipped: "skip" };

@@ -1,0 +1,71 @@
+// Runs a step's program, and leaves none of its processes behind.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { root } from "../lib/workspace.ts";
+
+/** Characters kept from the end of a failed command's or file's output. */
+export const KEPT_OUTPUT = 40_000;
+
+const groups = new Set<number>();
+
+/** Ends every process that a step started; for signals and the end of the process. */
+export function endAll(): void {
+  for (const group of groups) killGroup(group);
+}
+
+function killGroup(group: number): void {
+  try {
+    process.kill(-group, "SIGKILL");
+  } catch {
+    // It has ended.
+  }
+}
+
+/** How a program ended: its exit code, or the reason why there is none, and the last part of its output. */
+export type Ended = { readonly code: number | undefined; readonly reason: string | undefined; readonly output: string };
+
+/** Runs a program to its end, in a process group of its own that is ended with it, or at its limit; `node` is the running Node. */
+export async function runProgram(
+  [program = "", ...args]: readonly string[],
+  timeoutMs: number,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Ended> {
+  const child = spawn(program === "node" ? process.execPath : program, args, {
+    cwd: root,
+    detached: true,
+    stdio: ["ignore", "pipe", "pipe"],
+    env: {
+      ...process.env,
+      NO_COLOR: "1",
+      FORCE_COLOR: undefined,
+      NODE_TEST_CONTEXT: undefined,
+      // Hundreds of test files load the same modules: types are stripped and code compiled once.
+      NODE_COMPILE_CACHE: join(root, ".cache", "node"),
+      // The type checker and esbuild collect their garbage less often.
+      GOGC: "400",
+      ...env,
+    },
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      output = (output + text).slice(-KEPT_OUTPUT);
+    });
+  let reason: string | undefined;
+  const group = child.pid;
+  if (group !== undefined) groups.add(group);
+  const timer = setTimeout(() => {
+    reason = `ended after its limit of ${timeoutMs / 1000} s`;
+    if (group !== undefined) killGroup(group);
+  }, timeoutMs);
+  // A grandchild that outlives the program holds its output open: it is ended here, not waited for.
+  child.once("exit", () => group !== undefined && killGroup(group));
+  const [code, signal] = await once(child, "close").catch((error: Error) => [undefined, error.message]);
+  clearTimeout(timer);
+  if (group !== undefined) groups.delete(group);
+  if (code === null) reason ??= `killed by ${signal}`;
+  // Some tools color whatever NO_COLOR says.
+  return { code: code ?? undefined, reason: reason ?? signal ?? undefined, output: stripVTControlCharacters(output) };
+}
