@@ -1,0 +1,65 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  quick:
+    name: npm test (${{ matrix.os }})
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm test
+
+  full:
+    name: npm run test:full (${{ matrix.shard }}/4)
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    runs-on: ubuntu-24.04
+    # The tier installs Debian's packages, and bubblewrap needs to create namespaces.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --shm-size=2g
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      # The checkout belongs to the runner's user, and the container runs as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Each entry is named after the hash of its own inputs, so an older cache is safe to restore.
+      - uses: actions/cache@v5
+        with:
+          path: .cache/circuits
+          key: circuits-${{ matrix.shard }}-${{ hashFiles('circuits/**', 'package-lock.json') }}
+          restore-keys: circuits-${{ matrix.shard }}-
+      - run: npm run test:full -- --shard ${{ matrix.shard }}/4
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: browser-traces-${{ matrix.shard }}
+          path: .cache/web-tests
+          include-hidden-files: true
+          if-no-files-found: ignore
