@@ -5,7 +5,7 @@ import type { Context, GlobalOptions } from "./context.ts";
 import { Interrupted } from "./exit-codes.ts";
 import { hangUp } from "./hang-up.ts";
 import { createOutput, type Output } from "./output.ts";
-import { checkTypedNumbers } from "./typed-options.ts";
+import { checkTypedNumbers, useDecimalPoint } from "./typed-options.ts";
 
 const outputs = new WeakMap<Command, (json: boolean) => Output>();
 
@@ -31,7 +31,9 @@ function outputOf(command: Command, json: boolean): Output {
  */
 function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
   const { stdout, stderr } = process;
-  return command.name() !== "start" && fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
+  // On Windows, fstat can fail for a console, and pipes have no inode.
+  if (command.name() === "start" || process.platform === "win32") return [stdout];
+  return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
 }
 
 /** Two signals within this time are one key press: npx and the launcher pass on what the terminal sent already. */
@@ -71,11 +73,12 @@ export function action<Arguments extends readonly unknown[]>(
     const options = command.optsWithGlobals<GlobalOptions & { readonly token?: string }>();
     let context: Context | undefined;
     try {
+      if (options.json) useDecimalPoint(command);
       checkTypedNumbers(command);
       // Chains, keys and relays are loaded for a command that runs, not for its help.
       const { createContext } = await import("./context.ts");
       context = createContext(options, outputOf(command, options.json), controller.signal);
-      await body(context, ...(parameters.slice(0, -1) as unknown as Arguments));
+      await body(context, ...([...command.processedArgs, command.opts()] as unknown as Arguments));
     } catch (error) {
       if (isQuorateError(error, "TRANSACTION_UNKNOWN")) {
         const message = `${error.message} Run the same command again: it does that first, and you only pay once.`;

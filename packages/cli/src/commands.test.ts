@@ -14,10 +14,14 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const home = join(folder, "home");
 const network = { chainId: 31_337, rpc: ["http://127.0.0.1:9"], market: testAddress(1), token: testAddress(2) };
 
-async function call(argv: readonly string[], state = home): Promise<{ code: number; value: Record<string, unknown> }> {
+async function call(
+  argv: readonly string[],
+  state = home,
+  flags = ["--json"],
+): Promise<{ code: number; value: Record<string, unknown> }> {
   let out = "";
   const sink = { write: (text: string | Uint8Array) => (out += String(text)) };
-  const code = await run(["--home", state, "--json", ...argv], () =>
+  const code = await run(["--home", state, ...flags, ...argv], () =>
     createOutput({ json: true, stdout: sink, stderr: { write: () => true } }),
   );
   return { code, value: out === "" ? {} : (JSON.parse(out) as Record<string, unknown>) };
@@ -47,7 +51,6 @@ writeFileSync(join(trusting, "trust.json"), JSON.stringify({ version: 1, accept:
 const refused: readonly [string, string, number, readonly string[]][] = [
   ["a network without endpoints", "USAGE_NETWORK", 2, ["network", "add", "half", "--chain-id", "7"]],
   ["a network named like a path", "USAGE_NETWORK", 2, ["network", "add", "../x", "--rpc", "http://127.0.0.1:9"]],
-  ["a fee with two readings", "USAGE_NETWORK", 2, ["network", "add", "a", "--chain-id", "7", "--max-fee", "1.500"]],
   ["a chain id that is no number", "USAGE_NETWORK", 2, ["network", "add", "a", "--chain-id", "one"]],
   ["an endpoint without http://", "USAGE_NETWORK", 2, ["network", "add", "b", "--rpc", "127.0.0.1:9"]],
   [
@@ -100,21 +103,8 @@ const refused: readonly [string, string, number, readonly string[]][] = [
   ["a job id that is none", "USAGE_JOB", 2, ["job", "watch", "0xzz"]],
   ["a beginning that no job has", "JOB_UNKNOWN", 4, ["job", "offers", "0xffffffff"]],
   ["a wait that is no duration", "USAGE_DURATION", 2, ["job", "result", testHash(1), "--wait", "long"]],
-  ["a point that many read as thousands", "USAGE_AMOUNT", 2, ["account", "deposit", "1.000"]],
   ["a comma that many read as decimals", "USAGE_AMOUNT", 2, ["account", "deposit", "10,50"]],
   ["a price with two readings", "USAGE_AMOUNT", 2, ["job", "request", program, "--price", "1,000"]],
-  [
-    "a threshold with two readings",
-    "VALUE_INVALID",
-    2,
-    ["query", "ask", "--url", "http://127.0.0.1:9", "--subject", card, "--attribute", "a", "--at-least", "200.000"],
-  ],
-  [
-    "a range with two readings",
-    "VALUE_INVALID",
-    2,
-    ["query", "ask", "--url", "http://127.0.0.1:9", "--subject", card, "--attribute", "a", "--between", "1", "200.000"],
-  ],
   ["a market that does not exist", "USAGE_MARKET", 2, ["account", "deposit", "1", "--market", "fish"]],
   ["a verifier without a hash", "USAGE_NETWORK", 2, ["network", "add", "a", "--verifier", "sealed-answer"]],
   ["a query without a provider", "USAGE_QUERY", 2, ["query", "ask", "--attribute", "income"]],
@@ -155,16 +145,35 @@ const refused: readonly [string, string, number, readonly string[]][] = [
   ["a restore of something else", "BACKUP_INVALID", 2, ["restore", home, "--home", join(folder, "new")]],
 ];
 
-for (const [what, code, exit, argv] of refused) {
+/** With --json, these are decimal numbers. */
+const refusedWithoutJson: typeof refused = [
+  ["a fee with two readings", "USAGE_NETWORK", 2, ["network", "add", "a", "--chain-id", "7", "--max-fee", "1.500"]],
+  ["a point that many read as thousands", "USAGE_AMOUNT", 2, ["account", "deposit", "1.000"]],
+  [
+    "a threshold with two readings",
+    "VALUE_INVALID",
+    2,
+    ["query", "ask", "--url", "http://127.0.0.1:9", "--subject", card, "--attribute", "a", "--at-least", "200.000"],
+  ],
+  [
+    "a range with two readings",
+    "VALUE_INVALID",
+    2,
+    ["query", "ask", "--url", "http://127.0.0.1:9", "--subject", card, "--attribute", "a", "--between", "1", "200.000"],
+  ],
+];
+
+for (const row of [...refused, ...refusedWithoutJson]) {
+  const [what, code, exit, argv] = row;
   test(`${what} ends with ${code} and ${exit}`, async () => {
-    const { code: found, value } = await call(argv);
+    const { code: found, value } = await call(argv, home, refused.includes(row) ? ["--json"] : []);
     assert.deepEqual([(value.error as { code: string } | undefined)?.code, found], [code, exit], JSON.stringify(value));
   });
 }
 
 test("a number with two readings is refused with both, before a node is asked", async () => {
   const argv = ["account", "deposit", "1.000", "--account", "someone", "--home", keyed];
-  const { message } = (await call(argv)).value.error as { message: string };
+  const { message } = (await call(argv, home, [])).value.error as { message: string };
   assert.equal(
     message,
     `The amount can't be taken as a number: "1.000" can mean 1 or 1000. Write it one of these two ways.`,

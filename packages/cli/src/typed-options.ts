@@ -1,5 +1,30 @@
-import { FatalError, readNumber } from "@quorate/core";
+import { FatalError, readNumber, writeNumber } from "@quorate/core";
 import type { Command } from "commander";
+
+/** Placeholders in the help that stand for a number, with or without a unit. */
+const NUMERIC = /<(amount|values?|number|n|q|gwei|percent|duration|size|units|ms|calls|blocks|port|line)(\.\.\.)?>/;
+
+/**
+ * Makes the point of a plain decimal a decimal point, as it is for a program: `1.125` becomes `1.1250`, which has one reading.
+ *
+ * @param command - After parsing. Its numeric arguments and options are changed.
+ */
+export function useDecimalPoint(command: Command): void {
+  const rewrite = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(rewrite);
+    return typeof value === "string" ? value.replace(/(?<=^[^\d.,]*)\d+\.\d+(?=[^\d.,]*$)/, writeNumber) : value;
+  };
+  for (const [n, argument] of command.registeredArguments.entries())
+    if (NUMERIC.test(`<${argument.name()}>`)) command.processedArgs[n] = rewrite(command.processedArgs[n]);
+  for (const option of command.options) {
+    const name = option.attributeName();
+    // A document's number is text, and a chain's ID is a number.
+    const isNumeric = name === "chainId" || (name !== "document" && NUMERIC.test(option.flags));
+    const value: unknown = command.getOptionValue(name);
+    if (isNumeric && value !== undefined)
+      command.setOptionValueWithSource(name, rewrite(value), command.getOptionValueSource(name));
+  }
+}
 
 /**
  * Refuses amounts and values that can mean two numbers, or none, before a command asks a node or a person. Which ones they are
