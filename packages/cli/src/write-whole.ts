@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { replaceFileSync } from "@quorate/core/node";
 
 /** Only its owner reads it. */
 const PRIVATE = 0o600;
@@ -25,7 +26,7 @@ export function writeWhole(file: string, content: string | Uint8Array, mode: num
   const temporary = join(dirname(target), `.quorate.${process.pid}.tmp`);
   try {
     writeFileSync(temporary, content, { mode });
-    renameSync(temporary, target);
+    replaceFileSync(temporary, target);
   } catch (error) {
     rmSync(temporary, { force: true });
     throw error;

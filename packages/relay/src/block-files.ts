@@ -1,10 +1,10 @@
-import { randomBytes } from "node:crypto";
-import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { Readable } from "node:stream";
 import type { Blobs } from "@quorate/cluster";
 import { Mutex, verifyBlockAsync } from "@quorate/core";
+import { syncDirectory, writeFileAtomic } from "@quorate/core/node";
 
 /** The bytes of blocks, by their CID. */
 export type BlockBytes = Blobs & {
@@ -56,34 +56,10 @@ function fileOf(dir: string, cid: string): string {
 }
 
 async function writeDurably(temporary: string, file: string, bytes: Uint8Array): Promise<void> {
-  const draft = join(temporary, randomBytes(12).toString("hex"));
-  try {
-    await mkdir(temporary, { recursive: true });
-    const handle = await open(draft, "wx", 0o600);
-    try {
-      await handle.writeFile(bytes);
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-    const folder = join(file, "..");
-    const made = await mkdir(folder, { recursive: true });
-    await rename(draft, file);
-    await syncFolder(folder);
-    if (made !== undefined) await syncFolder(join(folder, ".."));
-  } catch (error) {
-    await rm(draft, { force: true });
-    throw error;
-  }
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await mkdir(temporary, { recursive: true });
+  const made = await mkdir(join(file, ".."), { recursive: true });
+  if (made !== undefined) await syncDirectory(join(file, "..", ".."));
+  await writeFileAtomic(file, bytes, { temporaryDirectory: temporary });
 }
 
 /** Clears what a kill left behind: files without a record (never acknowledged) and records without a file. */

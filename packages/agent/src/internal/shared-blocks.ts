@@ -1,6 +1,7 @@
-import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { verifyBlockAsync } from "@quorate/core";
+import { writeFileAtomic } from "@quorate/core/node";
 
 /** Gives a public block that several jobs may name, such as one of an interpreter, and asks for it only once. */
 export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Promise<Uint8Array>;
@@ -17,14 +18,8 @@ const MOST_BYTES = 2 ** 30;
  */
 export function keepSharedBlocks(folder: string, mostBytes: number = MOST_BYTES): SharedBlocks {
   const keep = async (cid: string, bytes: Uint8Array): Promise<void> => {
-    const draft = join(folder, `${cid}.${process.pid}.tmp`);
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    try {
-      await writeFile(draft, bytes);
-      await rename(draft, join(folder, cid));
-    } finally {
-      await rm(draft, { force: true });
-    }
+    await writeFileAtomic(join(folder, cid), bytes, { durable: false });
     await makeRoom(folder, mostBytes);
   };
   return async (cid, fetch) => {

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { type FileHandle, mkdir, open, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
+import { type FileHandle, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Package } from "@quorate/core";
+import { writeFileAtomic } from "@quorate/core/node";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { functionNames } from "../internal/wasm/names.ts";
 import { FRAME_START, HASH_BYTES } from "./kept-program.ts";
@@ -112,15 +113,11 @@ async function hashOf(...parts: readonly Uint8Array[]): Promise<string> {
 async function write(path: string, source: Uint8Array, frame: Uint8Array): Promise<void> {
   const folder = join(path, "..");
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const draft = `${path}.${process.pid}.tmp`;
   const program = Buffer.from(await hashOf(source), "hex");
-  try {
-    await writeFile(draft, [Buffer.from(await hashOf(program, frame), "hex"), program, frame], { mode: 0o600 });
-    await rename(draft, path);
-  } finally {
-    await rm(draft, { force: true });
-  }
-  const paths = (await readdir(folder)).map((name) => join(folder, name));
+  await writeFileAtomic(path, [Buffer.from(await hashOf(program, frame), "hex"), program, frame], { durable: false });
+  // The command line keeps its downloads in a folder here.
+  const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
+  const paths = files.map(({ name }) => join(folder, name));
   const dated = await Promise.all(paths.map(async (path) => ({ path, at: (await stat(path)).mtimeMs })));
   for (const { path } of dated.sort((a, b) => b.at - a.at).slice(MOST_FILES)) await rm(path, { force: true });
 }

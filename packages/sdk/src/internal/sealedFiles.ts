@@ -1,7 +1,8 @@
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
-import { chmod, mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { chmod, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
+import { syncDirectory, writeFileAtomic } from "@quorate/core/node";
 import type { Hex } from "viem";
 import * as z from "zod";
 
@@ -160,7 +161,9 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       const name = fileOf(id);
       const locked = await lock(JSON.parse(JSON.stringify(open)) as OpenPart);
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      await writeDurably(directory, name, locked === undefined ? text : sealText(text, id, ...locked));
+      await writeFileAtomic(join(directory, name), locked === undefined ? text : sealText(text, id, ...locked));
+      // A permissive umask cannot widen 0600, a strange file system can.
+      await chmod(join(directory, name), 0o600);
     },
     async get(id) {
       const text = await textOf(id);
@@ -235,32 +238,5 @@ function unseal(file: Sealed, id: Hex, what: string, key: Uint8Array): string {
       `The record of ${what} ${id} can't be decrypted with this ${file.kdf === "key" ? "key" : "passphrase"}, or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, or restore a backup.`,
       { cause },
     );
-  }
-}
-
-async function writeDurably(directory: string, name: string, text: string): Promise<void> {
-  const temporary = join(directory, `.${name}.${randomBytes(6).toString("hex")}.tmp`);
-  const file = await open(temporary, "wx", 0o600);
-  try {
-    await file.writeFile(text, "utf8");
-    await file.sync();
-    await file.close();
-    // A permissive umask cannot widen 0600, a strange file system can.
-    await chmod(temporary, 0o600);
-    await rename(temporary, join(directory, name));
-  } catch (error) {
-    await file.close().catch(() => undefined);
-    await rm(temporary, { force: true });
-    throw error;
-  }
-  await syncDirectory(directory);
-}
-
-async function syncDirectory(directory: string): Promise<void> {
-  const folder = await open(directory, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }

@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { chmod, copyFile, mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
-import { basename, dirname, join, resolve } from "node:path";
+import { chmod, copyFile, mkdir, open, readdir, readFile, rename, rm, rmdir, stat, writeFile } from "node:fs/promises";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
+import { syncDirectory } from "@quorate/core/node";
 import { lockState } from "./open.ts";
 
 /** What a backup holds; kept in it as `backup.json`. */
@@ -28,7 +29,8 @@ async function filesOf(directory: string, prefix = ""): Promise<string[]> {
     !transient.test(name) && !(companion.test(name) && names.has(name.replace(companion, "")));
   const lists = await Promise.all(
     entries.map(async (entry) => {
-      const path = join(prefix, entry.name);
+      // The same on every system, so that a backup can be restored on another.
+      const path = posix.join(prefix, entry.name);
       if (entry.isDirectory()) return await filesOf(directory, path);
       return entry.isFile() && isState(entry.name) ? [path] : [];
     }),
@@ -53,9 +55,12 @@ async function isDatabase(path: string): Promise<boolean> {
   }
 }
 
-async function sync(path: string): Promise<void> {
-  const handle = await open(path, "r");
+/** Syncs a copy, and gives it the owner's permissions of the original. Windows only syncs a file that's open for writing. */
+async function finishCopy(original: string, copy: string): Promise<void> {
+  await chmod(copy, 0o600);
+  const handle = await open(copy, "r+");
   try {
+    await handle.chmod((await stat(original)).mode & 0o700);
     await handle.sync();
   } finally {
     await handle.close();
@@ -108,8 +113,7 @@ export async function backupState(directory: string, target: string): Promise<Ba
           await mkdir(dirname(to), { recursive: true, mode: 0o700 });
           if (await isDatabase(join(directory, file))) await copyDatabase(join(directory, file), to);
           else await copyFile(join(directory, file), to);
-          await chmod(to, (await stat(join(directory, file))).mode & 0o700);
-          await sync(to);
+          await finishCopy(join(directory, file), to);
           files[file] = await sha256(to);
         }
         const manifest: BackupManifest = { version: 1, createdAt: new Date().toISOString(), files };
@@ -160,8 +164,7 @@ export async function restoreState(source: string, directory: string): Promise<B
       const to = join(temporary, file);
       await mkdir(dirname(to), { recursive: true, mode: 0o700 });
       await copyFile(join(source, file), to);
-      await chmod(to, (await stat(join(source, file))).mode & 0o700);
-      await sync(to);
+      await finishCopy(join(source, file), to);
       if ((await sha256(to)) !== hash) throw invalid(source, `${file} is damaged`);
     }
     return manifest;
@@ -198,8 +201,10 @@ async function intoPlace<R>(target: string, build: (temporary: string) => Promis
   await mkdir(temporary, { recursive: true, mode: 0o700 });
   try {
     const result = await build(temporary);
+    // Windows can't rename over an empty directory. If it's no longer empty, the rename says so.
+    if (process.platform === "win32") await rmdir(place).catch(() => {});
     await rename(temporary, place);
-    if (process.platform !== "win32") await sync(dirname(place));
+    await syncDirectory(dirname(place));
     return result;
   } finally {
     await rm(temporary, { recursive: true, force: true });

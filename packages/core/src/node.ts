@@ -1,0 +1,2 @@
+// What needs Node's modules. The main entry runs in browsers too.
+export { type AtomicWriteOptions, replaceFileSync, syncDirectory, writeFileAtomic } from "./atomic-files.ts";
