@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { silentLogger } from "@quorate/core";
@@ -14,8 +15,8 @@ import { auditLog, domainStatus, importRecords, registerSubject } from "./offlin
 import { auditOf, importInto, registerIn, renameIn, summaryOf } from "./operations.ts";
 
 /** A world whose agent takes orders. */
-async function served(work: (world: World) => Promise<void>): Promise<void> {
-  using world = await World.start();
+async function served(work: (world: World) => Promise<void>, options: { dataDir?: string } = {}): Promise<void> {
+  using world = await World.start(options);
   const { state } = world;
   const handlers: AdminHandlers = {
     import: (order: Parameters<typeof importInto>[1], signal: AbortSignal) => importInto(state, order, signal),
@@ -85,6 +86,18 @@ describe("a running agent", () => {
       assert.deepEqual(status, summaryOf(state));
       assert.deepEqual(await auditLog({ ...access, reference: "E1" }), []);
     });
+  });
+
+  it("is reached in a folder whose path is too long for a socket", async (t) => {
+    const dataDir = mkdtempSync(join(tmpdir(), "quorate-domain-".padEnd(120, "x")));
+    t.after(() => rmSync(dataDir, { recursive: true, force: true }));
+    await served(
+      async ({ account, state }) => {
+        assert.equal(statSync(join(dataDir, "admin.sock")).mode & 0o777, 0o600);
+        assert.deepEqual(await domainStatus({ dataDir, account }), summaryOf(state));
+      },
+      { dataDir },
+    );
   });
 
   it("takes no order from another key, and none twice; its socket is its owner's", async () => {

@@ -6,6 +6,7 @@ import { FatalError, isQuorateError, type Logger } from "@quorate/core";
 import { decodeState, encodeState, type KeyAccount } from "@quorate/service";
 import type { RowProblem } from "./import/mapper.ts";
 import { ImportError } from "./import/run.ts";
+import { type SocketPath, shortenSocketPath } from "./socket-path.ts";
 
 /** What a running agent does for whoever holds its key on the same machine. */
 export type AdminOrder = "import" | "register" | "rename" | "audit" | "status";
@@ -24,8 +25,6 @@ type Reply =
       };
     };
 
-/** Sockets of Unix have short names; macOS takes 103 bytes. */
-const MOST_PATH_BYTES = 100;
 const MOST_BODY_BYTES = 1_048_576;
 /** How old an order may be, ms. */
 const LIFE_MS = 60_000;
@@ -52,8 +51,12 @@ export async function serveAdmin(input: {
 }): Promise<{ close(): Promise<void> } | undefined> {
   const { dataDir, account, handlers, now, logger } = input;
   const path = socketOf(dataDir);
-  if (process.platform === "win32" || Buffer.byteLength(path) > MOST_PATH_BYTES) {
-    logger.warn("admin_unavailable", { reason: "the path of the folder is too long for a socket" });
+  let short: SocketPath;
+  try {
+    if (process.platform === "win32") throw new Error("Windows has no Unix sockets");
+    short = shortenSocketPath(path);
+  } catch (error) {
+    logger.warn("admin_unavailable", { reason: (error as Error).message });
     return undefined;
   }
   const stop = new AbortController();
@@ -107,7 +110,10 @@ export async function serveAdmin(input: {
   rmSync(path, { force: true });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    server.listen(path, resolve);
+    server.listen(short.path, resolve);
+  }).catch((error: unknown) => {
+    short.release();
+    throw error;
   });
   chmodSync(path, 0o600);
   return {
@@ -116,6 +122,7 @@ export async function serveAdmin(input: {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       server.closeIdleConnections();
       await closed;
+      short.release();
     },
   };
 }
@@ -139,10 +146,11 @@ export async function callAdmin(
 ): Promise<unknown> {
   if (!existsSync(socketOf(dataDir))) throw otherwise;
   const body = Buffer.from(encodeState({ order, parts, at: Date.now(), id: crypto.randomUUID() }));
+  const short = shortenSocketPath(socketOf(dataDir));
   const text = await new Promise<string>((resolve, reject) => {
     const call = request(
       {
-        socketPath: socketOf(dataDir),
+        socketPath: short.path,
         method: "POST",
         headers: { "x-mark": markOf(account, body).toString("hex"), "content-length": body.length },
         ...(signal === undefined ? {} : { signal }),
@@ -158,7 +166,7 @@ export async function callAdmin(
       reject(error.code === "ECONNREFUSED" || error.code === "ENOENT" ? otherwise : error);
     });
     call.end(body);
-  });
+  }).finally(short.release);
   const reply = decodeState(text) as Reply;
   if ("result" in reply) return reply.result;
   const { code, message, problems, details } = reply.error;
