@@ -16,18 +16,20 @@ const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
  * @param packages What to run.
  * @param isolation Mode.
  * @param flags More switches of Node, such as those that choose V8's compiler.
+ * @param node Command that replaces Node, such as an emulator with another build.
  */
 export async function runBatch(
   packages: readonly Package[],
   isolation: Isolation,
   flags: readonly string[] = [],
+  node?: readonly string[],
 ): Promise<readonly EngineResult[]> {
   const byEngine = new Map<string, EngineResult[]>();
   for (const engine of new Set(packages.map(({ manifest }) => manifest.engine.name))) {
     const own = packages.filter(({ manifest }) => manifest.engine.name === engine);
     const results: EngineResult[] = [];
     while (results.length < own.length) {
-      const { answers, words } = await runUntilEnd(own.slice(results.length), isolation, flags, engine);
+      const { answers, words } = await runUntilEnd(own.slice(results.length), isolation, flags, engine, node);
       results.push(...answers);
       if (results.length < own.length) results.push(hostFailure(new Error(words), NO_USAGE));
     }
@@ -41,6 +43,7 @@ async function runUntilEnd(
   isolation: Isolation,
   flags: readonly string[],
   engine: Engine["name"],
+  node: readonly string[] | undefined,
 ): Promise<{ readonly answers: readonly EngineResult[]; readonly words: string }> {
   const { file, args } = commandFor(isolation, [...flags, child], {
     dataBytes: 4 * 2 ** 30,
@@ -50,7 +53,9 @@ async function runUntilEnd(
     ...stackOf(engine),
     sharesMemory: false,
   });
-  const running = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
+  // Node's path stands right before its first switch.
+  const command = node === undefined ? args : args.toSpliced(args.indexOf("--permission") - 1, 1, ...node);
+  const running = spawn(file, command, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
   let words = "";
   running.stderr.on("data", (chunk: Buffer) => (words += chunk.toString()));
   running.stdin.on("error", () => {});
