@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { builtinModules } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
 import { insideOf, PROJECT_FILE, type Project } from "./project.ts";
@@ -40,9 +40,20 @@ export function bundleProgram(source: string, target: string): void {
     const options = ["--bundle", "--format=esm", "--platform=browser", "--target=es2023", "--log-level=warning"];
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
     // npm takes the one of the project, or gets it once.
-    const args = ["exec", "--yes", `--package=${ESBUILD}`, "--", "esbuild", ...files, ...options, ...modules];
+    const args = [
+      "exec",
+      "--yes",
+      "--no-update-notifier",
+      `--package=${ESBUILD}`,
+      "--",
+      "esbuild",
+      ...files,
+      ...options,
+      ...modules,
+    ];
     const advice = `If packages are missing, run npm install in ${dirname(resolve(source))}`;
-    run("npm", args, dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
+    const [npm, ...script] = findNpm();
+    run(npm, [...script, ...args], dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
     const { inputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
     const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>
       imports
@@ -60,6 +71,17 @@ export function bundleProgram(source: string, target: string): void {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** On Windows `npm` is a batch file, which only a shell can start. A shell would need quoting, so this runs npm's own script. */
+function findNpm(): readonly [string, ...string[]] {
+  if (process.platform !== "win32") return ["npm"];
+  const script = [...(process.env.PATH ?? "").split(delimiter), dirname(process.execPath)]
+    .filter((folder) => isAbsolute(folder))
+    .map((folder) => join(folder, "node_modules", "npm", "bin", "npm-cli.js"))
+    .find((file) => existsSync(file));
+  // Version managers such as Volta install an npm.exe.
+  return script === undefined ? ["npm"] : [process.execPath, script];
 }
 
 function explain(file: string, path: string): string {

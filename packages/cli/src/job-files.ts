@@ -29,6 +29,7 @@ import {
 } from "@quorate/runtimes";
 import { engines } from "@quorate/sandbox";
 import { cacheFolder } from "./cache-folder.ts";
+import { toPackageName } from "./file-names.ts";
 import { filesIn, isFolder, isPattern, matching } from "./find-files.ts";
 import { runtimeNames } from "./runtime-names.ts";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";
@@ -156,7 +157,8 @@ export function packageFromFiles(
     // `runs/*/out.csv` names many files: those keep their folders.
     const isShared = path === text && given.filter(({ name }) => name === short).length > 1;
     const content = known ?? readInput(path, MAX_PACKAGE_BYTES - bytes);
-    const wished = isShared && isSafeFileName(nameInPackage(normalize(path))) ? normalize(path) : short;
+    const long = toPackageName(normalize(path));
+    const wished = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
     const name = nameInPackage(wished);
     if (name !== wished) notes.push(`The program finds "${wished}" under the name ${name}.`);
     if (!isSafeFileName(name))
@@ -223,14 +225,14 @@ function dataFiles(text: string): readonly string[] {
   if (!isFolder(path) || /^\.*$/.test(name)) return [text];
   const files = filesIn(path);
   if (files.length === 0) throw new FatalError("USAGE_FILE", `The folder ${path} is empty. Check the path.`);
-  return files.map((file) => `${join(name, relative(path, file))}=${file}`);
+  return files.map((file) => `${toPackageName(join(name, relative(path, file)))}=${file}`);
 }
 
 /** `name=path` gives a file another name in the package; a path that exists as it stands is never split. */
 function namedFile(text: string): { name: string; path: string } {
   const at = text.indexOf("=");
   if (at < 1 || existsSync(text)) return { name: basename(text), path: text };
-  return { name: text.slice(0, at), path: text.slice(at + 1) };
+  return { name: toPackageName(text.slice(0, at)), path: text.slice(at + 1) };
 }
 
 function readInput(path: string, mostBytes: number): Uint8Array {

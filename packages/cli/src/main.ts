@@ -24,7 +24,8 @@ process.on("uncaughtException", (error) => {
 
 // A launcher that was killed can't pass on that this is to end.
 if (process.channel !== undefined) {
-  process.once("disconnect", () => process.kill(process.pid, "SIGTERM"));
+  // On Windows, sending the signal would kill this process without calling its listeners.
+  process.once("disconnect", () => process.emit("SIGTERM", "SIGTERM") || process.kill(process.pid, "SIGTERM"));
   process.channel.unref();
 }
 

@@ -17,6 +17,7 @@ import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
 import { previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
+import { toPackageName } from "./file-names.ts";
 import { isFolder } from "./find-files.ts";
 import { nameInPackage } from "./job-files.ts";
 
@@ -46,7 +47,7 @@ export async function previewApart(
 }
 
 /**
- * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on macOS or before
+ * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on Windows or before
  * the providers' Node is installed.
  *
  * @param pkg - Manifest and files.
@@ -162,7 +163,7 @@ function tooDeep(said: string): string {
 function forgottenFile(said: string): string {
   const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
   if (name === undefined || !existsSync(name)) return "";
-  const inside = normalize(name);
+  const inside = toPackageName(normalize(name));
   const there = nameInPackage(inside);
   if (there !== inside && isSafeFileName(there))
     return ` A program can't get a file called "${name}". Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`;

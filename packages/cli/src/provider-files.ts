@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
@@ -158,9 +159,14 @@ export function readRunning(home: string): RunningAgent | undefined {
   return startOf(pid) === startedAt ? { pid, healthUrl } : undefined;
 }
 
-/** When a process started, in the words of Linux; undefined elsewhere, where its number has to do. */
+/** When a process started, in this system's words. Undefined if it doesn't say, and then the number has to do. */
 function startOf(pid: number): string | undefined {
   try {
+    if (process.platform === "darwin") {
+      // Every process must get the same text, whatever its language and time zone.
+      const env = { LC_ALL: "C", TZ: "UTC" };
+      return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).trim();
+    }
     // The name in brackets may hold anything; the 20th word after it is the start time.
     return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[19];
   } catch {

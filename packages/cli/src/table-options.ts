@@ -36,6 +36,6 @@ export function readingOf({ encoding, delimiter, sheet, header }: TableOptions):
 /** The options that answer a doubt, each with its meaning. */
 export function answersTo({ option, readings }: Pick<Doubt, "readings"> & { readonly option: string }): string {
   return readings
-    .map(({ value, meaning }) => `--${option} ${value === "\t" ? "'\\t'" : shellWord(String(value))}: ${meaning}`)
+    .map(({ value, meaning }) => `--${option} ${shellWord(value === "\t" ? "\\t" : String(value))}: ${meaning}`)
     .join("; ");
 }

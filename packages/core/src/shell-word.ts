@@ -1,8 +1,16 @@
 /**
- * A text as a shell takes it for one word.
+ * Quotes a text so that this system's shell takes it as one argument.
  *
  * @param text - Any text.
  */
 export function shellWord(text: string): string {
+  // Browsers have no `process`.
+  if ((globalThis as { process?: { platform?: string } }).process?.platform === "win32") return quoteForWindows(text);
   return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** Double quotes work in both cmd and PowerShell. Where one of them would expand something inside, this quotes for PowerShell. */
+function quoteForWindows(text: string): string {
+  if (/^[\w./:-][\w./:@-]*$/.test(text)) return text;
+  return /["$`%]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
 }

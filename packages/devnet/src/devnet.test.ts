@@ -167,6 +167,19 @@ test("an actor ends with everything it started, and what it printed stays in its
   await until(isGone, { timeoutMs: 10_000 });
 });
 
+test("an actor's preloaded module may have a path that isn't a valid URL", async (context) => {
+  const folder = temporaryFolder(context);
+  const [main, preload] = [join(folder, "main.mjs"), join(folder, "100% #1.mjs")];
+  writeFileSync(main, "setInterval(() => {}, 1000);");
+  writeFileSync(preload, "console.log('preloaded yes');");
+  const actor = startActor({ name: "preloaded", main, preload, args: [], logFile: join(folder, "log") });
+  try {
+    assert.equal(await waitForLine(actor, "preloaded ", 20_000), "yes");
+  } finally {
+    await actor.stop();
+  }
+});
+
 test("an actor that ends before it is ready is named with the end of its log", async (context) => {
   const folder = temporaryFolder(context);
   const main = join(folder, "main.mjs");

@@ -9,5 +9,6 @@ enableCompileCache();
 
 if (process.channel) {
   process.channel.unref();
-  process.once("disconnect", () => process.kill(process.pid, "SIGTERM"));
+  // On Windows, sending the signal would kill this process without calling its listeners.
+  process.once("disconnect", () => process.emit("SIGTERM", "SIGTERM") || process.kill(process.pid, "SIGTERM"));
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, isAbsolute, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { FatalError, isQuorateError } from "@quorate/core";
 
 /** How an actor ended. */
@@ -63,7 +63,7 @@ export function startActor(spec: ActorSpec): Actor {
   let child: ChildProcess;
   try {
     const preloaded = [siblingModule("leash"), spec.preload].flatMap((module) =>
-      module === undefined ? [] : ["--import", module],
+      module === undefined ? [] : ["--import", isAbsolute(module) ? pathToFileURL(module).href : module],
     );
     const sourceMaps = existsSync(`${spec.main}.map`) ? ["--enable-source-maps"] : [];
     child = spawn(process.execPath, [...sourceMaps, ...preloaded, spec.main, ...spec.args], {
@@ -90,7 +90,8 @@ export function startActor(spec: ActorSpec): Actor {
     try {
       process.kill(-pid, signal);
     } catch {
-      // The group is gone already.
+      // The group is gone already, or the system has none.
+      child.kill(signal);
     }
   };
   return {

@@ -28,3 +28,13 @@ export function replaceBuiltin<Module extends object>(
 export function systemError(code: string): NodeJS.ErrnoException {
   return Object.assign(new Error(code), { code });
 }
+
+/** Sets an environment variable until the test ends. */
+export function replaceEnv(t: TestContext, name: string, value: string): void {
+  const real = process.env[name];
+  process.env[name] = value;
+  t.after(() => {
+    if (real === undefined) delete process.env[name];
+    else process.env[name] = real;
+  });
+}

@@ -18,6 +18,7 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { describeProgram } from "../describe-program.ts";
+import { toLocalName } from "../file-names.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult, withOut } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
 import { wordOf } from "../verdict.ts";
@@ -109,7 +110,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   if (options.save !== undefined) {
     if (pkg === undefined)
       throw new FatalError("USAGE_CERTIFICATE", "The certificate only shows its result, so there's nothing to --save.");
-    for (const [name, bytes] of shownFiles) writeWhole(join(options.save, name), bytes, SHARED);
+    for (const [name, bytes] of shownFiles) writeWhole(join(options.save, toLocalName(name)), bytes, SHARED);
   }
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");

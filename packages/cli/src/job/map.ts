@@ -6,6 +6,7 @@ import { findStoppers, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
 import { Interrupted, withCode } from "../exit-codes.ts";
+import { toLocalName } from "../file-names.ts";
 import { warningsOf } from "../job-files.ts";
 import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
@@ -229,7 +230,8 @@ function writeResults(
   reasons: ReadonlyMap<number, string>,
 ): string {
   const { table, failed, files } = taskTable(rows, results, reasons);
-  const write = (name: string, content: string | Uint8Array): void => writeWhole(join(folder, name), content, SHARED);
+  const write = (name: string, content: string | Uint8Array): void =>
+    writeWhole(join(folder, toLocalName(name)), content, SHARED);
   for (const [name, content] of files) write(name, content);
   write("results.csv", table);
   const isWhole = !results.includes(undefined);

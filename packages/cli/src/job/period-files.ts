@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FatalError, isSafeFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
 import { download } from "../download.ts";
+import { toLocalName } from "../file-names.ts";
 
 /** Stands for the period in the name or address of a file, and in arguments. */
 export const PERIOD = "{period}";
@@ -71,7 +72,7 @@ export async function filesOf(
 async function downloadInto(folder: string, address: string, signal: AbortSignal): Promise<string | undefined> {
   const bytes = await download(address, MAX_PACKAGE_BYTES, signal);
   if (bytes === undefined) return undefined;
-  const file = join(folder, basename(new URL(address).pathname) || "data");
+  const file = join(folder, toLocalName(basename(new URL(address).pathname) || "data"));
   writeFileSync(file, bytes);
   return file;
 }

@@ -2,6 +2,7 @@ import { accessSync, constants, existsSync, lstatSync, readFileSync, statSync } 
 import { dirname, join, resolve } from "node:path";
 import { FatalError, readProgramResult } from "@quorate/core";
 import type { Command } from "commander";
+import { toLocalName } from "../file-names.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 
 /** Where a result goes, as typed. */
@@ -49,9 +50,9 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
     return;
   }
   requireFree(out, files, overwrite);
-  const known = new Set([...files.keys()].filter((name) => existsSync(join(out, name))));
+  const known = new Set([...files.keys()].filter((name) => existsSync(join(out, toLocalName(name)))));
   for (const [name, content] of files) {
-    const path = join(out, name);
+    const path = join(out, toLocalName(name));
     // Some systems take names for the same that differ in capitals alone.
     if (!known.has(name) && existsSync(path)) throw inTheWay(path, 1);
     writeWhole(path, content, SHARED);
@@ -75,9 +76,9 @@ function requireFree(folder: string, files: Files, overwrite: boolean): void {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false) {
     throw new FatalError("FILE_UNUSABLE", `${folder} is a file, and the program wrote several. Name a folder.`);
   }
-  const taken = [...files].filter(([name, content]) => isTaken(folder, name, content, overwrite));
+  const taken = [...files].filter(([name, content]) => isTaken(folder, toLocalName(name), content, overwrite));
   const [first] = taken;
-  if (first !== undefined) throw inTheWay(join(folder, first[0]), taken.length);
+  if (first !== undefined) throw inTheWay(join(folder, toLocalName(first[0])), taken.length);
 }
 
 /** Names come from a program: they lead through folders alone, never through a link. */

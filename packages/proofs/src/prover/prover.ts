@@ -125,8 +125,8 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
 
   const start = (): ChildProcess => {
     const started = fork(fileURLToPath(new URL("./child.ts", import.meta.url)), [], {
-      // A group of its own, so that an external prover ends with it.
-      detached: true,
+      // A group of its own, so that an external prover ends with it. Windows has no groups, and would open a console.
+      detached: process.platform !== "win32",
       env: {},
       execArgv: [`--max-old-space-size=${HEAP_MIB}`],
       serialization: "advanced",

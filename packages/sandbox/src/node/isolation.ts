@@ -20,6 +20,8 @@ const SEARCH = ["/usr/bin", "/bin", "/usr/local/bin", "/usr/sbin", "/sbin", "/op
 
 /** Absolute path of a system tool; the environment's search path is not consulted. */
 export function findTool(name: string): string | undefined {
+  // There these paths would be on the current drive, where any user can create them.
+  if (process.platform === "win32") return undefined;
   return SEARCH.map((directory) => join(directory, name)).find((path) => {
     try {
       accessSync(path, constants.X_OK);
@@ -148,6 +150,11 @@ function descriptions(): readonly string[] {
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming what is missing.
  */
 export function commandFor(isolation: Isolation, entry: readonly string[], limits: ProcessLimits): Command {
+  if (process.platform === "win32")
+    throw new FatalError(
+      "ISOLATION_UNAVAILABLE",
+      "Other people's programs can't be isolated on Windows. Install WSL 2 (wsl --install), and run this command there.",
+    );
   const shell = findTool("sh");
   if (shell === undefined) throw unavailable(isolation, "`sh` is not installed");
   const nodePath = engineNode();
@@ -181,7 +188,8 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     "ulimit -f 0",
     limit("-S -s", STACK_KIB, `stack of ${STACK_KIB} KiB (ulimit -H -s)`),
     limit("-t", limits.cpuSeconds, `${limits.cpuSeconds} s of processor time (ulimit -H -t)`),
-    limit("-d", dataKib, `${dataKib} KiB of memory (ulimit -H -d)`),
+    // macOS refuses any limit below the address space that a process starts with, which is hundreds of GiB. V8's limits remain.
+    ...(process.platform === "darwin" ? [] : [limit("-d", dataKib, `${dataKib} KiB of memory (ulimit -H -d)`)]),
     ...(setting.length === 0 ? [] : [`export ${setting.join("=")}`]),
     'exec "$@"',
   ].join("\n");

@@ -1,0 +1,142 @@
+// A requester's code on Windows. The system calls that differ there are replaced by ones that fail as Windows does.
+import assert from "node:assert/strict";
+import childProcess from "node:child_process";
+import fs from "node:fs";
+import promises from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path, { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { shellWord } from "@quorate/core";
+import { writeFileAtomic } from "@quorate/core/node";
+import { availableIsolations } from "@quorate/sandbox/node";
+import { backupState, createKeystore, loadKeystore, restoreState } from "@quorate/service";
+import { testHash } from "@quorate/testkit";
+import { bundleProgram } from "../../../packages/cli/src/build-program.ts";
+import { cacheFolder } from "../../../packages/cli/src/cache-folder.ts";
+import { toLocalName, toPackageName } from "../../../packages/cli/src/file-names.ts";
+import { saveResult } from "../../../packages/cli/src/job/save-result.ts";
+import { preview, previewApart } from "../../../packages/cli/src/preview.ts";
+import { writeWhole } from "../../../packages/cli/src/write-whole.ts";
+import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
+import { sealedFiles } from "../../../packages/sdk/src/internal/sealedFiles.ts";
+import { pretendPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
+
+const { open, rename } = promises;
+const { renameSync } = fs;
+const { signal } = new AbortController();
+
+/** Returns an empty folder. */
+function pretendWindows(t: TestContext): string {
+  const folder = fs.mkdtempSync(join(tmpdir(), "quorate-windows-"));
+  t.after(() => fs.rmSync(folder, { recursive: true, force: true }));
+  pretendPlatform(t, "win32");
+  replaceBuiltin(t, promises, "open", async (file: string, flags: string, mode?: number) => {
+    const handle = await open(file, flags, mode);
+    if (flags === "r") handle.sync = () => Promise.reject(systemError("EPERM"));
+    return handle;
+  });
+  return folder;
+}
+
+test("job records are saved and read", async (t) => {
+  const folder = pretendWindows(t);
+  const files = sealedFiles({ directory: folder, what: "job" });
+  await files.put(testHash(1), '{"version":1}');
+  assert.equal(await files.get(testHash(1)), '{"version":1}');
+});
+
+test("a key file opens although its mode says that everybody can read it", async (t) => {
+  const folder = pretendWindows(t);
+  const { address } = await createKeystore(folder, { name: "a.json", passphrase: "secret", scrypt: { N: 1_024 } });
+  fs.chmodSync(join(folder, "a.json"), 0o666);
+  assert.equal((await loadKeystore(join(folder, "a.json"), "secret")).address, address);
+});
+
+test("a backup is made, and restored into an existing empty folder", async (t) => {
+  const folder = pretendWindows(t);
+  replaceBuiltin(t, promises, "rename", async (from: string, to: string) => {
+    if (fs.statSync(to, { throwIfNoEntry: false })?.isDirectory()) throw systemError("EPERM");
+    await rename(from, to);
+  });
+  writeWhole(join(folder, "home", "keys", "a.json"), "key", 0o400);
+  const { files } = await backupState(join(folder, "home"), join(folder, "backup"));
+  assert.deepEqual(Object.keys(files), ["keys/a.json"]);
+  fs.mkdirSync(join(folder, "restored"));
+  await restoreState(join(folder, "backup"), join(folder, "restored"));
+  assert.equal(fs.readFileSync(join(folder, "restored", "keys", "a.json"), "utf8"), "key");
+});
+
+test("replacing a file waits for a reader to close it, but not forever", async (t) => {
+  const file = join(pretendWindows(t), "file");
+  let refusals = 0;
+  const busyRename = (from: string, to: string): void => {
+    if (refusals-- > 0) throw systemError("EPERM");
+    renameSync(from, to);
+  };
+  replaceBuiltin(t, fs, "renameSync", busyRename);
+  replaceBuiltin(t, promises, "rename", async (from: string, to: string) => busyRename(from, to));
+  refusals = 2;
+  writeWhole(file, "first");
+  assert.equal(fs.readFileSync(file, "utf8"), "first");
+  refusals = 2;
+  await writeFileAtomic(file, "second");
+  refusals = Number.POSITIVE_INFINITY;
+  await assert.rejects(writeFileAtomic(file, "third"), { code: "EPERM" });
+  assert.equal(fs.readFileSync(file, "utf8"), "second");
+});
+
+test("a preview runs in a thread and saves its files under valid names; isolation points to WSL 2", async (t) => {
+  const folder = pretendWindows(t);
+  replaceBuiltin(t, childProcess, "spawn", () => assert.fail("started a process"));
+  const pkg = quickjsPackage('import { writeFileSync } from "node:fs"; writeFileSync("aux.txt", "42");');
+  const result = await preview(pkg, signal);
+  assert.ok(result.kind === "ok", JSON.stringify(result));
+  saveResult(folder, result.output);
+  assert.equal(fs.readFileSync(join(folder, "_aux.txt"), "utf8"), "42");
+  assert.deepEqual(await availableIsolations(), []);
+  await assert.rejects(previewApart(pkg, signal), { code: "ISOLATION_UNAVAILABLE", message: /WSL 2/ });
+});
+
+test("names are adapted in both directions", (t) => {
+  assert.equal(toLocalName("nul/12:00."), "nul/12:00.");
+  assert.equal(toPackageName("a\\b"), "a\\b");
+  pretendWindows(t);
+  const names = ["a/b.csv", "NUL/com1.tar.gz", "console.txt", "12:00*.csv", "end."];
+  assert.deepEqual(names.map(toLocalName), ["a/b.csv", "_NUL/_com1.tar.gz", "console.txt", "12_00_.csv", "end._"]);
+  const separator = t.mock.property(path, "sep", "\\");
+  assert.equal(toPackageName("lib\\util\\a.py"), "lib/util/a.py");
+  separator.mock.restore();
+});
+
+test("printed commands are quoted for cmd and PowerShell", (t) => {
+  pretendWindows(t);
+  const words = ["a.csv", "C:\\Users\\Ada L\\.quorate", "it's", "@list", "it's $5", ""];
+  assert.deepEqual(words.map(shellWord), [
+    "a.csv",
+    '"C:\\Users\\Ada L\\.quorate"',
+    '"it\'s"',
+    '"@list"',
+    "'it''s $5'",
+    '""',
+  ]);
+});
+
+test("interpreters are cached in LOCALAPPDATA", (t) => {
+  const folder = pretendWindows(t);
+  replaceEnv(t, "LOCALAPPDATA", folder);
+  assert.equal(cacheFolder(), join(folder, "quorate", "interpreters"));
+});
+
+test("bundling starts npm's script with Node, without a shell", (t) => {
+  const folder = pretendWindows(t);
+  const script = join(folder, "node_modules", "npm", "bin", "npm-cli.js");
+  writeWhole(script, "");
+  replaceEnv(t, "PATH", folder);
+  const started: unknown[] = [];
+  replaceBuiltin(t, childProcess, "spawnSync", (file: string, args: string[], { shell }: { shell: boolean }) => {
+    started.push(file, args[0], args[1], shell);
+    return { status: 1 };
+  });
+  assert.throws(() => bundleProgram(join(folder, "a.ts"), join(folder, "a.js")), { code: "BUILD_FAILED" });
+  assert.deepEqual(started, [process.execPath, script, "exec", false]);
+});
