@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import { Readable } from "node:stream";
 import { it } from "node:test";
 import { assertCode, startPostgres } from "@quorate/testkit";
 import { Client } from "pg";
 import type { Row } from "../../../packages/domain/src/internal/import/row.ts";
 import { type ImportSource, readRows } from "../../../packages/domain/src/internal/import/rows.ts";
 
-const read = (source: ImportSource): Promise<Row[]> => Array.fromAsync(readRows(source));
+const read = (source: ImportSource): Promise<Row[]> => Readable.from(readRows(source)).toArray();
 const plain = (rows: readonly Row[]): unknown => rows.map(({ line, values }) => [line, Object.fromEntries(values)]);
 
 /** Digits that no double holds. */
