@@ -11,6 +11,9 @@ export const debianPackages: readonly DebianPackage[] = [
   { name: "bubblewrap", program: "bwrap", why: "the sandbox's stronger isolation" },
   { name: "postgresql", program: "pg_ctlcluster", why: "imports, workers and standbys on a real server" },
   { name: "chromium-headless-shell", program: "chromium-headless-shell", why: "the web app's tests" },
+  { name: "qemu-user", program: "qemu-aarch64", why: "the sandbox's answers on arm64" },
+  { name: "libstdc++6-arm64-cross", program: "/usr/aarch64-linux-gnu/lib/libstdc++.so.6", why: "Node under qemu" },
+  { name: "libatomic1-arm64-cross", program: "/usr/aarch64-linux-gnu/lib/libatomic.so.1", why: "Node under qemu" },
 ];
 
 /** What this module uses of the machine; tests put their own in. */
