@@ -3,6 +3,7 @@ import { after, before, describe, it } from "node:test";
 import { createChainReader } from "@quorate/agent";
 import { Flag, generatePackageKey, JobStatus, Outcome, utf8, Verdict } from "@quorate/core";
 import { recordingLogger, until } from "@quorate/testkit";
+import type { EnvelopeKind } from "@quorate/wire";
 import { startLocalAgent, testSandbox } from "./in-process.ts";
 import { patiently, patientWindows, TestMarket } from "./market.ts";
 
@@ -90,6 +91,8 @@ describe("agents on a chain", { concurrency: true }, () => {
   });
 
   it("go to the chain when a member withholds its signature of the set, and everybody is paid", async () => {
+    // This test moves the clock, so it needs its own chain.
+    await using market = await TestMarket.start();
     const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
     await using stack = new AsyncDisposableStack();
     for (const [index, provider] of providers.entries())
@@ -99,19 +102,28 @@ describe("agents on a chain", { concurrency: true }, () => {
           lacks: index === 2 ? ["set-signature"] : [],
         }),
       );
-    const job = await market.request({ commitWindow: 100, flags: Flag.SetVotes });
+    const half = 300;
+    const job = await market.request({ commitWindow: 2 * half, flags: Flag.SetVotes });
     await market.open(job, providers);
+    const countOf = async (wanted: EnvelopeKind): Promise<number> =>
+      (await market.relays.list(job.jobId)).filter(({ kind }) => kind === wanted).length;
+    await until(async () => (await countOf("set-signature")) >= 2, { timeoutMs: 120_000, what: "two signatures" });
+    assert.deepEqual([await countOf("commitment"), await countOf("opening")], [0, 0]);
+    // Skips to just before the middle of the window: an agent that gave up on the set too early would show it now.
+    const skipped = ((await market.facts(job.jobId))?.openedAt ?? 0) + half - 5 - (await market.now());
+    await market.anvil.rpc("evm_increaseTime", skipped);
     const { settled, bySet, openedAt, lastCommitAt } = await market.settled(job.jobId);
     assert.equal(bySet, false);
-    assert.ok(lastCommitAt >= openedAt + 50, "the set has the first half of the window for itself");
+    assert.ok(lastCommitAt >= openedAt + half, "the set has the first half of the window for itself");
     assert.deepEqual(
       settled.results.map(({ verdict, paid }) => [verdict, paid]),
       providers.map(() => [Verdict.Aligned, 900_000n]),
     );
     for (const { kind, createdAt } of await market.relays.list(job.jobId)) {
-      if (kind === "opening") assert.ok(createdAt >= lastCommitAt, "nobody shows an opening to one that did not sign");
+      const chainTime = createdAt + skipped;
+      if (kind === "opening") assert.ok(chainTime >= lastCommitAt, "nobody shows an opening to one that did not sign");
       // Chain and relay may differ by a second.
-      if (kind === "commitment") assert.ok(createdAt >= openedAt + 49, "nor a commitment that can be carried");
+      if (kind === "commitment") assert.ok(chainTime >= openedAt + half - 1, "nor a commitment that can be carried");
     }
   });
 

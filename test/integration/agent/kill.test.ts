@@ -21,8 +21,48 @@ import { startLocalAgent } from "./in-process.ts";
 import { Machines, type Mishap } from "./machines.ts";
 import { patiently, patientWindows, TestMarket, type TestProvider } from "./market.ts";
 
-/** Steps at which an agent was killed, over all scenarios. */
-const killed = new Set<string>();
+/** The steps at which each scenario kills its agent. A scenario only passes if the agent was killed at all of them. */
+const KILL_AT = {
+  carrier: [
+    "offer-fixed",
+    "offer-published",
+    "chain-fact/JobOpened",
+    "panel-judged",
+    "vote-fixed",
+    "transaction-handed-over/carry-commitments",
+    "chain-fact/CommitmentPlaced",
+    "transaction-ended/carry-commitments",
+    "transaction-handed-over/carry-openings",
+    "chain-fact/CommitmentOpened",
+    "transaction-ended/carry-openings",
+    "chain-fact/JobSettled",
+    "result-delivered",
+    "keys-deleted",
+    "result-redelivered",
+  ],
+  alone: [
+    "commitment-published",
+    "transaction-handed-over/commit",
+    "transaction-ended/commit",
+    "opening-published",
+    "transaction-handed-over/reveal",
+    "transaction-ended/reveal",
+    "transaction-handed-over/settle",
+    "transaction-ended/settle",
+    "job-closed",
+  ],
+  decliner: ["transaction-handed-over/decline", "chain-fact/SeatDeclined", "transaction-ended/decline"],
+  spare: ["transaction-handed-over/promote", "chain-fact/SparePromoted", "transaction-ended/promote"],
+  forked: [
+    "chain-rolled-back",
+    "set-commitment-published",
+    "set-fixed",
+    "set-signature-published",
+    "transaction-handed-over/reveal-set",
+    "chain-fact/CommitmentSetPlaced",
+    "transaction-ended/reveal-set",
+  ],
+};
 
 const { STANDBY_DATABASE: url, STANDBY_MISHAP: mishap = "kill" } = process.env;
 
@@ -91,7 +131,6 @@ class Victim implements AsyncDisposable {
         this.seen.push(step as string);
         if (!this.steps.delete(step as string)) continue;
         await this.#machines.strike(mishap as Mishap, step as string);
-        killed.add(step as string);
       }
     }
     for (const db of open.values()) db.close();
@@ -114,8 +153,7 @@ class Victim implements AsyncDisposable {
 
   /** For a step that the journal may lack: killed after its message was out, an agent finds that at the relays and notes nothing. */
   passedUnnoted(step: string): void {
-    if (this.seen.includes(step) || !this.steps.delete(step)) return;
-    killed.add(step);
+    if (!this.seen.includes(step)) this.steps.delete(step);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -168,30 +206,10 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const places = [0, 1, 2];
     const turns = { commitments: { places, first: 0 }, openings: { places, first: 0 } };
     const job = await market.request(patientWindows, turns);
-    await using victim = await Victim.start(
-      market,
-      "carrier",
-      newbie,
-      job.jobId,
-      [
-        "offer-fixed",
-        "offer-published",
-        "chain-fact/JobOpened",
-        "panel-judged",
-        "vote-fixed",
-        "transaction-handed-over/carry-commitments",
-        "chain-fact/CommitmentPlaced",
-        "transaction-ended/carry-commitments",
-        "transaction-handed-over/carry-openings",
-        "chain-fact/CommitmentOpened",
-        "transaction-ended/carry-openings",
-        "chain-fact/JobSettled",
-        "result-delivered",
-        "keys-deleted",
-        "result-redelivered",
-      ],
-      { carrying: { mode: "rotate", patienceSeconds: 2 }, retentionSeconds: 900 },
-    );
+    await using victim = await Victim.start(market, "carrier", newbie, job.jobId, KILL_AT.carrier, {
+      carrying: { mode: "rotate", patienceSeconds: 2 },
+      retentionSeconds: 900,
+    });
     // An agent that was killed between sending and noting its offer sends it again only while the job isn't open.
     await victim.reached("offer-published");
     await market.open(job, [provider, peer(0), peer(1)]);
@@ -208,7 +226,9 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
   });
 
   it("alone, without any carrier, commits, opens, settles and closes for itself", async () => {
-    const newbie = await newcomer();
+    // This test moves the clock, so it needs its own chain.
+    await using market = await TestMarket.start();
+    const newbie = await newcomer(market);
     const { provider } = newbie;
     // Two seats without an agent: one agrees, the other never opens. So nobody else opens or settles anything for the victim.
     const agreeing = await market.provider();
@@ -220,24 +240,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     );
     /** It waits half a window for a carrier, before it sends anything itself. */
     const passHalfOfWindow = (): Promise<unknown> => market.anvil.rpc("evm_increaseTime", window / 2);
-    await using victim = await Victim.start(
-      market,
-      "alone",
-      newbie,
-      job.jobId,
-      [
-        "commitment-published",
-        "transaction-handed-over/commit",
-        "transaction-ended/commit",
-        "opening-published",
-        "transaction-handed-over/reveal",
-        "transaction-ended/reveal",
-        "transaction-handed-over/settle",
-        "transaction-ended/settle",
-        "job-closed",
-      ],
-      { retentionSeconds: 5 },
-    );
+    await using victim = await Victim.start(market, "alone", newbie, job.jobId, KILL_AT.alone, { retentionSeconds: 5 });
     await market.offerByHand(job, agreeing);
     await market.offerByHand(job, silent);
     await market.open(job, [provider, agreeing, silent]);
@@ -265,14 +268,9 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const newbie = await newcomer();
     const { provider } = newbie;
     const job = await market.request({ ...patientWindows, spares: 1 });
-    await using victim = await Victim.start(
-      market,
-      "decliner",
-      newbie,
-      job.jobId,
-      ["transaction-handed-over/decline", "chain-fact/SeatDeclined", "transaction-ended/decline"],
-      { panel: { unknown: "accept", deny: [peer(1).account.address] } },
-    );
+    await using victim = await Victim.start(market, "decliner", newbie, job.jobId, KILL_AT.decliner, {
+      panel: { unknown: "accept", deny: [peer(1).account.address] },
+    });
     await market.open(job, [provider, peer(0), peer(1), peer(2)], { spares: 1 });
     const { settled } = await market.settled(job.jobId);
     assert.equal(settled.status, JobStatus.Accepted);
@@ -295,11 +293,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       openings: { places, first: 0 },
     };
     const job = await market.request({ ...patientWindows, spares: 1 }, turns);
-    await using victim = await Victim.start(market, "spare", newbie, job.jobId, [
-      "transaction-handed-over/promote",
-      "chain-fact/SparePromoted",
-      "transaction-ended/promote",
-    ]);
+    await using victim = await Victim.start(market, "spare", newbie, job.jobId, KILL_AT.spare);
     await market.offerByHand(job, leaver);
     await market.open(job, [peer(0), peer(1), leaver, provider], { spares: 1 });
     const facts = await market.facts(job.jobId);
@@ -335,16 +329,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       { ...patientWindows, flags: Flag.SetVotes },
       { "reveal-set": { places: [0, 1, 2], first: 0 } },
     );
-    const steps = [
-      "chain-rolled-back",
-      "set-commitment-published",
-      "set-fixed",
-      "set-signature-published",
-      "transaction-handed-over/reveal-set",
-      "chain-fact/CommitmentSetPlaced",
-      "transaction-ended/reveal-set",
-    ];
-    await using victim = await Victim.start(fork, "forked", newbie, job.jobId, steps, deep);
+    await using victim = await Victim.start(fork, "forked", newbie, job.jobId, KILL_AT.forked, deep);
     await fork.open(job, [provider, ...others]);
     const [{ blockNumber: openedIn } = { blockNumber: 0n }] = await fork.anvil.public.getLogs({
       address: fork.domain.market,
@@ -376,7 +361,8 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
 });
 
 describe("the list of journal steps", () => {
-  it("has no step at which no agent was killed", () => {
+  it("has no step at which no agent is killed", () => {
+    const killed = new Set(Object.values(KILL_AT).flat());
     assert.deepEqual(
       journalSteps.filter((step) => !killed.has(step)),
       [],

@@ -193,7 +193,7 @@ export class TestMarket implements AsyncDisposable {
     return [...carried, ...fixed.map((row) => row.commitment as string)];
   }
 
-  /** Sends a call and waits until it is mined. */
+  /** Sends a call and mines it, without waiting for the next regular block. */
   async send(
     account: PrivateKeyAccount,
     functionName: string,
@@ -211,6 +211,7 @@ export class TestMarket implements AsyncDisposable {
         args,
       } as never);
       const hash = await wallet.writeContract(request);
+      await this.anvil.mine();
       const { status } = await this.anvil.public.waitForTransactionReceipt({ hash, timeout: 30_000 });
       if (status !== "success") throw new Error(`${functionName} reverted`);
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
-import { after, before, test } from "node:test";
+import { afterEach, beforeEach, test } from "node:test";
 import {
   type Batch,
   bloomOf,
@@ -23,12 +23,13 @@ let anvil: Anvil;
 let emitter: Address;
 const proxies: FaultProxy[] = [];
 
-before(async () => {
+// Followers read from the first block, so each test gets its own short chain.
+beforeEach(async () => {
   anvil = await startAnvil();
   emitter = await deploy(anvil, emitterDeployment);
 });
-after(async () => {
-  for (const proxy of proxies) await proxy.close();
+afterEach(async () => {
+  for (const proxy of proxies.splice(0)) await proxy.close();
   await anvil.stop();
 });
 
