@@ -1,17 +1,18 @@
-// The command line on a market that runs: what docs/guides/cli.md and docs/guides/provider.md show, in their order.
+// The command line on a market that runs: what docs/guides/cli.md and docs/guides/provider.md show.
+// The tests share the market. Each has its own user, with its own key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
-import { testTokenAbi } from "@quorate/abi";
-import type { LocalMarket } from "@quorate/devnet";
+import { after, afterEach, before, type TestContext, test } from "node:test";
+import { createFaucet, type LocalMarket } from "@quorate/devnet";
 import { createKeystore } from "@quorate/service";
 import { until } from "@quorate/testkit";
-import { type Address, encodeFunctionData, erc20Abi, type Hex, parseEther, parseUnits, toHex } from "viem";
+import { type Address, erc20Abi, type Hex, parseUnits } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
+import { lazy, step } from "../../support/fixtures.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 import { fails, inShell, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
@@ -28,14 +29,10 @@ const HEX32 = /^0x[0-9a-f]{64}$/;
 const ADDRESS = /^0x[0-9a-fA-F]{40}$/;
 
 const folder = mkdtempSync(join(tmpdir(), "quorate cli "));
-const home = join(folder, "user");
-const providerHome = join(folder, "provider");
 const files = join(folder, "my files");
-const user = { home, env: { QUORATE_PASSPHRASE: "correct horse" } };
-const provider = { home: providerHome, env: { QUORATE_PASSPHRASE: "battery staple" } };
-const privateKey: Hex = `0x${randomBytes(32).toString("hex")}`;
-const address = privateKeyToAddress(privateKey);
-const running: Running[] = [];
+const PASSPHRASE = "correct horse";
+/** Providers that a test set up. The relays go on listing them after it. */
+const newcomers = new Set<unknown>();
 let market: LocalMarket;
 
 /** What a job of the tests is asked with. */
@@ -62,32 +59,67 @@ before(async () => {
   writeFileSync(join(files, "readings of may.csv"), DATA);
 });
 
+afterEach(() => assert.deepEqual(market.casualties(), [], "every process of the market is still running"));
+
 after(async () => {
-  for (const { child } of running) child.kill("SIGKILL");
-  // A stopped process hears no request to end.
-  for (const { process } of market?.providers ?? []) process().signal("SIGCONT");
   await market?.stop();
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Ether from the chain's unlocked account, and tokens that anybody can mint. */
-async function fund(account: Address, ether: string, tokens?: string): Promise<void> {
-  const [from] = (await market.client.request({ method: "eth_accounts" as never })) as unknown as Address[];
-  const send = async (transaction: object): Promise<void> => {
-    const hash = (await market.client.request({
-      method: "eth_sendTransaction" as never,
-      params: [{ from, ...transaction }] as never,
-    })) as unknown as Hex;
-    assert.equal((await market.client.waitForTransactionReceipt({ hash, timeout: 60_000 })).status, "success");
-  };
-  await send({ to: account, value: toHex(parseEther(ether)) });
-  if (tokens === undefined) return;
-  const args = [account, parseUnits(tokens, 6)] as const;
-  await send({
-    to: market.deployment.token,
-    data: encodeFunctionData({ abi: testTokenAbi, functionName: "mint", args }),
-  });
+type User = { readonly home: string; readonly env: { readonly QUORATE_PASSPHRASE: string } };
+
+/** Somebody who has never run a command. */
+function newHome(): User {
+  return { home: join(mkdtempSync(join(folder, "user ")), "home"), env: { QUORATE_PASSPHRASE: PASSPHRASE } };
 }
+
+/**
+ * A user of the local network with a key, gas and tokens, who allows every provider but the cheapest.
+ *
+ * @param tokens Whole test dollars in the wallet.
+ */
+async function newUser(tokens = 2_000n): Promise<{ readonly user: User; readonly address: Address }> {
+  const user = newHome();
+  // A weak key derivation saves a second on every command that signs.
+  const key = { name: "user.json", passphrase: PASSPHRASE, scrypt: { N: 1_024 } };
+  const { address } = await createKeystore(join(user.home, "keys"), key);
+  const config = JSON.parse(readFileSync(join(market.requester.home, "config.json"), "utf8"));
+  writeFileSync(join(user.home, "config.json"), JSON.stringify({ ...config, account: "user" }));
+  const [cheapest, ...others] = market.providers;
+  const allow = others.map(({ name, provider }) => ({ provider, organization: name }));
+  const deny = [{ provider: cheapest?.provider, reason: "asked too little" }];
+  writeFileSync(join(user.home, "trust.json"), JSON.stringify({ version: 1, allow, deny }));
+  const faucet = createFaucet(market.client, market.deployment.token);
+  await withAutomine(() => faucet.fund([{ account: address, ether: "5", tokens: tokens * 1_000_000n }]));
+  return { user, address };
+}
+
+/** Mines each transaction at once while the body runs. Otherwise it waits for the next block, as on a real chain. */
+async function withAutomine<T>(body: () => Promise<T>): Promise<T> {
+  const setAutomine = (isOn: boolean) => market.client.request({ method: "evm_setAutomine", params: [isOn] } as never);
+  await setAutomine(true);
+  try {
+    return await body();
+  } finally {
+    await setAutomine(false);
+  }
+}
+
+/** Starts a command that is killed when the test ends. */
+function startFor(t: TestContext, args: readonly string[], user: User): Running {
+  const command = startCommand(args, user);
+  t.after(() => command.child.kill("SIGKILL"));
+  return command;
+}
+
+const countJobs = async (user: User): Promise<number> => ((await ok(["job", "list"], user)).jobs as unknown[]).length;
+
+/** A user whose only job is private and has been accepted. */
+const settledJob = lazy(async () => {
+  const { user } = await newUser();
+  const { jobId } = await withAutomine(() => ok(["job", "run", ...work(), ...WISHES, "--offers", "4", "--yes"], user));
+  return { user, jobId: jobId as Hex };
+});
 
 function addNetwork(options: {
   readonly home: string;
@@ -116,6 +148,7 @@ function addNetwork(options: {
 }
 
 test("a network is added with the chain id that its node gives, and a wrong one is refused", async () => {
+  const user = newHome();
   const added = await addNetwork(user);
   assert.equal(added.name, "local");
   assert.equal(added.chainId, market.deployment.chainId);
@@ -130,11 +163,20 @@ test("a network is added with the chain id that its node gives, and a wrong one 
   await fails(["network", "add", "gone", "--rpc", "http://127.0.0.1:9"], { code: "NODE_UNREACHABLE", exit: 3 }, user);
   const wrong = ["--rpc", market.rpc, "--chain-id", "5", "--market", market.deployment.market];
   await ok(["network", "add", "wrong", ...wrong, "--token", market.deployment.token], user);
-  await fails(["account", "show", address, "--network", "wrong"], { code: "CONFIG_WRONG_CHAIN", exit: 2 }, user);
+  await fails(
+    ["account", "show", market.requester.address, "--network", "wrong"],
+    { code: "CONFIG_WRONG_CHAIN", exit: 2 },
+    user,
+  );
   await ok(["network", "use", "local"], user);
 });
 
 test("a key is imported from standard input, and opens with its passphrase only", async () => {
+  const user = newHome();
+  const { home } = user;
+  await addNetwork(user);
+  const privateKey: Hex = `0x${randomBytes(32).toString("hex")}`;
+  const address = privateKeyToAddress(privateKey);
   const imported = await ok(["account", "import", "user"], { ...user, stdin: `${privateKey.slice(2)}\n` });
   assert.deepEqual(imported, { name: "user", address, file: join(home, "keys", "user.json") });
   assert.doesNotMatch(readFileSync(join(home, "keys", "user.json"), "utf8"), new RegExp(privateKey.slice(2), "i"));
@@ -143,21 +185,18 @@ test("a key is imported from standard input, and opens with its passphrase only"
   const wrong = { home, env: { QUORATE_PASSPHRASE: "wrong" } };
   await fails(["account", "deposit", "1"], { code: "PASSPHRASE_WRONG", exit: 2 }, wrong);
   await fails(["account", "deposit", "1"], { code: "USAGE_NO_PASSPHRASE", exit: 2 }, { home });
-
-  // The same key, but for the cost of opening it: a second of each command below.
-  rmSync(join(home, "keys", "user.json"));
-  const passphrase = user.env.QUORATE_PASSPHRASE;
-  await createKeystore(join(home, "keys"), { name: "user.json", privateKey, passphrase, scrypt: { N: 1_024 } });
 });
 
 test("tokens go from the requester of the local market to the user's wallet, into the market and out again", async () => {
-  await fund(address, "5");
+  const { user, address } = await newUser(0n);
   const theirs = ["--passphrase-file", join(market.requester.home, "passphrase")];
-  const paid = await ok([...theirs, "account", "withdraw", "2000", "--to", address], { home: market.requester.home });
+  const paid = await withAutomine(() =>
+    ok([...theirs, "account", "withdraw", "2000", "--to", address], { home: market.requester.home }),
+  );
   assert.match(paid.hash as string, HEX32);
   assert.equal(paid.amount, "2000000000");
 
-  const deposited = await ok(["account", "deposit", "100.5"], user);
+  const deposited = await withAutomine(() => ok(["account", "deposit", "100.5"], user));
   assert.deepEqual({ ...deposited, hash: "" }, { hash: "", account: address, amount: "100500000" });
   const shown = await ok(["account", "show", "user"], user);
   assert.equal(shown.address, address);
@@ -174,6 +213,8 @@ test("tokens go from the requester of the local market to the user's wallet, int
 });
 
 test("a payment whose command was killed is made once, however often the command is run again", async () => {
+  const { user, address } = await newUser();
+  await withAutomine(() => ok(["account", "deposit", "100"], user));
   const [friend = "0x", other = "0x"] = [1, 2].map(() => privateKeyToAddress(`0x${randomBytes(32).toString("hex")}`));
   const balanceOf = (account: string): Promise<bigint> =>
     market.client.readContract({
@@ -182,7 +223,7 @@ test("a payment whose command was killed is made once, however often the command
       functionName: "balanceOf",
       args: [account as Address],
     });
-  const notes = join(home, "sending", `payments-${market.deployment.chainId}-${address.toLowerCase()}.json`);
+  const notes = join(user.home, "sending", `payments-${market.deployment.chainId}-${address.toLowerCase()}.json`);
   const pay = ["account", "withdraw", "2", "--to", friend];
   const killed = startCommand(pay, user);
   await until(() => existsSync(notes) && readFileSync(notes, "utf8").includes(friend.toLowerCase()), {
@@ -194,15 +235,17 @@ test("a payment whose command was killed is made once, however often the command
   await killed.ended();
   assert.equal((await ok(pay, user)).resumed, true);
   assert.equal(await balanceOf(friend), 2_000_000n);
-  // Another payment is not taken for it.
-  assert.equal((await ok([...pay.slice(0, -1), other], user)).resumed, undefined);
-  assert.equal((await ok(pay, user)).resumed, undefined);
-  assert.equal(await balanceOf(friend), 4_000_000n);
-  await ok(["devnet", "fund", "--amount", "6"], user);
-  await ok(["account", "deposit", "6"], user);
+  await withAutomine(async () => {
+    // Another payment is not taken for it.
+    assert.equal((await ok([...pay.slice(0, -1), other], user)).resumed, undefined);
+    assert.equal((await ok(pay, user)).resumed, undefined);
+    assert.equal(await balanceOf(friend), 4_000_000n);
+    await ok(["devnet", "fund", "--amount", "6"], user);
+    assert.equal(await balanceOf(address), 1_906_000_000n);
 
-  assert.equal((await ok(["devnet", "fund", other, "--amount", "3"], user)).tokens, "3000000");
-  assert.equal(await balanceOf(other), 5_000_000n);
+    assert.equal((await ok(["devnet", "fund", other, "--amount", "3"], user)).tokens, "3000000");
+    assert.equal(await balanceOf(other), 5_000_000n);
+  });
 
   const { market: jobs, token } = market.deployment;
   const paid = [jobs, token].flatMap((lost) => [
@@ -214,6 +257,8 @@ test("a payment whose command was killed is made once, however often the command
 });
 
 test("nobody is trusted before being named; organizations are allowed and denied by name", async () => {
+  const user = newHome();
+  await addNetwork(user);
   const empty = await ok(["trust", "show"], user);
   assert.deepEqual([empty.accept, empty.allow, empty.deny], ["allow-list", [], []]);
   const [cheapest, ...others] = market.providers;
@@ -231,13 +276,15 @@ test("nobody is trusted before being named; organizations are allowed and denied
 });
 
 test("who is online is known, what they allow and from what price", async () => {
+  const { user } = await newUser();
   const providers = await until(
     async () => {
-      const listed = (await ok(["provider", "list"], user)).providers as {
+      const all = (await ok(["provider", "list"], user)).providers as {
         provider: string;
         from: string;
         terms?: object;
       }[];
+      const listed = all.filter(({ provider }) => !newcomers.has(provider));
       return listed.length === market.providers.length && listed.every(({ terms }) => terms !== undefined) && listed;
     },
     { timeoutMs: 60_000, what: "the terms of all providers" },
@@ -249,6 +296,7 @@ test("who is online is known, what they allow and from what price", async () => 
 });
 
 test("a job that providers wouldn't take is not uploaded, and the options that change it are named", async () => {
+  const { user } = await newUser();
   const tooMuch = ["--wall-time", "20m", "--price", "1", "--bond", "1"];
   const refused = await fails(
     ["job", "run", ...work(), ...tooMuch, "--yes"],
@@ -269,6 +317,7 @@ test("a job that providers wouldn't take is not uploaded, and the options that c
 });
 
 test("a program is tried here before it is paid for", async () => {
+  const { user } = await newUser();
   const told = await quorate(["job", "preview", ...work()], user);
   assert.match(told.stderr, /a job with 3 providers would cost about [\d.]+ tUSD\. Ask for it with --price \d+\n$/);
   const tried = await ok(["job", "preview", ...work()], user);
@@ -283,98 +332,123 @@ test("a program is tried here before it is paid for", async () => {
   assert.deepEqual((await ok(["job", "list"], user)).jobs, []);
 });
 
-let firstJob: Hex;
-let escrow: string;
+test("a job is requested, opened and watched by separate commands, each of them interrupted", async (t) => {
+  const { user } = await newUser();
+  // The escrow is paid from the free balance and the wallet together.
+  await withAutomine(() => ok(["account", "deposit", "100.5"], user));
+  t.after(() => {
+    for (const { process } of market.providers) process().signal("SIGCONT");
+  });
 
-test("a job is requested, its offers are judged, and a request that dies at once is kept", async () => {
-  const requesting = startCommand(["job", "request", ...work(), ...WISHES, "--label", "may's median"], user);
-  firstJob = (await requesting.says(/requested job (0x[0-9a-f]{64})/))[1] as Hex;
-  requesting.child.kill("SIGKILL");
-  await requesting.ended();
+  const jobId = await step(
+    t,
+    "a job is requested, its offers are judged, and a request that dies at once is kept",
+    async () => {
+      const requesting = startCommand(["job", "request", ...work(), ...WISHES, "--label", "may's median"], user);
+      const jobId = (await requesting.says(/requested job (0x[0-9a-f]{64})/))[1] as Hex;
+      requesting.child.kill("SIGKILL");
+      await requesting.ended();
 
-  const { jobs } = (await ok(["job", "list"], user)) as { jobs: Record<string, unknown>[] };
-  assert.deepEqual(
-    jobs.map(({ jobId, label, stage }) => ({ jobId, label, stage })),
-    [{ jobId: firstJob, label: "may's median", stage: "requested" }],
+      const { jobs } = (await ok(["job", "list"], user)) as { jobs: Record<string, unknown>[] };
+      assert.deepEqual(
+        jobs.map((job) => ({ jobId: job.jobId, label: job.label, stage: job.stage })),
+        [{ jobId, label: "may's median", stage: "requested" }],
+      );
+      // The command listens for as long as it's told to, however soon the offers come.
+      const offers = await until(
+        async () => {
+          const shown = await ok(["job", "offers", jobId.slice(0, 8), "--wait", "2s"], user);
+          return (shown.offers as unknown[]).length >= market.providers.length && shown;
+        },
+        { timeoutMs: 120_000, what: "an offer from every provider" },
+      );
+      const selection = offers.selection as { complete: boolean; chosen: { role: string }[]; refused: unknown[] };
+      assert.equal(selection.complete, true, JSON.stringify(offers));
+      assert.deepEqual(
+        selection.chosen.map(({ role }) => role),
+        ["seat", "seat", "seat", "spare"],
+      );
+      assert.match(JSON.stringify(selection.refused), /asked too little/);
+      await fails(["job", "watch", jobId], { code: "JOB_NOT_OPEN", exit: 4 }, user);
+      await fails(["job", "result", jobId], { code: "JOB_NOT_SETTLED", exit: 3 }, user);
+      return jobId;
+    },
   );
-  const offers = await ok(["job", "offers", firstJob.slice(0, 8), "--wait", "15s"], user);
-  const selection = offers.selection as { complete: boolean; chosen: { role: string }[]; refused: unknown[] };
-  assert.equal(selection.complete, true, JSON.stringify(offers));
-  assert.deepEqual(
-    selection.chosen.map(({ role }) => role),
-    ["seat", "seat", "seat", "spare"],
+
+  const escrow = await step(
+    t,
+    "opening is asked for, survives a kill, and pays once when two do it at the same time",
+    async () => {
+      // They answered; stopped, they cannot settle the job before it was watched.
+      for (const { process } of market.providers) process().signal("SIGSTOP");
+      await fails(["job", "open", jobId], { code: "USAGE_CONFIRM", exit: 2 }, user);
+
+      const killed = startCommand(["job", "open", jobId, "--yes"], user);
+      await killed.says(/paying into the contract/);
+      killed.child.kill("SIGKILL");
+      await killed.ended();
+
+      const ended = await Promise.all([1, 2].map(() => quorate(["job", "open", jobId, "--yes", "--json"], user)));
+      for (const { code, stderr } of ended) assert.equal(code, 0, stderr);
+      const both = ended.map(oneLine) as { jobId: string; escrow: string; hash: string; resumed?: boolean }[];
+      assert.ok(both.some(({ resumed }) => resumed === true));
+      const [first, second] = both;
+      assert.equal(first?.jobId, jobId);
+      assert.equal(first?.hash, second?.hash, "one transaction opened it");
+      const escrow = first?.escrow as string;
+      // 3 seats at the highest price that may be due, 120, a twentieth of it for the spare, and of the ceiling for the carrier.
+      assert.equal(escrow, "373500000");
+      const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
+      assert.equal(BigInt(wallet) + BigInt(free), 2_000_000_000n - BigInt(escrow));
+      const { jobs } = (await ok(["job", "list"], user)) as { jobs: { stage: string }[] };
+      assert.deepEqual(
+        jobs.map(({ stage }) => stage),
+        ["opened"],
+      );
+      return escrow;
+    },
   );
-  assert.match(JSON.stringify(selection.refused), /asked too little/);
-  await fails(["job", "watch", firstJob], { code: "JOB_NOT_OPEN", exit: 4 }, user);
-  await fails(["job", "result", firstJob], { code: "JOB_NOT_SETTLED", exit: 3 }, user);
-});
 
-test("opening is asked for, survives a kill, and pays once when two do it at the same time", async () => {
-  // They answered; stopped, they cannot settle the job before it was watched.
-  for (const { process } of market.providers) process().signal("SIGSTOP");
-  await fails(["job", "open", firstJob], { code: "USAGE_CONFIRM", exit: 2 }, user);
+  await step(t, "Ctrl-C leaves the job running and says how to come back; the next watch goes to the end", async () => {
+    const watching = startCommand(["job", "watch", jobId], user);
+    await watching.says(/… committing/);
+    watching.child.kill("SIGINT");
+    const { code, stderr } = await watching.ended();
+    assert.equal(code, 130, stderr);
+    assert.match(stderr, new RegExp(`INTERRUPTED: Stopped. The job keeps running.*quorate job watch ${jobId}`));
+    await fails(["job", "settle", jobId], { code: "JOB_NOT_SETTLEABLE", exit: 3 }, user);
 
-  const killed = startCommand(["job", "open", firstJob, "--yes"], user);
-  await killed.says(/paying into the contract/);
-  killed.child.kill("SIGKILL");
-  await killed.ended();
-
-  const ended = await Promise.all([1, 2].map(() => quorate(["job", "open", firstJob, "--yes", "--json"], user)));
-  for (const { code, stderr } of ended) assert.equal(code, 0, stderr);
-  const both = ended.map(oneLine) as { jobId: string; escrow: string; hash: string; resumed?: boolean }[];
-  assert.ok(both.some(({ resumed }) => resumed === true));
-  const [first, second] = both;
-  assert.equal(first?.jobId, firstJob);
-  assert.equal(first?.hash, second?.hash, "one transaction opened it");
-  escrow = first?.escrow as string;
-  // 3 seats at the highest price that may be due, 120, a twentieth of it for the spare, and of the ceiling for the carrier.
-  assert.equal(escrow, "373500000");
-  const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
-  assert.equal(BigInt(wallet) + BigInt(free), 2_000_000_000n - BigInt(escrow));
-  const { jobs } = (await ok(["job", "list"], user)) as { jobs: { stage: string }[] };
-  assert.deepEqual(
-    jobs.map(({ stage }) => stage),
-    ["opened"],
-  );
-});
-
-test("Ctrl-C leaves the job running and says how to come back; the next watch goes to the end", async () => {
-  const watching = startCommand(["job", "watch", firstJob], user);
-  await watching.says(/… committing/);
-  watching.child.kill("SIGINT");
-  const { code, stderr } = await watching.ended();
-  assert.equal(code, 130, stderr);
-  assert.match(stderr, new RegExp(`INTERRUPTED: Stopped. The job keeps running.*quorate job watch ${firstJob}`));
-  await fails(["job", "settle", firstJob], { code: "JOB_NOT_SETTLEABLE", exit: 3 }, user);
-
-  for (const { process } of market.providers) process().signal("SIGCONT");
-  const view = await ok(["job", "watch", firstJob], user);
-  assert.equal(view.statusName, "accepted");
-  assert.equal((view.panel as unknown[]).length, 4);
-  assert.equal((view.money as { escrow: string }).escrow, escrow);
-  assert.deepEqual(await ok(["job", "settle", firstJob], user), { jobId: firstJob, status: "accepted" });
+    for (const { process } of market.providers) process().signal("SIGCONT");
+    const view = await ok(["job", "watch", jobId], user);
+    assert.equal(view.statusName, "accepted");
+    assert.equal((view.panel as unknown[]).length, 4);
+    assert.equal((view.money as { escrow: string }).escrow, escrow);
+    assert.deepEqual(await ok(["job", "settle", jobId], user), { jobId, status: "accepted" });
+  });
 });
 
 test("the result goes to a file or to standard output, nothing else beside it", async () => {
+  const { user, jobId } = await settledJob();
   const file = join(files, "the result.json");
-  const fetched = await ok(["job", "result", firstJob, "--out", file], user);
-  assert.equal(fetched.jobId, firstJob);
+  const fetched = await ok(["job", "result", jobId, "--out", file], user);
+  assert.equal(fetched.jobId, jobId);
   assert.match(fetched.resultHash as string, HEX32);
   assert.match(fetched.from as string, ADDRESS);
   assert.deepEqual(JSON.parse(readFileSync(file, "utf8")), RESULT);
-  const piped = await quorate(["job", "result", firstJob], user);
+  const piped = await quorate(["job", "result", jobId], user);
   assert.equal(piped.code, 0, piped.stderr);
   assert.deepEqual(piped.stdout, readFileSync(file));
-  const { bytes } = await ok(["job", "result", firstJob], user);
+  const { bytes } = await ok(["job", "result", jobId], user);
   assert.equal(bytes, `0x${readFileSync(file).toString("hex")}`);
-  const into = await fails(["job", "result", firstJob, "--out", files], { code: "FILE_UNUSABLE", exit: 2 }, user);
+  const into = await fails(["job", "result", jobId, "--out", files], { code: "FILE_UNUSABLE", exit: 2 }, user);
   assert.match(into.message, /it is a directory/);
 });
 
 test("a stranger without key and state checks a result by its certificate, and runs the program again", async () => {
+  const { user, jobId } = await settledJob();
   const file = join(files, "median.json");
-  await ok(["job", "certify", firstJob, "--show", "everything", "--out", file], user);
-  const stranger = { home: join(folder, "stranger") };
+  await ok(["job", "certify", jobId, "--show", "everything", "--out", file], user);
+  const stranger = { home: newHome().home };
   await fails(["check", file], { code: "CONFIG_NO_NETWORK", exit: 2 }, stranger);
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];
   const checked = await quorate(["check", file, "--again", ...trusted], stranger);
@@ -389,8 +463,9 @@ test("a stranger without key and state checks a result by its certificate, and r
   assert.match(refused.message, /accepted a different result/);
 });
 
-test("a program is published and run for each line of a table, stopped, resumed and retried; the public results are read by a stranger", async () => {
-  const stranger = { home: join(folder, "reader") };
+test("a program is published and run for each line of a table, stopped, resumed and retried; the public results are read by a stranger", async (t) => {
+  const { user, address } = await newUser();
+  const stranger = { home: newHome().home };
   const source = 'export default ({ args }) => ({ square: Number(BigInt(args[0].split("=")[1])) ** 2 });\n';
   const name = "square";
   const option = { name: "side", about: "Length of a side.", otherwise: "1" };
@@ -409,8 +484,7 @@ test("a program is published and run for each line of a table, stopped, resumed 
   writeFileSync(table, "side\n2\nthre\n4\n5\n");
   const map = ["job", "map", "square@1.0", "--each", table, "--out", out, ...WISHES, "--public", "--yes"];
   const jobsOfMap = (): Record<string, string> => JSON.parse(readFileSync(join(out, "map.json"), "utf8")).jobs;
-  const begun = startCommand(map, user);
-  running.push(begun);
+  const begun = startFor(t, map, user);
   await begun.says(/job 1 started/);
   begun.child.kill("SIGINT");
   assert.match((await begun.ended()).stderr, /Stopped\..*job map --resume/);
@@ -430,16 +504,18 @@ test("a program is published and run for each line of a table, stopped, resumed 
   assert.match(again.message, /nothing to retry/);
   const checked = await ok(["check", jobs[0] as string, "--again"], stranger);
   assert.equal(checked.verdict, "accepted");
-  await fails(["check", firstJob], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
+  await fails(["check", (await settledJob()).jobId], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
   writeFileSync(table, "side\n2\n2\n");
   const twice = await quorate(
     ["job", "map", "square@1.0", "--each", table, "--out", `${out} twice`, ...WISHES, "--no-preview"],
     user,
   );
   assert.match(twice.stderr, /1 line of the table repeats an earlier one[\s\S]*USAGE_CONFIRM/);
+  assert.equal(await countJobs(user), 2);
 });
 
 test("a draw is repeated for each month that has a list, by a number nobody could know, and its page shows the month that was missed", async () => {
+  const { user } = await newUser();
   const site = join(folder, "site");
   const now = new Date().toISOString().slice(0, 7);
   const before = new Date(Date.parse(now) - 1).toISOString().slice(0, 10);
@@ -465,7 +541,7 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   const [badge, shown] = [join(folder, "badge.svg"), join(folder, "shown")];
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];
   const checking = ["check", join(site, `${now}.json`), ...trusted, "--badge", badge, "--save", shown];
-  const checked = await ok(checking, { home: join(folder, "stranger") });
+  const checked = await ok(checking, { home: newHome().home });
   assert.equal(checked.verdict, "accepted");
   assert.match(checked.draw as string, /before anybody could know the number/);
   const { opened, settled } = checked.blocks as { opened: number; settled: number };
@@ -475,160 +551,179 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   );
   assert.match(readFileSync(join(shown, "list.csv"), "utf8"), /Bela/);
   assert.match(readFileSync(badge, "utf8"), /^<svg .*aria-label="quorate: accepted by 3 of 3"/);
+  assert.equal(await countJobs(user), 1);
 });
 
-test("one command makes a provider: network, keys, policy, bonds, limits and gas of its agent; again, it pays nothing", async () => {
-  await fails(["provider", "status"], { code: "CONFIG_NO_PROVIDER", exit: 2 }, provider);
-  const setup = ["provider", "setup", "--name", "Fennel Farm", "--price", "50"];
-  const { market: jobs, token } = market.deployment;
-  const place = [
-    "--rpc",
-    market.rpc,
-    "--market",
-    jobs,
-    "--token",
-    token,
-    "--relay",
-    ...market.relays.map(({ url }) => url),
-  ];
-  await fails(setup, { code: "USAGE_COMMAND_LINE", exit: 2 }, provider);
-  await fails([...setup, ...place], { code: "USAGE_CONFIRM", exit: 2 }, provider);
-  const made = await ok([...setup.slice(0, 2), "--yes"], provider);
+test("a provider is set up, earns from a job and stops its agent", async (t) => {
+  const { user } = await newUser();
+  const provider = newHome();
 
-  const status = await ok(["provider", "status"], provider);
-  assert.deepEqual([status.provider, status.agent, status.running], [made.provider, made.agent, undefined]);
-  // For two jobs at a time, with the highest bond that the policy takes.
-  assert.deepEqual(status.account, { free: "400000000", locked: "0" });
-  assert.equal((status.authorization as { maxBondPerSeat: string }).maxBondPerSeat, "200000000");
-  const gas = BigInt(status.agentEther as string);
-  assert.ok(gas > BigInt(status.gasForDay as string), `${gas} wei`);
+  await step(
+    t,
+    "one command makes a provider: network, keys, policy, bonds, limits and gas of its agent; again, it pays nothing",
+    async () => {
+      await fails(["provider", "status"], { code: "CONFIG_NO_PROVIDER", exit: 2 }, provider);
+      const setup = ["provider", "setup", "--name", "Fennel Farm", "--price", "50"];
+      const { market: jobs, token } = market.deployment;
+      const place = [
+        "--rpc",
+        market.rpc,
+        "--market",
+        jobs,
+        "--token",
+        token,
+        "--relay",
+        ...market.relays.map(({ url }) => url),
+      ];
+      await fails(setup, { code: "USAGE_COMMAND_LINE", exit: 2 }, provider);
+      await fails([...setup, ...place], { code: "USAGE_CONFIRM", exit: 2 }, provider);
+      const made = await withAutomine(() => ok([...setup.slice(0, 2), "--yes"], provider));
+      newcomers.add(made.provider);
 
-  const files = [made.policy as string, join(providerHome, "provider", "provider.json")];
-  const written = files.map((file) => readFileSync(file, "utf8"));
-  assert.equal((await ok([...setup, "--yes"], provider)).provider, made.provider);
-  assert.deepEqual(
-    files.map((file) => readFileSync(file, "utf8")),
-    written,
+      const status = await ok(["provider", "status"], provider);
+      assert.deepEqual([status.provider, status.agent, status.running], [made.provider, made.agent, undefined]);
+      // For two jobs at a time, with the highest bond that the policy takes.
+      assert.deepEqual(status.account, { free: "400000000", locked: "0" });
+      assert.equal((status.authorization as { maxBondPerSeat: string }).maxBondPerSeat, "200000000");
+      const gas = BigInt(status.agentEther as string);
+      assert.ok(gas > BigInt(status.gasForDay as string), `${gas} wei`);
+
+      const files = [made.policy as string, join(provider.home, "provider", "provider.json")];
+      const written = files.map((file) => readFileSync(file, "utf8"));
+      assert.equal((await ok([...setup, "--yes"], provider)).provider, made.provider);
+      assert.deepEqual(
+        files.map((file) => readFileSync(file, "utf8")),
+        written,
+      );
+      await withAutomine(() => ok(["provider", "setup", "--deposit", "500", "--yes"], provider));
+      const later = await ok(["provider", "status"], provider);
+      assert.deepEqual(later.account, { free: "500000000", locked: "0" });
+      assert.deepEqual([later.agentEther, later.authorization], [status.agentEther, status.authorization]);
+
+      await withAutomine(async () => {
+        await ok(["devnet", "fund", "--amount", "500"], provider);
+        assert.equal((await ok(["provider", "deposit", "500"], provider)).amount, "500000000");
+        await ok(["account", "new", "other"], provider);
+        const foreign = ["provider", "deposit", "1", "--account", "other"];
+        await fails(foreign, { code: "USAGE_WRONG_KEY", exit: 2 }, provider);
+        assert.equal((await ok(["provider", "agent", "add", "--max-bond", "200"], provider)).agent, made.agent);
+      });
+    },
   );
-  await ok(["provider", "setup", "--deposit", "500", "--yes"], provider);
-  const later = await ok(["provider", "status"], provider);
-  assert.deepEqual(later.account, { free: "500000000", locked: "0" });
-  assert.deepEqual([later.agentEther, later.authorization], [status.agentEther, status.authorization]);
 
-  await ok(["devnet", "fund", "--amount", "500"], provider);
-  assert.equal((await ok(["provider", "deposit", "500"], provider)).amount, "500000000");
-  await ok(["account", "new", "other"], provider);
-  const foreign = ["provider", "deposit", "1", "--account", "other"];
-  await fails(foreign, { code: "USAGE_WRONG_KEY", exit: 2 }, provider);
-  assert.equal((await ok(["provider", "agent", "add", "--max-bond", "200"], provider)).agent, made.agent);
+  const { agent, paidJob } = await step(
+    t,
+    "the agent runs once a folder, answers about requests, and takes the cheapest seat of a job that runs in one go, and is paid once though its command was killed",
+    async () => {
+      const agent = startFor(t, ["provider", "start", "--json"], provider);
+      await agent.says(/"ready":true.*\n/);
+      const up = JSON.parse(agent.stdout()) as { ready: boolean; pid: number; healthUrl: string };
+      assert.equal((await fetch(`${up.healthUrl}/health`)).status, 200);
+      await fails(["provider", "start"], { code: "ALREADY_RUNNING", exit: 3 }, provider);
+      await fails(["backup", join(folder, "of a running agent")], { code: "ALREADY_RUNNING", exit: 3 }, provider);
+      const status = await ok(["provider", "status"], provider);
+      assert.equal((status.running as { pid: number }).pid, up.pid);
+
+      await ok(["trust", "allow", status.provider as string, "--organization", "Fennel Farm"], user);
+      const out = join(folder, "second.json");
+      // All five that are trusted answer, and the one that is not does not count; a panel that is full earlier would be dearer.
+      const command = ["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out];
+      const paidJobs = async (): Promise<number> =>
+        ((await ok(["job", "list"], user)).jobs as { stage: string }[]).filter(
+          ({ stage }) => !/drafted|requested/.test(stage),
+        ).length;
+      const before = await paidJobs();
+      // Nobody reads the first, and the second is killed once it has paid.
+      await inShell('"$@" 2>&1 | head -1', command, user);
+      assert.equal(await paidJobs(), before);
+      const killed = startCommand(command, user);
+      await killed.says(/started\. The contract holds/);
+      killed.child.kill("SIGKILL");
+      await killed.ended();
+      // The result of the third is lost on a full disk.
+      const full = await inShell('"$@" > /dev/full', command.slice(0, -2), user);
+      assert.match(full.stderr, /continuing with job.*^FILE_UNUSABLE: Standard output can't be written \(ENOSPC\)/ms);
+      assert.equal(full.code, 2);
+      const run = await ok(command, user);
+      assert.deepEqual([run.resumed, await paidJobs()], [true, before + 1]);
+      const paidJob = run.jobId as Hex;
+      assert.equal(run.file, out);
+      assert.deepEqual(JSON.parse(readFileSync(out, "utf8")), RESULT);
+      const view = (await ok(["job", "watch", paidJob], user)) as {
+        panel: { provider: string; role: string; price: string; paid: string }[];
+      };
+      const own = view.panel.find(({ provider }) => provider === status.provider);
+      assert.deepEqual([own?.role, own?.price, own?.paid], ["seat", "50000000", "50000000"]);
+      const later = await ok(["provider", "status"], provider);
+      assert.equal((later.account as { free: string }).free, "1050000000");
+      assert.match(await assertMonitored(up.healthUrl, "agent"), /^quorate_agent_seats_total\{decision="taken"\} 1$/m);
+      return { agent, paidJob };
+    },
+  );
+
+  await step(t, "a provider asks what its policy says of a request, and what became of a job", async () => {
+    const { jobId } = (await ok(["job", "request", ...work(), "--price", "60", "--commit-window", "10m"], user)) as {
+      jobId: string;
+    };
+    const taken = await ok(["provider", "would-take", jobId.slice(0, 12)], provider);
+    assert.equal(taken.takes, true, JSON.stringify(taken));
+    assert.equal(taken.price, "50000000");
+    const offered = await until(async () => (await ok(["provider", "would-take", jobId], provider)).offer);
+    assert.equal((offered as { price: string }).price, "50000000");
+    const { jobId: cheap } = (await ok(["job", "request", ...work(), "--price", "40"], user)) as { jobId: string };
+    const refused = await ok(["provider", "would-take", cheap], provider);
+    assert.equal(refused.takes, false);
+    assert.ok((refused.reasons as { code: string }[]).length > 0);
+    await fails(["provider", "would-take", `0x${"ab".repeat(32)}`], { code: "JOB_UNKNOWN", exit: 4 }, provider);
+
+    const explained = await ok(["provider", "explain", paidJob], provider);
+    assert.equal(explained.jobId, paidJob);
+    assert.match(explained.summary as string, /paid its price/);
+
+    const csv = join(folder, "earnings.csv");
+    const { weeks } = (await ok(["provider", "earnings", "--csv", csv], provider)) as {
+      weeks: { tokens: { jobs: number; paid: string }[]; gas: string }[];
+    };
+    assert.deepEqual([weeks.length, weeks[0]?.tokens[0]?.jobs, weeks[0]?.tokens[0]?.paid], [1, 1, "50000000"]);
+    assert.match(readFileSync(csv, "utf8"), /^\ufeffweek,token,jobs,paid,.*\r\n\d{4}-\d\d-\d\d,tUSD,1,50,/);
+    assert.equal(await countJobs(user), 3);
+  });
+
+  await step(
+    t,
+    "the agent is stopped from another process, revoked, and explains its jobs afterwards too",
+    async () => {
+      assert.equal((await ok(["provider", "stop"], provider)).stopped, true);
+      const { code, stdout, stderr } = await agent.ended();
+      assert.equal(code, 0, stderr);
+      assert.equal(stdout.toString("utf8").split("\n").length, 2, "one line, at the start");
+      assert.deepEqual(await ok(["provider", "stop"], provider), { stopped: false });
+      assert.match((await ok(["provider", "explain", paidJob], provider)).summary as string, /paid its price/);
+      const validUntil = async (): Promise<number> =>
+        ((await ok(["provider", "status"], provider)) as { authorization: { validUntil: number } }).authorization
+          .validUntil;
+      const before = await validUntil();
+      const agents = async (): Promise<{ agent: string }[]> =>
+        (await ok(["provider", "agent", "list"], provider)).agents as { agent: string }[];
+      const [{ agent: lost = "" } = {}, ...others] = await agents();
+      assert.deepEqual(others, []);
+      // Its key file is gone, and the chain still knows whom to stop.
+      const key = join(provider.home, "keys", "agent.json");
+      renameSync(key, `${key}.lost`);
+      await fails(["provider", "agent", "revoke"], { code: "USAGE_AGENT", exit: 2 }, provider);
+      await ok(["provider", "agent", "revoke", lost], provider);
+      assert.deepEqual(await agents(), []);
+      renameSync(`${key}.lost`, key);
+      await fails(["provider", "setup", "--yes"], { code: "AGENT_REVOKED", exit: 4 }, provider);
+      const ended = await validUntil();
+      assert.ok(ended < before && ended > 0, "an authorization in force ends when it is revoked, not earlier");
+    },
+  );
 });
 
-let agent: Running;
-let secondJob: Hex;
-
-test("the agent runs once a folder, answers about requests, and takes the cheapest seat of a job that runs in one go, and is paid once though its command was killed", async () => {
-  agent = startCommand(["provider", "start", "--json"], provider);
-  running.push(agent);
-  await agent.says(/"ready":true.*\n/);
-  const up = JSON.parse(agent.stdout()) as { ready: boolean; pid: number; healthUrl: string };
-  assert.equal((await fetch(`${up.healthUrl}/health`)).status, 200);
-  await fails(["provider", "start"], { code: "ALREADY_RUNNING", exit: 3 }, provider);
-  await fails(["backup", join(folder, "of a running agent")], { code: "ALREADY_RUNNING", exit: 3 }, provider);
-  const status = await ok(["provider", "status"], provider);
-  assert.equal((status.running as { pid: number }).pid, up.pid);
-
-  await ok(["trust", "allow", status.provider as string, "--organization", "Fennel Farm"], user);
-  const out = join(folder, "second.json");
-  // All five that are trusted answer, and the one that is not does not count; a panel that is full earlier would be dearer.
-  const command = ["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out];
-  const paidJobs = async (): Promise<number> =>
-    ((await ok(["job", "list"], user)).jobs as { stage: string }[]).filter(
-      ({ stage }) => !/drafted|requested/.test(stage),
-    ).length;
-  const before = await paidJobs();
-  // Nobody reads the first, and the second is killed once it has paid.
-  await inShell('"$@" 2>&1 | head -1', command, user);
-  assert.equal(await paidJobs(), before);
-  const killed = startCommand(command, user);
-  await killed.says(/started\. The contract holds/);
-  killed.child.kill("SIGKILL");
-  await killed.ended();
-  // The result of the third is lost on a full disk.
-  const full = await inShell('"$@" > /dev/full', command.slice(0, -2), user);
-  assert.match(full.stderr, /continuing with job.*^FILE_UNUSABLE: Standard output can't be written \(ENOSPC\)/ms);
-  assert.equal(full.code, 2);
-  const run = await ok(command, user);
-  assert.deepEqual([run.resumed, await paidJobs()], [true, before + 1]);
-  secondJob = run.jobId as Hex;
-  assert.equal(run.file, out);
-  assert.deepEqual(JSON.parse(readFileSync(out, "utf8")), RESULT);
-  const view = (await ok(["job", "watch", secondJob], user)) as {
-    panel: { provider: string; role: string; price: string; paid: string }[];
-  };
-  const own = view.panel.find(({ provider }) => provider === status.provider);
-  assert.deepEqual([own?.role, own?.price, own?.paid], ["seat", "50000000", "50000000"]);
-  const later = await ok(["provider", "status"], provider);
-  assert.equal((later.account as { free: string }).free, "1050000000");
-  assert.match(await assertMonitored(up.healthUrl, "agent"), /^quorate_agent_seats_total\{decision="taken"\} 1$/m);
-});
-
-test("a provider asks what its policy says of a request, and what became of a job", async () => {
-  const { jobId } = (await ok(["job", "request", ...work(), "--price", "60", "--commit-window", "10m"], user)) as {
-    jobId: string;
-  };
-  const taken = await ok(["provider", "would-take", jobId.slice(0, 12)], provider);
-  assert.equal(taken.takes, true, JSON.stringify(taken));
-  assert.equal(taken.price, "50000000");
-  const offered = await until(async () => (await ok(["provider", "would-take", jobId], provider)).offer);
-  assert.equal((offered as { price: string }).price, "50000000");
-  const { jobId: cheap } = (await ok(["job", "request", ...work(), "--price", "40"], user)) as { jobId: string };
-  const refused = await ok(["provider", "would-take", cheap], provider);
-  assert.equal(refused.takes, false);
-  assert.ok((refused.reasons as { code: string }[]).length > 0);
-  await fails(["provider", "would-take", `0x${"ab".repeat(32)}`], { code: "JOB_UNKNOWN", exit: 4 }, provider);
-
-  const explained = await ok(["provider", "explain", secondJob], provider);
-  assert.equal(explained.jobId, secondJob);
-  assert.match(explained.summary as string, /paid its price/);
-
-  const csv = join(folder, "earnings.csv");
-  const { weeks } = (await ok(["provider", "earnings", "--csv", csv], provider)) as {
-    weeks: { tokens: { jobs: number; paid: string }[]; gas: string }[];
-  };
-  assert.deepEqual([weeks.length, weeks[0]?.tokens[0]?.jobs, weeks[0]?.tokens[0]?.paid], [1, 1, "50000000"]);
-  assert.match(readFileSync(csv, "utf8"), /^\ufeffweek,token,jobs,paid,.*\r\n\d{4}-\d\d-\d\d,tUSD,1,50,/);
-});
-
-test("the agent is stopped from another process, revoked, and explains its jobs afterwards too", async () => {
-  assert.equal((await ok(["provider", "stop"], provider)).stopped, true);
-  const { code, stdout, stderr } = await agent.ended();
-  assert.equal(code, 0, stderr);
-  assert.equal(stdout.toString("utf8").split("\n").length, 2, "one line, at the start");
-  assert.deepEqual(await ok(["provider", "stop"], provider), { stopped: false });
-  assert.match((await ok(["provider", "explain", secondJob], provider)).summary as string, /paid its price/);
-  const validUntil = async (): Promise<number> =>
-    ((await ok(["provider", "status"], provider)) as { authorization: { validUntil: number } }).authorization
-      .validUntil;
-  const before = await validUntil();
-  const agents = async (): Promise<{ agent: string }[]> =>
-    (await ok(["provider", "agent", "list"], provider)).agents as { agent: string }[];
-  const [{ agent: lost = "" } = {}, ...others] = await agents();
-  assert.deepEqual(others, []);
-  // Its key file is gone, and the chain still knows whom to stop.
-  const key = join(providerHome, "keys", "agent.json");
-  renameSync(key, `${key}.lost`);
-  await fails(["provider", "agent", "revoke"], { code: "USAGE_AGENT", exit: 2 }, provider);
-  await ok(["provider", "agent", "revoke", lost], provider);
-  assert.deepEqual(await agents(), []);
-  renameSync(`${key}.lost`, key);
-  await fails(["provider", "setup", "--yes"], { code: "AGENT_REVOKED", exit: 4 }, provider);
-  const ended = await validUntil();
-  assert.ok(ended < before && ended > 0, "an authorization in force ends when it is revoked, not earlier");
-});
-
-test("a relay runs for the network's market until it is asked to end, one a folder", async () => {
-  const relay = startCommand(["relay", "start", "--port", "0", "--data", join(folder, "relay"), "--json"], user);
-  running.push(relay);
+test("a relay runs for the network's market until it is asked to end, one a folder", async (t) => {
+  const { user } = await newUser();
+  const relay = startFor(t, ["relay", "start", "--port", "0", "--data", join(folder, "relay"), "--json"], user);
   // The log on standard error names the address too; the result is the line that begins with it.
   const [line] = await relay.says(/^\{"url":.*\}\n/m);
   const { url } = JSON.parse(line) as { url: string };
@@ -644,14 +739,15 @@ test("a relay runs for the network's market until it is asked to end, one a fold
 });
 
 test("a backup brings everything back in another folder, and is refused when it is damaged", async () => {
+  const { user, jobId } = await settledJob();
   const copy = join(folder, "copy of the user");
   const saved = await ok(["backup", copy], user);
-  assert.ok(Object.keys(saved.files as object).includes(`jobs/${firstJob}.json`));
+  assert.ok(Object.keys(saved.files as object).includes(`jobs/${jobId}.json`));
   await fails(["backup", copy], { code: "FILE_EXISTS", exit: 2 }, user);
   const restored = { ...user, home: join(folder, "restored user") };
   assert.equal((await ok(["restore", copy], restored)).home, restored.home);
   const out = join(folder, "again.json");
-  await ok(["job", "result", firstJob.slice(0, 10), "--out", out], restored);
+  await ok(["job", "result", jobId.slice(0, 10), "--out", out], restored);
   assert.deepEqual(JSON.parse(readFileSync(out, "utf8")), RESULT);
   await fails(["restore", copy], { code: "FILE_EXISTS", exit: 2 }, restored);
   writeFileSync(join(copy, "trust.json"), "{}");
@@ -661,8 +757,10 @@ test("a backup brings everything back in another folder, and is refused when it 
 });
 
 test("what is free is withdrawn, to the last unit", async () => {
+  const { user, address } = await newUser();
+  await withAutomine(() => ok(["account", "deposit", "12.345678"], user));
   const before = (await ok(["account", "show"], user)) as { wallet: string; free: string };
-  await ok(["account", "withdraw", "all"], user);
+  await withAutomine(() => ok(["account", "withdraw", "all"], user));
   const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
   assert.equal(free, "0");
   assert.equal(BigInt(wallet), BigInt(before.wallet) + BigInt(before.free));
@@ -675,26 +773,28 @@ test("what is free is withdrawn, to the last unit", async () => {
   assert.equal(BigInt(wallet), onChain);
 });
 
-test("jobs that are unknown, ambiguous or of a damaged file are told apart", async () => {
+test("jobs that are unknown, ambiguous or of a damaged file are told apart", async (t) => {
+  const { user, jobId } = await settledJob();
   await fails(["job", "watch", `0x${"ab".repeat(32)}`], { code: "JOB_UNKNOWN", exit: 4 }, user);
   await fails(["job", "open", `0x${"ab".repeat(32)}`, "--yes"], { code: "JOB_UNKNOWN", exit: 4 }, user);
-  const twin = `${firstJob.slice(0, 20)}${"0".repeat(46)}`;
-  writeFileSync(join(home, "jobs", `${twin}.json`), "garbage");
-  const both = await fails(["job", "result", firstJob.slice(0, 20)], { code: "JOB_AMBIGUOUS", exit: 4 }, user);
-  assert.match(both.message, new RegExp(firstJob));
+  const twin = `${jobId.slice(0, 20)}${"0".repeat(46)}`;
+  const damaged = join(user.home, "jobs", `${twin}.json`);
+  writeFileSync(damaged, "garbage");
+  t.after(() => rmSync(damaged));
+  const both = await fails(["job", "result", jobId.slice(0, 20)], { code: "JOB_AMBIGUOUS", exit: 4 }, user);
+  assert.match(both.message, new RegExp(jobId));
   const listed = (await ok(["job", "list"], user)) as { jobs: unknown[]; damaged: { jobId: string }[] };
-  assert.equal(listed.jobs.length, 7);
+  assert.equal(listed.jobs.length, 1);
   assert.deepEqual(
     listed.damaged.map(({ jobId }) => jobId),
     [twin],
   );
   await fails(["job", "result", twin], { code: "KEY_STORE_DAMAGED", exit: 2 }, user);
-  rmSync(join(home, "jobs", `${twin}.json`));
 });
 
-test("a reader that goes away ends the command without a stack", async () => {
-  const watching = startCommand(["relay", "start", "--port", "0", "--data", join(folder, "relay 3")], user);
-  running.push(watching);
+test("a reader that goes away ends the command without a stack", async (t) => {
+  const { user } = await newUser();
+  const watching = startFor(t, ["relay", "start", "--port", "0", "--data", join(folder, "relay 3")], user);
   watching.child.stdout.destroy();
   const early = startCommand(["account", "list"], user);
   early.child.stdout.destroy();
@@ -704,8 +804,8 @@ test("a reader that goes away ends the command without a stack", async () => {
   assert.doesNotMatch(ended.stderr, /\n\s+at |EPIPE/);
 });
 
-test("the local market outlives all of this: nobody died", async () => {
-  assert.deepEqual(market.casualties(), []);
+test("the chain mines blocks, and --json may come before the command", async () => {
+  const { user } = await newUser();
   const next = await until(async () => (await market.client.getBlockNumber()) > 0n, { timeoutMs: 30_000 });
   assert.equal(next, true);
   assert.ok(oneLine(await quorate(["--json", "network", "list"], user)));
