@@ -18,7 +18,8 @@ import { until } from "@quorate/testkit";
 import { createDomainClient } from "@quorate/wire";
 import { type Abi, type Address, parseEther } from "viem";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
-import { fails, ok, quorate, type Running, startCommand } from "../cli/quorate.ts";
+import { step } from "../../support/fixtures.ts";
+import { fails, ok, quorate, startCommand } from "../cli/quorate.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 
 const HEX32 = /^0x[0-9a-f]{64}$/;
@@ -71,9 +72,6 @@ const [provider, lender, applicant] = [person("provider"), person("lender"), per
 let chain: Chain;
 let market: Address;
 let verifiers: { readonly sealedAnswer: Address; readonly scorecard: Address };
-let agent: Running | undefined;
-let url: string;
-let dataset: Hex;
 
 before(async () => {
   mkdirSync(files);
@@ -136,7 +134,6 @@ before(async () => {
 });
 
 after(async () => {
-  agent?.child.kill("SIGKILL");
   await chain?.stop();
   rmSync(folder, { recursive: true, force: true });
 });
@@ -147,47 +144,12 @@ async function wealthOf({ address: account }: Person): Promise<bigint> {
   return (await chain.balanceOf(account)) + (await getAccount(reader, { token: chain.token, account })).free;
 }
 
-test("a provider makes its state, registers its data set, imports records and gives out a code", async () => {
-  const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
-  const init = ["domain", "init", file("payroll.json"), "--name", "Harbor Works", "--price", "2.5", "--bond", "4"];
-  const made = await ok([...init, ...verifier, "--port", "7511", "--window", "10m"], provider);
-  assert.equal(made.provider, provider.address);
-  assert.match(made.dataset as string, HEX32);
-  assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
-  const setup = ["domain", "setup", file("payroll.json"), ...verifier, "--port", "0", "--deposit", "50", "--gas", "2"];
-  const again = await ok([...setup, "--yes"], provider);
-  assert.deepEqual([again.dataset, again.transactions], [made.dataset, []], "what is done is not done again");
-  dataset = made.dataset as Hex;
-  const balances = async (): Promise<readonly bigint[]> => {
-    const reader = { public: chain.public, chainId: 31_337, market };
-    const { free } = await getAccount(reader, { token: chain.token, account: provider.address });
-    return [free, await chain.public.getBalance({ address: made.agent as Address })];
-  };
-  assert.deepEqual(await balances(), [50_000_000n, parseEther("2")]);
-
-  // An operator tunes the settings: nobody in this test wants to wait a minute for a publication.
-  const settings = JSON.parse(readFileSync(made.settings as string, "utf8"));
-  assert.deepEqual([settings.listen.port, settings.offers[0].window], [0, 600], "said again, a port counts");
-  const tuned = { ...settings, publish: { everyS: 0 }, refusalMs: 100 };
-  writeFileSync(made.settings as string, JSON.stringify(tuned));
-
-  const report = await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], provider);
-  assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
-  await fails(["domain", "register", "e1", ...PAPERS], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
-  const { code } = await ok(["domain", "register", "E-1", ...PAPERS], provider);
-
-  agent = startCommand(["domain", "start", "--json"], provider);
-  await agent.says(/"ready":true.*\n/);
-  url = (JSON.parse(agent.stdout()) as { url: string }).url;
-  await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
-  const paidBy = () => chain.public.getTransactionCount({ address: provider.address });
-  const sent = await paidBy();
-  await ok(["domain", "setup", "--deposit", "50", "--yes"], provider);
-  assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
-  const enrol = ["subject", "enrol", code as string, ...PAPERS, "--url", url];
-  const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
-  assert.equal(enrolled.provider, provider.address);
-});
+/** Prepares a query as the lender. */
+function prepare(url: string, threshold: string, request: string, papers = PAPERS): Promise<Record<string, unknown>> {
+  const statement = ["--attribute", "yearly income", "--at-least", threshold];
+  const rest = ["--asker-name", "Harbor Mortgage", "--out", file(request)];
+  return ok(["query", "ask", "--url", url, "--subject", file("card.json"), ...statement, ...papers, ...rest], lender);
+}
 
 test("a new data provider without any money agrees first, and is then set up by one command", async () => {
   const fresh = { ...provider, home: join(folder, "fresh provider") };
@@ -197,7 +159,7 @@ test("a new data provider without any money agrees first, and is then set up by 
       name,
       scrypt: { N: 1_024 },
     });
-  writeFileSync(join(fresh.home, "config.json"), readFileSync(join(provider.home, "config.json")));
+  writeFileSync(join(fresh.home, "config.json"), readFileSync(join(lender.home, "config.json")));
   const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
   const setup = ["domain", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier];
   await fails(setup, { code: "USAGE_CONFIRM", exit: 2 }, fresh);
@@ -205,153 +167,229 @@ test("a new data provider without any money agrees first, and is then set up by 
   assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
 });
 
-test("the subject sees its record once it is published, and writes its card", async () => {
-  await until(async () => (await createDomainClient({ url }).info()).datasets[0]?.root !== undefined, {
-    timeoutMs: 60_000,
-    what: "the first publication",
+test("a lender asks a payroll provider about an applicant", async (t) => {
+  const { agent, url, dataset } = await step(
+    t,
+    "a provider makes its state, registers its data set, imports records and gives out a code",
+    async () => {
+      const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
+      const init = ["domain", "init", file("payroll.json"), "--name", "Harbor Works", "--price", "2.5", "--bond", "4"];
+      const made = await ok([...init, ...verifier, "--port", "7511", "--window", "10m"], provider);
+      assert.equal(made.provider, provider.address);
+      assert.match(made.dataset as string, HEX32);
+      assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
+      const setup = [
+        "domain",
+        "setup",
+        file("payroll.json"),
+        ...verifier,
+        "--port",
+        "0",
+        "--deposit",
+        "50",
+        "--gas",
+        "2",
+      ];
+      const again = await ok([...setup, "--yes"], provider);
+      assert.deepEqual([again.dataset, again.transactions], [made.dataset, []], "what is done is not done again");
+      const dataset = made.dataset as Hex;
+      const balances = async (): Promise<readonly bigint[]> => {
+        const reader = { public: chain.public, chainId: 31_337, market };
+        const { free } = await getAccount(reader, { token: chain.token, account: provider.address });
+        return [free, await chain.public.getBalance({ address: made.agent as Address })];
+      };
+      assert.deepEqual(await balances(), [50_000_000n, parseEther("2")]);
+
+      // An operator tunes the settings: nobody in this test wants to wait a minute for a publication.
+      const settings = JSON.parse(readFileSync(made.settings as string, "utf8"));
+      assert.deepEqual([settings.listen.port, settings.offers[0].window], [0, 600], "said again, a port counts");
+      const tuned = { ...settings, publish: { everyS: 0 }, refusalMs: 100 };
+      writeFileSync(made.settings as string, JSON.stringify(tuned));
+
+      const report = await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], provider);
+      assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
+      await fails(["domain", "register", "e1", ...PAPERS], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
+      const { code } = await ok(["domain", "register", "E-1", ...PAPERS], provider);
+
+      const agent = startCommand(["domain", "start", "--json"], provider);
+      t.after(() => agent.child.kill("SIGKILL"));
+      await agent.says(/"ready":true.*\n/);
+      const url = (JSON.parse(agent.stdout()) as { url: string }).url;
+      await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
+      const paidBy = () => chain.public.getTransactionCount({ address: provider.address });
+      const sent = await paidBy();
+      await ok(["domain", "setup", "--deposit", "50", "--yes"], provider);
+      assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
+      const enrol = ["subject", "enrol", code as string, ...PAPERS, "--url", url];
+      const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
+      assert.equal(enrolled.provider, provider.address);
+      return { agent, url, dataset };
+    },
+  );
+
+  await step(t, "the subject sees its record once it is published, and writes its card", async () => {
+    await until(async () => (await createDomainClient({ url }).info()).datasets[0]?.root !== undefined, {
+      timeoutMs: 60_000,
+      what: "the first publication",
+    });
+    const { records } = (await ok(["subject", "record"], applicant)) as { records: Record<string, unknown>[] };
+    const [record, ...others] = records;
+    assert.deepEqual(others, []);
+    assert.deepEqual(
+      [record?.state, record?.values, record?.used, record?.budget],
+      ["published", { "yearly income": "102\u202f345.5 EUR" }, 0, 5],
+    );
+    const card = await ok(["subject", "card", "--out", file("card.json")], applicant);
+    assert.equal(card.dataset, dataset);
   });
-  const { records } = (await ok(["subject", "record"], applicant)) as { records: Record<string, unknown>[] };
-  const [record, ...others] = records;
-  assert.deepEqual(others, []);
-  assert.deepEqual(
-    [record?.state, record?.values, record?.used, record?.budget],
-    ["published", { "yearly income": "102\u202f345.5 EUR" }, 0, 5],
+
+  const first = await step(
+    t,
+    "a statement that holds is answered true; killed on the way it is paid once",
+    async () => {
+      const before_ = await wealthOf(lender);
+      const first = (await prepare(url, "100000", "request.json", SAME_PAPERS)).queryId as Hex;
+      const request = readFileSync(file("request.json"), "utf8");
+      assert.doesNotMatch(request, /"k"/, "the answer key stays with the lender");
+      assert.match(
+        String((await quorate(["query", "status"], lender)).stdout),
+        /prepared .*\n {2}Next: .*query ask 0x\w+ --consent/,
+      );
+      const consent = ["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"];
+      const unconfirmed = await quorate(consent.slice(0, -1), applicant);
+      assert.match(unconfirmed.stderr, /Asked by .*Harbor Mortgage[\s\S]*USAGE_CONFIRM/);
+      const given = await ok(consent, applicant);
+      assert.equal(given.query, first);
+      assert.match((given.words as { learns: string }).learns, /yearly income is at least 100\u202f000/);
+      assert.match((given.words as { asker: string }).asker, /Harbor Mortgage/);
+
+      const asking = ["query", "ask", first.slice(0, 12), "--consent", file("consent.json"), "--yes"];
+      const killed = startCommand(asking, lender);
+      await killed.says(/asking: the contract will hold your payment/);
+      killed.child.kill("SIGKILL");
+      await killed.ended();
+      await ok(["query", "ask", first, "--yes"], lender);
+      const answered = await ok(["query", "answer", first, "--wait", "60s"], lender);
+      assert.deepEqual([answered.stage, answered.answer], ["answered", true]);
+      assert.equal(await wealthOf(lender), before_ - PRICE);
+      return first;
+    },
   );
-  const card = await ok(["subject", "card", "--out", file("card.json")], applicant);
-  assert.equal(card.dataset, dataset);
-});
 
-/** Prepares a query as the lender. */
-function prepare(threshold: string, request: string, papers = PAPERS): Promise<Record<string, unknown>> {
-  const statement = ["--attribute", "yearly income", "--at-least", threshold];
-  const rest = ["--asker-name", "Harbor Mortgage", "--out", file(request)];
-  return ok(["query", "ask", "--url", url, "--subject", file("card.json"), ...statement, ...papers, ...rest], lender);
-}
-
-let first: Hex;
-
-test("a statement that holds is answered true; killed on the way it is paid once", async () => {
-  const before_ = await wealthOf(lender);
-  first = (await prepare("100000", "request.json", SAME_PAPERS)).queryId as Hex;
-  const request = readFileSync(file("request.json"), "utf8");
-  assert.doesNotMatch(request, /"k"/, "the answer key stays with the lender");
-  assert.match(
-    String((await quorate(["query", "status"], lender)).stdout),
-    /prepared .*\n {2}Next: .*query ask 0x\w+ --consent/,
+  await step(
+    t,
+    "its receipt is verified with the chain and without, by whom it should be, about what it should be",
+    async () => {
+      const words = ["--challenge", "loan 42, 22 November"];
+      const made = await ok(["query", "receipt", first, "--out", file("receipt.json"), ...words], lender);
+      const verify = ["query", "verify", file("receipt.json")];
+      const trusted = ["--provider", provider.address];
+      const relying = { home: applicant.home };
+      const anchored = await ok(
+        [
+          ...verify,
+          ...trusted,
+          "--expect",
+          file("request.json"),
+          ...SAME_PAPERS,
+          ...words,
+          "--signature",
+          String(made.signature),
+        ],
+        relying,
+      );
+      assert.deepEqual(
+        [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent],
+        [true, true, true, true],
+      );
+      writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "yearly income" }));
+      const named = [...verify, ...trusted, "--expect", file("named.json")];
+      assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
+      await fails(
+        [...verify, ...trusted, "--expect", file("receipt.json")],
+        { code: "USAGE_EXPECT", exit: 2 },
+        relying,
+      );
+      const offline = await ok([...verify, ...trusted, "--offline"], relying);
+      assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
+      assert.match(offline.words as string, /Unanchored/);
+      assert.equal(offline.ok, false, "nobody said which statement and person are expected");
+      const inWords = await quorate([...verify, ...trusted, "--offline"], relying);
+      assert.match(String(inWords.stdout), /may have copied it.*\n.* add --as YOUR_NAME/);
+      const naming = await ok([...verify, ...trusted, "--offline", "--as", "Harbor Mortgage"], relying);
+      assert.match(naming.challenge as string, /^For Harbor Mortgage, \d{4}-/);
+      const other = ["--name", "Bo Other", "--birth-date", "1990-05-17", "--document", "X-123 456"];
+      await fails([...verify, ...trusted, ...other, "--offline"], { code: "RECEIPT_PERSON", exit: 4 }, relying);
+    },
   );
-  const consent = ["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"];
-  const unconfirmed = await quorate(consent.slice(0, -1), applicant);
-  assert.match(unconfirmed.stderr, /Asked by .*Harbor Mortgage[\s\S]*USAGE_CONFIRM/);
-  const given = await ok(consent, applicant);
-  assert.equal(given.query, first);
-  assert.match((given.words as { learns: string }).learns, /yearly income is at least 100\u202f000/);
-  assert.match((given.words as { asker: string }).asker, /Harbor Mortgage/);
 
-  const asking = ["query", "ask", first.slice(0, 12), "--consent", file("consent.json"), "--yes"];
-  const killed = startCommand(asking, lender);
-  await killed.says(/asking: the contract will hold your payment/);
-  killed.child.kill("SIGKILL");
-  await killed.ended();
-  await ok(["query", "ask", first, "--yes"], lender);
-  const answered = await ok(["query", "answer", first, "--wait", "60s"], lender);
-  assert.deepEqual([answered.stage, answered.answer], ["answered", true]);
-  assert.equal(await wealthOf(lender), before_ - PRICE);
-});
+  await step(t, "a statement that does not hold is answered false, for the same price", async () => {
+    const { queryId } = await prepare(url, "150000", "request-2.json");
+    const consent = ["subject", "consent", file("request-2.json"), "--out", file("consent-2.json"), "--yes"];
+    const given = await ok(consent, applicant);
+    assert.match(
+      (given.words as { together: string }).together,
+      /100\u202f000/,
+      "what was consented to before is remembered",
+    );
+    await ok(["query", "ask", queryId as string, "--consent", file("consent-2.json"), "--yes"], lender);
+    const answered = await ok(["query", "answer", queryId as string, "--wait", "60s"], lender);
+    assert.deepEqual([answered.stage, answered.answer, answered.price], ["answered", false, PRICE.toString()]);
+  });
 
-test("its receipt is verified with the chain and without, by whom it should be, about what it should be", async () => {
-  const words = ["--challenge", "loan 42, 22 November"];
-  const made = await ok(["query", "receipt", first, "--out", file("receipt.json"), ...words], lender);
-  const verify = ["query", "verify", file("receipt.json")];
-  const trusted = ["--provider", provider.address];
-  const relying = { home: applicant.home };
-  const anchored = await ok(
-    [
-      ...verify,
-      ...trusted,
-      "--expect",
-      file("request.json"),
-      ...SAME_PAPERS,
-      ...words,
-      "--signature",
-      String(made.signature),
-    ],
-    relying,
+  await step(
+    t,
+    "a borrowed record is not consented to, and the consent to something else in its place is refused for nothing",
+    async () => {
+      const borrowed = ["--name", "Bo Other", "--birth-date", "1991-01-01", "--document", "Y-9"];
+      const { queryId } = await prepare(url, "100000", "borrowed.json", borrowed);
+      const refused = ["subject", "consent", file("borrowed.json"), "--yes"];
+      await fails(refused, { code: "CONSENT_REFUSED_PERSON", exit: 4 }, applicant);
+
+      const consent = JSON.parse(readFileSync(file("consent-2.json"), "utf8"));
+      writeFileSync(file("consent-3.json"), JSON.stringify({ ...consent, query: queryId }));
+      const before_ = await wealthOf(lender);
+      const passedOff = ["query", "ask", queryId as string, "--consent", file("consent-3.json"), "--yes"];
+      const { message } = await fails(passedOff, { code: "CANNOT_ANSWER", exit: 4 }, lender);
+      assert.match(message, /You haven't paid/);
+      assert.equal(await wealthOf(lender), before_);
+      const { queries } = (await ok(["query", "status"], lender)) as { queries: { stage: string }[] };
+      assert.deepEqual(
+        queries.map(({ stage }) => stage),
+        ["answered", "answered", "refused"],
+      );
+    },
   );
-  assert.deepEqual([anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent], [true, true, true, true]);
-  writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "yearly income" }));
-  const named = [...verify, ...trusted, "--expect", file("named.json")];
-  assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
-  await fails([...verify, ...trusted, "--expect", file("receipt.json")], { code: "USAGE_EXPECT", exit: 2 }, relying);
-  const offline = await ok([...verify, ...trusted, "--offline"], relying);
-  assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
-  assert.match(offline.words as string, /Unanchored/);
-  assert.equal(offline.ok, false, "nobody said which statement and person are expected");
-  const inWords = await quorate([...verify, ...trusted, "--offline"], relying);
-  assert.match(String(inWords.stdout), /may have copied it.*\n.* add --as YOUR_NAME/);
-  const naming = await ok([...verify, ...trusted, "--offline", "--as", "Harbor Mortgage"], relying);
-  assert.match(naming.challenge as string, /^For Harbor Mortgage, \d{4}-/);
-  const other = ["--name", "Bo Other", "--birth-date", "1990-05-17", "--document", "X-123 456"];
-  await fails([...verify, ...trusted, ...other, "--offline"], { code: "RECEIPT_PERSON", exit: 4 }, relying);
-});
 
-test("a statement that does not hold is answered false, for the same price", async () => {
-  const { queryId } = await prepare("150000", "request-2.json");
-  const consent = ["subject", "consent", file("request-2.json"), "--out", file("consent-2.json"), "--yes"];
-  const given = await ok(consent, applicant);
-  assert.match(
-    (given.words as { together: string }).together,
-    /100\u202f000/,
-    "what was consented to before is remembered",
+  await step(
+    t,
+    "a provider that goes silent pays: the price comes back by one command, and its bond is burnt",
+    async () => {
+      const { queryId } = await prepare(url, "80000", "request-4.json");
+      await ok(["subject", "consent", file("request-4.json"), "--out", file("consent-4.json"), "--yes"], applicant);
+      const before_ = await wealthOf(lender);
+      const asking = startCommand(
+        ["query", "ask", queryId as string, "--consent", file("consent-4.json"), "--yes"],
+        lender,
+      );
+      await asking.says(/the provider answers for/);
+      agent.child.kill("SIGKILL");
+      await agent.ended();
+      assert.equal((await asking.ended()).code, 0);
+      await chain.advance(601);
+      const ended = await fails(["query", "answer", queryId as string], { code: "QUERY_EXPIRED", exit: 5 }, lender);
+      assert.equal(ended.details?.refunded, PRICE.toString());
+      assert.equal(await wealthOf(lender), before_);
+    },
   );
-  await ok(["query", "ask", queryId as string, "--consent", file("consent-2.json"), "--yes"], lender);
-  const answered = await ok(["query", "answer", queryId as string, "--wait", "60s"], lender);
-  assert.deepEqual([answered.stage, answered.answer, answered.price], ["answered", false, PRICE.toString()]);
-});
 
-test("a borrowed record is not consented to, and the consent to something else in its place is refused for nothing", async () => {
-  const borrowed = ["--name", "Bo Other", "--birth-date", "1991-01-01", "--document", "Y-9"];
-  const { queryId } = await prepare("100000", "borrowed.json", borrowed);
-  const refused = ["subject", "consent", file("borrowed.json"), "--yes"];
-  await fails(refused, { code: "CONSENT_REFUSED_PERSON", exit: 4 }, applicant);
-
-  const consent = JSON.parse(readFileSync(file("consent-2.json"), "utf8"));
-  writeFileSync(file("consent-3.json"), JSON.stringify({ ...consent, query: queryId }));
-  const before_ = await wealthOf(lender);
-  const passedOff = ["query", "ask", queryId as string, "--consent", file("consent-3.json"), "--yes"];
-  const { message } = await fails(passedOff, { code: "CANNOT_ANSWER", exit: 4 }, lender);
-  assert.match(message, /You haven't paid/);
-  assert.equal(await wealthOf(lender), before_);
-  const { queries } = (await ok(["query", "status"], lender)) as { queries: { stage: string }[] };
-  assert.deepEqual(
-    queries.map(({ stage }) => stage),
-    ["answered", "answered", "refused"],
-  );
-});
-
-test("a provider that goes silent pays: the price comes back by one command, and its bond is burnt", async () => {
-  const { queryId } = await prepare("80000", "request-4.json");
-  await ok(["subject", "consent", file("request-4.json"), "--out", file("consent-4.json"), "--yes"], applicant);
-  const before_ = await wealthOf(lender);
-  const asking = startCommand(
-    ["query", "ask", queryId as string, "--consent", file("consent-4.json"), "--yes"],
-    lender,
-  );
-  await asking.says(/the provider answers for/);
-  agent?.child.kill("SIGKILL");
-  await agent?.ended();
-  assert.equal((await asking.ended()).code, 0);
-  await chain.advance(601);
-  const ended = await fails(["query", "answer", queryId as string], { code: "QUERY_EXPIRED", exit: 5 }, lender);
-  assert.equal(ended.details?.refunded, PRICE.toString());
-  assert.equal(await wealthOf(lender), before_);
-});
-
-test("the provider's log names who asked and how it ended, without values", async () => {
-  const { entries } = (await ok(["domain", "audit", "--subject", "E-1"], provider)) as {
-    entries: { outcome: string; asker: string; query: string }[];
-  };
-  assert.ok(entries.every(({ asker }) => asker === lender.address));
-  assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 2);
-  assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
-  assert.doesNotMatch(JSON.stringify(entries), /102345|100000|Ada/);
+  await step(t, "the provider's log names who asked and how it ended, without values", async () => {
+    const { entries } = (await ok(["domain", "audit", "--subject", "E-1"], provider)) as {
+      entries: { outcome: string; asker: string; query: string }[];
+    };
+    assert.ok(entries.every(({ asker }) => asker === lender.address));
+    assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 2);
+    assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
+    assert.doesNotMatch(JSON.stringify(entries), /102345|100000|Ada/);
+  });
 });
