@@ -11,6 +11,7 @@ import { assertCode, until } from "@quorate/testkit";
 import scorecardKey from "../../../circuits/keys/scorecard.json" with { type: "json" };
 import { endWorkers } from "../../../scripts/circuits/compile.ts";
 import { scorecard, sealedAnswer } from "../../circuits/support/reference.ts";
+import vectors from "../../vectors/proofs.json" with { type: "json" };
 import { writeSmallArtifacts } from "./small.ts";
 
 const GIB = 2 ** 30;
@@ -19,8 +20,12 @@ const question = (value: bigint): { readonly inputs: CircuitInputs; readonly sig
   const { inputs, signals } = sealedAnswer({ value });
   return { inputs: inputs as CircuitInputs, signals: signals as unknown as Signals };
 };
-/** Of {@link question} with 120,000, made by the first test. */
-let sealedProof: ProofWords;
+const stored = vectors.questions.find(({ circuit }) => circuit === "sealed-answer") ?? assert.fail("no stored proof");
+/** A valid proof for tests to tamper with. */
+const valid = {
+  proof: stored.proof.map(BigInt) as unknown as ProofWords,
+  signals: stored.signals.map(BigInt) as unknown as Signals,
+};
 
 /** Settings of a prover with the small circuit. */
 const quick = { artifactsDir: mkdtempSync(join(tmpdir(), "quorate-small-")) };
@@ -56,7 +61,6 @@ describe("a prover", () => {
     const first = await prover.prove("sealed-answer", sealed.inputs, { signals: sealed.signals });
     assert.deepEqual(first.signals, sealed.signals);
     assert.equal(await verifyProof("sealed-answer", first.proof, first.signals), true);
-    sealedProof = first.proof;
     const card = scorecard();
     const second = await prover.prove("scorecard", card.inputs as CircuitInputs);
     assert.deepEqual(second.signals, card.signals);
@@ -67,8 +71,8 @@ describe("a prover", () => {
   });
 
   test("a proof is refused when any signal, word or sign of it changes", async () => {
-    const { signals } = question(120_000n);
-    const proof = sealedProof;
+    const { proof, signals } = valid;
+    assert.equal(await verifyProof("sealed-answer", proof, signals), true);
     for (const n of signals.keys()) {
       for (const changed of [((signals[n] ?? 0n) + 1n) % FIELD_MODULUS, (signals[n] ?? 0n) + FIELD_MODULUS, -1n]) {
         assert.equal(await verifyProof("sealed-answer", proof, signals.with(n, changed) as unknown as Signals), false);
@@ -121,6 +125,7 @@ describe("a prover's process", () => {
   });
 
   test("a running proof that is given up ends its process, and the next proof has another one", async () => {
+    await prover.warm();
     const before = only();
     const controller = new AbortController();
     const given = prover.prove("sealed-answer", bits(1).inputs, { signal: controller.signal });
@@ -132,6 +137,7 @@ describe("a prover's process", () => {
   });
 
   test("a process that dies over a proof is replaced once without a word, also when it was idle", async () => {
+    await prover.warm();
     const idle = only();
     process.kill(idle, "SIGKILL");
     await until(() => !existsSync(`/proc/${idle}`), { what: "the end of the idle process" });
@@ -249,8 +255,7 @@ describe("an external prover", () => {
       [],
     );
 
-    const { signals } = question(120_000n);
-    const proof = sealedProof;
+    const { proof, signals } = valid;
     const text = (numbers: readonly bigint[]): string[] => numbers.map(String);
     const [a0, a1, b00, b01, b10, b11, c0, c1] = proof;
     const json = {

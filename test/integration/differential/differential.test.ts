@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Differential } from "../../differential/driver/run.ts";
+import { lazy } from "../../support/fixtures.ts";
 
 const SEED = 20_261_122;
 const HISTORIES = 150;
@@ -16,12 +17,14 @@ describe("random histories of calls", () => {
   after(async () => {
     await differential.chain.close();
   });
+  const runHistories = lazy(() => differential.run(SEED, HISTORIES));
 
   test(`contracts and model agree after every call of ${HISTORIES} histories (seed ${SEED})`, async () => {
-    await differential.run(SEED, HISTORIES);
+    await runHistories();
   });
 
-  test("about half of the calls succeed, and every action does", () => {
+  test("about half of the calls succeed, and every action does", async () => {
+    await runHistories();
     const { tally, calls } = differential;
     const succeeded = [...tally].filter(([key]) => key.endsWith(": ok"));
     const share = succeeded.reduce((sum, [, count]) => sum + count, 0) / calls;

@@ -44,6 +44,7 @@ import { assertCode, until } from "@quorate/testkit";
 import { type Abi, type Address, type Hex, keccak256 } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { currentPrograms } from "../../../scripts/lib/programs.ts";
+import { step } from "../../support/fixtures.ts";
 import { type Chain, startChain } from "../sdk/fixture.ts";
 
 const income: AttributeDefinition = {
@@ -144,8 +145,6 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
 
   before(async () => {
     chain = await startChain();
-    // Agent and quotes live by the clock; a chain that stands still would be a special case.
-    await chain.test.setIntervalMining({ interval: 1 });
     const poseidon = await deploy(poseidon2Artifact);
     market = await deploy(queryMarketArtifact, [10, 604_800, poseidon]);
     const sealedAnswer = await deploy(sealedAnswerVerifierArtifact);
@@ -224,6 +223,8 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
       }),
     );
     mkdirSync(dataDir, { recursive: true });
+    // Agent and quotes live by the clock; a chain that stands still would be a special case.
+    await chain.test.setIntervalMining({ interval: 1 });
     // Dies as soon as a proof is on the disk.
     await start("proof-stored");
     subject = createSubject({
@@ -271,158 +272,175 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
     (await getAccount(client(index), { token: chain.token, account: chain.account(index).address })).free;
   const now = (): number => Math.floor(Date.now() / 1_000);
 
-  it("killed with its proof on the disk, it answers at the next start: once, paid, verifiable, and nothing stays", async () => {
-    const earlier = await freeOf(5);
-    const dying = [...running][0] as ChildProcess;
-    const { asker, queryId } = await asked({
-      kind: "attribute",
-      attribute: income,
-      relation: "at-least",
-      value: "100000",
-      asOf: now(),
-    });
-    const [, signal] = (await once(dying, "exit")) as [number | null, string | null];
-    assert.equal(signal, "SIGKILL");
-    assert.equal((await asker.resume(queryId)).stage, "pending");
-    const agent = await start();
-    const view = await asker.wait(queryId, { signal: AbortSignal.timeout(120_000) });
-    assert.equal(view.stage, "answered");
-    assert.equal((await asker.answer(queryId)).answer, true);
-    assert.equal(await freeOf(5), earlier + PRICE);
-    const receipt = await asker.receipt(queryId);
-    const verdict = await verifyReceipt(receipt, {
-      client: chain.public,
-      market,
-      chainId: 31_337,
-      providers: [chain.account(5).address],
-      verifiers,
-      now: now(),
-    } as Parameters<typeof verifyReceipt>[1]);
-    assert.deepEqual([verdict.anchored, verdict.answer], [true, true]);
-    await until(async () => (await subject.audit())[0]?.outcome === "answered", { timeoutMs: 30_000, everyMs: 200 });
-    await agent.stop();
-    const { questions, enrolled } = await domainStatus({ dataDir, account });
-    assert.deepEqual([questions.answered, questions.proven, questions.asked, enrolled], [1, 0, 0, 1]);
-    const [entry] = await auditLog({ dataDir, account });
-    assert.deepEqual([entry?.reference, entry?.query, entry?.outcome], ["E1", BigInt(queryId), "answered"]);
-    const disk = Buffer.concat(
-      globSync("domain.db*", { cwd: dataDir }).map((name) => readFileSync(join(dataDir, name))),
-    );
-    for (const secret of [String(receipt.k), "Ada Sample", "10234550", "102345.50", "yearly income is"])
-      assert.ok(!disk.includes(secret), `"${secret}" can be read on the disk`);
-  });
-
-  it("answers a scorecard false, about a person with a new passport, and refuses another person's papers", async () => {
-    const agent = await start();
-    const renewed = { ...papers, documentNumber: "Y 777" };
-    const registered = await registerSubject({ dataDir, account, reference: "E1", papers: renewed, correct: true });
-    assert.equal(registered.isEnrolled, true);
-    const changed = await subject.records();
-    assert.deepEqual(
-      changed.map(({ state, changes }) => [state, changes]),
-      changed.map(() => ["changed", ["your document number was X 123-456 and is Y 777 now"]]),
-    );
-    assert.equal(await subject.accept(changed[0]?.leaf ?? 0n), true);
-    await until(async () => (await subject.records()).every(({ state }) => state === "published"), {
-      timeoutMs: 60_000,
-      everyMs: 300,
-      what: "the root with the new papers",
-    });
-    const statement: Statement = {
-      kind: "scorecard",
-      scorecard: credit,
-      clauses: [
-        { coefficients: { income: "0.33", debt: "-1" }, atLeast: "0", weight: 1 },
-        { coefficients: { score: "1" }, atLeast: "700", weight: 1 },
-      ],
-      cutoff: 2,
-      asOf: now(),
-    };
-    const { asker, queryId } = await asked(statement, { ...renewed, name: "Sample Ada", documentNumber: "Y.777" });
-    assert.equal((await asker.wait(queryId, { signal: AbortSignal.timeout(120_000) })).stage, "answered");
-    assert.equal((await asker.answer(queryId)).answer, false, "a debt of 3,000 is more than a third of 8,500");
-    const borrower = createAsker({ client: client(1), store: memoryQueryStore(), verifiers, pollIntervalMs: 100 });
-    const borrowed = await borrower.prepare({
-      providerUrl: url,
-      statement,
-      papers: { ...papers, documentNumber: "Y 9" },
-      subjectKey: subject.publicKey,
-    });
-    // A subject that lends its record: its own client would refuse, a changed one would not.
-    const consent = await subject
-      .review(borrowed.consentRequest)
-      .then((review) => subject.consent(borrowed.consentRequest, review))
-      .catch(() => undefined);
-    if (consent !== undefined) await assertCode(borrower.quote(borrowed.queryId, consent.sealed), "CANNOT_ANSWER");
-    else assert.equal((await borrower.resume(borrowed.queryId)).stage, "prepared");
-    assert.deepEqual(await readQueryRecord(client(1), { provider: chain.account(5).address }), {
-      answered: 2,
-      expired: 0,
-    });
-    await agent.stop();
-  });
-
-  it("published by hand while the agent does not run, a correction is what the next question is about", async () => {
-    const path = join(dir, "raise.csv");
-    writeFileSync(path, "employee,income,from,until\nE1,99000,2020-01-01,2099-12-31\n");
-    const period = { validFrom: { column: "from" }, validUntil: { column: "until" }, budget: 4 };
-    const report = await importRecords({
-      dataDir,
-      account,
-      source: { format: "csv", path },
-      mapping: {
-        version: 1,
-        subject: { column: "employee" },
-        records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
+  it("serves one subject through a crash, a new passport and a correction", async (t) => {
+    await step(
+      t,
+      "killed with its proof on the disk, it answers at the next start: once, paid, verifiable, and nothing stays",
+      async () => {
+        const earlier = await freeOf(5);
+        const dying = [...running][0] as ChildProcess;
+        const { asker, queryId } = await asked({
+          kind: "attribute",
+          attribute: income,
+          relation: "at-least",
+          value: "100000",
+          asOf: now(),
+        });
+        const [, signal] = (await once(dying, "exit")) as [number | null, string | null];
+        assert.equal(signal, "SIGKILL");
+        assert.equal((await asker.resume(queryId)).stage, "pending");
+        const agent = await start();
+        const view = await asker.wait(queryId, { signal: AbortSignal.timeout(120_000) });
+        assert.equal(view.stage, "answered");
+        assert.equal((await asker.answer(queryId)).answer, true);
+        assert.equal(await freeOf(5), earlier + PRICE);
+        const receipt = await asker.receipt(queryId);
+        const verdict = await verifyReceipt(receipt, {
+          client: chain.public,
+          market,
+          chainId: 31_337,
+          providers: [chain.account(5).address],
+          verifiers,
+          now: now(),
+        } as Parameters<typeof verifyReceipt>[1]);
+        assert.deepEqual([verdict.anchored, verdict.answer], [true, true]);
+        await until(async () => (await subject.audit())[0]?.outcome === "answered", {
+          timeoutMs: 30_000,
+          everyMs: 200,
+        });
+        await agent.stop();
+        const { questions, enrolled } = await domainStatus({ dataDir, account });
+        assert.deepEqual([questions.answered, questions.proven, questions.asked, enrolled], [1, 0, 0, 1]);
+        const [entry] = await auditLog({ dataDir, account });
+        assert.deepEqual([entry?.reference, entry?.query, entry?.outcome], ["E1", BigInt(queryId), "answered"]);
+        const disk = Buffer.concat(
+          globSync("domain.db*", { cwd: dataDir }).map((name) => readFileSync(join(dataDir, name))),
+        );
+        for (const secret of [String(receipt.k), "Ada Sample", "10234550", "102345.50", "yearly income is"])
+          assert.ok(!disk.includes(secret), `"${secret}" can be read on the disk`);
       },
-      mode: "correct",
-    });
-    assert.deepEqual([report.added, report.corrected], [1, 1]);
-    const config: unknown = JSON.parse(readFileSync(join(dir, "config.json"), "utf8"));
-    const [made, ...others] = await publishOnce(config, AbortSignal.timeout(60_000), { account });
-    assert.deepEqual(others, []);
-    assert.ok(made !== undefined);
-    assert.equal((await readDataset(client(1), { dataset: made.dataset })).root, made.root);
-    assert.deepEqual(await publishOnce(config, AbortSignal.timeout(60_000), { account }), []);
-    const agent = await start();
-    const { code } = await registerSubject({ dataDir, account, reference: "E2" });
-    assert.equal(code.length, 19, "a running agent registers as well");
-    assert.deepEqual((await domainStatus({ dataDir, account })).questions.answered, 2);
-    const health = await fetch(`${agent.healthUrl}/ready`);
-    assert.deepEqual([health.status, ((await health.json()) as { ok: boolean }).ok], [200, true]);
-    const metrics = await (await fetch(`${agent.healthUrl}/metrics`)).text();
-    assert.match(metrics, /^quorate_domain_questions\{phase="answered"\} 2$/m);
-    assert.match(metrics, /^quorate_domain_subjects_enrolled 1$/m);
-    const views = await subject.records();
-    assert.deepEqual(
-      views.map(({ name, state }) => [name, state]),
-      [
-        ["credit", "published"],
-        ["yearly income", "changed"],
-      ],
-      "the subject's client says that the record of this period is not what it was",
     );
 
-    const married = { ...papers, name: "Ada Model", documentNumber: "Z 7" };
-    writeFileSync(path, "employee,income,from,until\nE1-b,100000,2020-01-01,2099-12-31\n");
-    const { code: newCode } = await registerSubject({ dataDir, account, reference: "E1-b", papers: married });
-    await importRecords({
-      dataDir,
-      account,
-      source: { format: "csv", path },
-      mapping: {
-        version: 1,
-        subject: { column: "employee" },
-        records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
+    await step(
+      t,
+      "answers a scorecard false, about a person with a new passport, and refuses another person's papers",
+      async () => {
+        const agent = await start();
+        const renewed = { ...papers, documentNumber: "Y 777" };
+        const registered = await registerSubject({ dataDir, account, reference: "E1", papers: renewed, correct: true });
+        assert.equal(registered.isEnrolled, true);
+        const changed = await subject.records();
+        assert.deepEqual(
+          changed.map(({ state, changes }) => [state, changes]),
+          changed.map(() => ["changed", ["your document number was X 123-456 and is Y 777 now"]]),
+        );
+        assert.equal(await subject.accept(changed[0]?.leaf ?? 0n), true);
+        await until(async () => (await subject.records()).every(({ state }) => state === "published"), {
+          timeoutMs: 60_000,
+          everyMs: 300,
+          what: "the root with the new papers",
+        });
+        const statement: Statement = {
+          kind: "scorecard",
+          scorecard: credit,
+          clauses: [
+            { coefficients: { income: "0.33", debt: "-1" }, atLeast: "0", weight: 1 },
+            { coefficients: { score: "1" }, atLeast: "700", weight: 1 },
+          ],
+          cutoff: 2,
+          asOf: now(),
+        };
+        const { asker, queryId } = await asked(statement, { ...renewed, name: "Sample Ada", documentNumber: "Y.777" });
+        assert.equal((await asker.wait(queryId, { signal: AbortSignal.timeout(120_000) })).stage, "answered");
+        assert.equal((await asker.answer(queryId)).answer, false, "a debt of 3,000 is more than a third of 8,500");
+        const borrower = createAsker({ client: client(1), store: memoryQueryStore(), verifiers, pollIntervalMs: 100 });
+        const borrowed = await borrower.prepare({
+          providerUrl: url,
+          statement,
+          papers: { ...papers, documentNumber: "Y 9" },
+          subjectKey: subject.publicKey,
+        });
+        // A subject that lends its record: its own client would refuse, a changed one would not.
+        const consent = await subject
+          .review(borrowed.consentRequest)
+          .then((review) => subject.consent(borrowed.consentRequest, review))
+          .catch(() => undefined);
+        if (consent !== undefined) await assertCode(borrower.quote(borrowed.queryId, consent.sealed), "CANNOT_ANSWER");
+        else assert.equal((await borrower.resume(borrowed.queryId)).stage, "prepared");
+        assert.deepEqual(await readQueryRecord(client(1), { provider: chain.account(5).address }), {
+          answered: 2,
+          expired: 0,
+        });
+        await agent.stop();
       },
-    });
-    const before = subject.publicKey;
-    await subject.enrol({ code: newCode, papers: married });
-    assert.notDeepEqual(subject.publicKey, before, "a person with new papers has a further key");
-    const incomes = (await subject.records()).flatMap(({ record }) =>
-      record.kind === "attribute" ? [record.value] : [],
     );
-    assert.deepEqual(incomes, [10_000_000n, 9_900_000n], "and sees the records of both");
-    await agent.stop();
+
+    await step(
+      t,
+      "published by hand while the agent does not run, a correction is what the next question is about",
+      async () => {
+        const path = join(dir, "raise.csv");
+        writeFileSync(path, "employee,income,from,until\nE1,99000,2020-01-01,2099-12-31\n");
+        const period = { validFrom: { column: "from" }, validUntil: { column: "until" }, budget: 4 };
+        const report = await importRecords({
+          dataDir,
+          account,
+          source: { format: "csv", path },
+          mapping: {
+            version: 1,
+            subject: { column: "employee" },
+            records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
+          },
+          mode: "correct",
+        });
+        assert.deepEqual([report.added, report.corrected], [1, 1]);
+        const config: unknown = JSON.parse(readFileSync(join(dir, "config.json"), "utf8"));
+        const [made, ...others] = await publishOnce(config, AbortSignal.timeout(60_000), { account });
+        assert.deepEqual(others, []);
+        assert.ok(made !== undefined);
+        assert.equal((await readDataset(client(1), { dataset: made.dataset })).root, made.root);
+        assert.deepEqual(await publishOnce(config, AbortSignal.timeout(60_000), { account }), []);
+        const agent = await start();
+        const { code } = await registerSubject({ dataDir, account, reference: "E2" });
+        assert.equal(code.length, 19, "a running agent registers as well");
+        assert.deepEqual((await domainStatus({ dataDir, account })).questions.answered, 2);
+        const health = await fetch(`${agent.healthUrl}/ready`);
+        assert.deepEqual([health.status, ((await health.json()) as { ok: boolean }).ok], [200, true]);
+        const metrics = await (await fetch(`${agent.healthUrl}/metrics`)).text();
+        assert.match(metrics, /^quorate_domain_questions\{phase="answered"\} 2$/m);
+        assert.match(metrics, /^quorate_domain_subjects_enrolled 1$/m);
+        const views = await subject.records();
+        assert.deepEqual(
+          views.map(({ name, state }) => [name, state]),
+          [
+            ["credit", "published"],
+            ["yearly income", "changed"],
+          ],
+          "the subject's client says that the record of this period is not what it was",
+        );
+
+        const married = { ...papers, name: "Ada Model", documentNumber: "Z 7" };
+        writeFileSync(path, "employee,income,from,until\nE1-b,100000,2020-01-01,2099-12-31\n");
+        const { code: newCode } = await registerSubject({ dataDir, account, reference: "E1-b", papers: married });
+        await importRecords({
+          dataDir,
+          account,
+          source: { format: "csv", path },
+          mapping: {
+            version: 1,
+            subject: { column: "employee" },
+            records: [{ attribute: "yearly income", value: { column: "income" }, ...period }],
+          },
+        });
+        const before = subject.publicKey;
+        await subject.enrol({ code: newCode, papers: married });
+        assert.notDeepEqual(subject.publicKey, before, "a person with new papers has a further key");
+        const incomes = (await subject.records()).flatMap(({ record }) =>
+          record.kind === "attribute" ? [record.value] : [],
+        );
+        assert.deepEqual(incomes, [10_000_000n, 9_900_000n], "and sees the records of both");
+        await agent.stop();
+      },
+    );
   });
 });
