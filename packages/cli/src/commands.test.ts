@@ -1,6 +1,6 @@
 // Commands that need no chain, run in this process with state folders of their own.
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -209,7 +209,15 @@ test("a damaged key doesn't become the default", async () => {
   assert.equal((await call(["account", "list"], state)).value.default, "whole");
 });
 
+/** Like `call`, in a copy of the shared state folder, for a test that changes settings. */
+function callInCopy(): (argv: readonly string[]) => ReturnType<typeof call> {
+  const state = mkdtempSync(join(folder, "copy-"));
+  cpSync(home, state, { recursive: true });
+  return (argv) => call(argv, state);
+}
+
 test("a network keeps its query market and the verifiers that a person compared", async () => {
+  const call = callInCopy();
   const hash = `0x${"ab".repeat(32)}`;
   const other = `0x${"CD".repeat(32)}`;
   const options = ["--query-market", testAddress(9), "--verifier", `scorecard=${hash}`, `scorecard=${other}`];
@@ -221,6 +229,7 @@ test("a network keeps its query market and the verifiers that a person compared"
 });
 
 test("settings are kept: the default network, and whom to trust", async () => {
+  const call = callInCopy();
   assert.deepEqual((await call(["network", "use", "a"])).value, { network: "a" });
   const added = await call(["network", "add", "a", "--confirmations", "5", "--relay", "http://127.0.0.1:1"]);
   assert.equal(added.value.confirmations, 5);

@@ -121,8 +121,9 @@ test("settings that a ready program doesn't have, lacks or can't take are refuse
   assert.match(await refused("drew", {}), /program list/);
 });
 
-test("a file with the name of a ready program is never taken for it, nor the other way round", async () => {
+test("a file with the name of a ready program is never taken for it, nor the other way round", async (t) => {
   writeFileSync("stv", "export default 1");
+  t.after(() => rmSync("stv"));
   const { message } = await assertCode(() => packageOf("stv", limits, folder), "USAGE_PROGRAM");
   assert.match(message, /\.\/stv .* stv@1\.0/);
   for (const [path, options] of [

@@ -112,6 +112,8 @@ describe("messages", () => {
   });
 
   it("are stored once, numbered upwards, and read after a cursor", async () => {
+    // Other tests post to this topic on the shared relay.
+    const base = (await world()).relay.url;
     const [a, b] = [await message(), await message()];
     const first = await post(base, a);
     assert.equal(first.status, 201);

@@ -57,7 +57,10 @@ test("a market that isn't there stops a set-up before it makes a key", async () 
   assert.match(await call("provider", "provider", "setup", "--market", market), /USAGE_COMMAND_LINE.*--token/);
 });
 
-test("a clock behind the chain is a problem, and one ahead of it a warning", async () => {
+test("a clock behind the chain is a problem, and one ahead of it a warning", async (t) => {
+  t.after(() => {
+    aheadS = 0;
+  });
   aheadS = 1_200;
   assert.match(await call("b", "relay", "setup", ...network, "--port", "0"), /SETUP_INCOMPLETE.*20 minutes behind/);
   aheadS = -1_200;

@@ -117,29 +117,36 @@ describe("HTTP of a domain provider", () => {
     for (const answer of answers) assert.deepEqual(shape(answer), shape(answers[0] as Raw));
   });
 
-  it("sends refusals at multiples of a fixed time after the request, however long the reason took", async () => {
+  it("sends refusals at multiples of a fixed time after the request, however long the reason took", async (t) => {
+    // The test sets the server's clock, so a busy machine can't change how long the work took.
+    let nowMs = Math.ceil(performance.now());
+    t.mock.method(performance, "now", () => nowMs);
+    const timers = t.mock.method(globalThis, "setTimeout");
     let workMs = 0;
     const quantumMs = 300;
     const url = await serve(
       {
         key: async () => {
-          await new Promise((resolve) => setTimeout(resolve, workMs));
+          nowMs += workMs;
           throw domainError("CANNOT_ANSWER", "cannot answer");
         },
       },
       { refusalMs: quantumMs },
     );
     for (const [duration, multiple] of [
-      [0, 1],
+      [1, 1],
       [120, 1],
       [340, 2],
     ] as const) {
       workMs = duration;
-      const startedAt = performance.now();
+      const delayMs = multiple * quantumMs - duration;
+      const startedAt = Date.now();
       await post(url + domainRoutes.postKey.path, keyRequest);
-      const elapsed = performance.now() - startedAt;
-      assert.ok(elapsed >= multiple * quantumMs - 5, `${elapsed} ms after ${duration} ms of work`);
-      assert.ok(elapsed < (multiple + 1) * quantumMs, `${elapsed} ms after ${duration} ms of work`);
+      assert.ok(
+        timers.mock.calls.some(({ arguments: [, ms] }) => ms === delayMs),
+        `waits ${delayMs} ms after ${duration} ms of work`,
+      );
+      assert.ok(Date.now() - startedAt >= delayMs - 5, "answers only after that wait");
     }
   });
 
