@@ -58,15 +58,13 @@ async function runExample(name: "job" | "question"): Promise<string> {
   return (await promisify(execFile)("bash", ["-e", "-c", example], { cwd: folder, env, timeout: 240_000 })).stdout;
 }
 
-test("a market that was killed leaves no process behind", async () => {
+test("a killed market leaves no process behind; the next one starts clean, runs the guides' job and question, refuses a second market, and ends on Ctrl-C", async () => {
   const killed = start("--port", String(await freePorts(6)));
   await until(() => /starting the customer/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
   await killed.exit;
   await until(() => processesOf(market).length === 0, { timeoutMs: 30_000 });
-});
 
-test("the next one begins clean and says so, stays up for the reader's own job and question, refuses a second one beside it, and Ctrl-C ends every process", async () => {
   const next = start("--port", String(await freePorts(6)));
   await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
   assert.match(next.text(), /starting clean: removing the files of the last local market/);

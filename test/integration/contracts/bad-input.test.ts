@@ -170,6 +170,7 @@ describe("contracts bad input", () => {
     });
 
     test("an expired agent is named AgentExpired, a revoked one too", async () => {
+      await authorize(500_000n, 600, 2_000_000_000);
       const request = chain.request();
       const signed = await offerByAgent(request);
       await authorize(500_000n, 600, 1);
