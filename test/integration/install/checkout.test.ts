@@ -1,0 +1,99 @@
+// Setup's `npm ci`, with real npm releases on Node 20. Other platforms are simulated: npm is told that it runs on them.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { describe, it, type TestContext } from "node:test";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { getInstallCommand } from "../../../scripts/setup/install.mjs";
+import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
+import { install, oldestNodeOf, run } from "../pack/install.ts";
+
+function createFolder(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-checkout-"));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** The script of an npm release, which is kept in `.cache`. */
+function installNpm(version: string): string {
+  const place = join(root, ".cache", "npm", version);
+  // npm writes this file last.
+  if (!existsSync(join(place, "node_modules", ".package-lock.json"))) {
+    mkdirSync(place, { recursive: true });
+    writeFileSync(join(place, "package.json"), "{}");
+    install(place, `npm@${version}`);
+  }
+  return join(place, "node_modules", "npm", "bin", "npm-cli.js");
+}
+
+/** Runs setup's install command in a folder, and returns what npm prints. */
+async function npmCi(version: string, cwd: string, flags: readonly string[], preload = ""): Promise<string> {
+  const { args, env } = getInstallCommand(cwd);
+  const npm = installNpm(version);
+  const node = [`--import=data:text/javascript,${encodeURIComponent(preload)}`];
+  const { HOME, PATH, NODE_OPTIONS } = env;
+  const child = spawn(oldestNodeOf(root), [...node, npm, ...args.slice(args.indexOf("ci")), "--offline", ...flags], {
+    cwd,
+    env: { HOME, PATH, NODE_OPTIONS },
+  });
+  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
+  assert.equal(status, 0, stderr);
+  return stdout;
+}
+
+/** The native builds that `npm start` and the tests load on a platform. */
+function listNativeBuilds(platform: string): readonly string[] {
+  const withLibc = platform.startsWith("linux") ? `${platform}-gnu` : platform;
+  return [
+    `${NODE_PACKAGES[platform]}`,
+    `@biomejs/cli-${platform}`,
+    `@esbuild/${platform}`,
+    `@foundry-rs/anvil-${platform.replace("x64", "amd64")}`,
+    `@nomicfoundation/edr-${withLibc}`,
+    `@nomicfoundation/solidity-analyzer-${withLibc}`,
+    `@rolldown/binding-${withLibc}`,
+    `@typescript/typescript-${platform}`,
+    `lightningcss-${withLibc}`,
+  ];
+}
+
+for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
+  describe(`setup with npm ${version} on Node 20`, () => {
+    for (const platform of ["darwin-arm64", "darwin-x64", "linux-arm64", "linux-x64"]) {
+      it(`would install the checkout with every native build on ${platform}`, async (t) => {
+        const folder = createFolder(t);
+        const manifests = globSync("{packages/*/,scripts/,}package.json", { cwd: root });
+        for (const file of [...manifests, "package-lock.json", ".npmrc"]) cpSync(join(root, file), join(folder, file));
+        const [os, cpu] = platform.split("-");
+        const pretend = `Object.defineProperties(process, { platform: { value: "${os}" }, arch: { value: "${cpu}" } })`;
+        const printed = await npmCi(version, folder, ["--dry-run"], pretend);
+        const missing = listNativeBuilds(platform).filter((name) => !printed.includes(`add ${name} `));
+        assert.deepEqual(missing, []);
+      });
+    }
+
+    it("installs an optional package that needs a newer Node than npm's own", async (t) => {
+      const folder = createFolder(t);
+      const engine = { name: "engine", version: "1.0.0", engines: { node: ">= 22" } };
+      mkdirSync(join(folder, "package"));
+      writeFileSync(join(folder, "package", "package.json"), JSON.stringify(engine));
+      run("tar", ["-czf", "engine.tgz", "package"], folder);
+      const manifest = { name: "checkout", optionalDependencies: { engine: "file:engine.tgz" } };
+      const packages = {
+        "": manifest,
+        "node_modules/engine": { ...engine, resolved: "file:engine.tgz", optional: true },
+        // Only its version is read: the `os` keeps npm from downloading it.
+        [`node_modules/${NODE_PACKAGES[getPlatform()]}`]: { version: "24.0.0", optional: true, os: ["none"] },
+      };
+      writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+      writeFileSync(join(folder, "package-lock.json"), JSON.stringify({ lockfileVersion: 3, packages }));
+      // This checkout has no workspaces.
+      await npmCi(version, folder, ["--workspaces=false"]);
+      assert.ok(existsSync(join(folder, "node_modules", "engine", "package.json")));
+    });
+  });
+}
