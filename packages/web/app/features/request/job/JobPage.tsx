@@ -124,13 +124,17 @@ function Open({ known }: { readonly known: KnownJob }): ReactNode {
   // A burner signs by itself; another wallet would open a prompt out of the blue.
   const selfHelp = isHelping ?? account?.isBurner === true;
   const { view, error } = useJobView(known, selfHelp);
+  // The contract may report the job as open before its events arrive, even before the payment's receipt does.
+  const hasPaid = known.stage === "open" && known.record !== undefined;
   return (
     <div className="stack-wide">
       {error === undefined ? undefined : <ErrorNote error={error} />}
-      {view === undefined ? (
-        <Wait>Reading the job's history from the chain</Wait>
-      ) : (
+      {view !== undefined ? (
         <WatchView known={known} view={view} selfHelp={selfHelp} onSelfHelp={setHelping} />
+      ) : hasPaid ? (
+        <Wait>Your payment went through. Loading the job</Wait>
+      ) : (
+        <Wait>Reading the job's history from the chain</Wait>
       )}
     </div>
   );
