@@ -1,43 +1,75 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { createFaucet } from "@quorate/devnet/faucet";
 import type { NetworkConfig } from "@quorate/web";
+import { createRelayClient, type RelayClient } from "@quorate/wire";
+import { type Address, createPublicClient, http, type PublicClient } from "viem";
+import { dollars, organizations } from "../../../../packages/devnet/src/organizations.ts";
+import type { SiteSettings } from "../../../../packages/devnet/src/queries/site-settings.ts";
 import { freePorts } from "../../support/free-ports.ts";
 
 const cli = fileURLToPath(new URL("../../../../scripts/quorate.ts", import.meta.url));
 
-/** Somebody who has a code at the payroll provider and has not enrolled yet; as the local market writes it. */
-export type Enrollee = {
-  readonly code: string;
-  readonly papers: { readonly name: string; readonly birthDate: string; readonly documentNumber: string };
-  readonly provider: `0x${string}`;
-  readonly providerUrl: string;
-};
-
-/** A local market with its web app, as `npm start` brings it up, without stories of its own. */
+/** A running local market with its web app. */
 export type WebMarket = {
   /** Address of the web app. */
   readonly url: string;
-  readonly network: NetworkConfig;
-  readonly enrollee: Enrollee;
-  /** One of the organizations. */
-  readonly provider: `0x${string}`;
   readonly folder: string;
-  /** Sends a signal to every process of a kind, to stop it for a while or to let it go on; returns how many there are. */
-  signal(kind: "agent-process" | "domain-process", signal: "SIGSTOP" | "SIGCONT"): number;
-  stop(): Promise<void>;
+  readonly network: NetworkConfig;
+  /** What a site needs to check this market's receipts. */
+  readonly site: SiteSettings;
+  readonly rpc: string;
+  readonly token: Address;
+  readonly client: PublicClient;
+  readonly relays: RelayClient;
+  /** The compute providers, cheapest first. */
+  readonly providers: readonly { readonly provider: Address; readonly organization: string }[];
+  /** Sends whole test dollars, and gas money unless the account is a contract. */
+  fund(account: Address, amount: number): Promise<void>;
 };
 
-const START_TIMEOUT_MS = 300_000;
+/** Connects to the market that runs in a folder. */
+export function connectToMarket(folder: string): WebMarket {
+  const read = (...path: string[]) => JSON.parse(readFileSync(join(folder, ...path), "utf8"));
+  const network: NetworkConfig = read("web.json").config.networks[0];
+  const site: SiteSettings = read("site.json");
+  const rpc = network.rpc[0] as string;
+  const token = network.tokens[0]?.address as Address;
+  const client = createPublicClient({ transport: http(rpc), pollingInterval: 250, cacheTime: 0 }) as PublicClient;
+  return {
+    url: site.app as string,
+    folder,
+    network,
+    site,
+    rpc,
+    token,
+    client,
+    relays: createRelayClient(site.relays),
+    providers: organizations.map(({ name, slug }) => ({
+      provider: read(slug, "agent.json").provider,
+      organization: name,
+    })),
+    async fund(account, amount) {
+      const isContract = (await client.getCode({ address: account })) !== undefined;
+      await createFaucet(client, token).fund([
+        { account, tokens: dollars(amount), ...(!isContract && { ether: "5" }) },
+      ]);
+    },
+  };
+}
+
+/** How long a market may take to start. */
+export const START_TIMEOUT_MS = 300_000;
 
 /**
- * Starts a local market in a folder of its own.
+ * Starts a local market without its demo scenarios, in a temporary folder.
  *
- * @throws Error with everything it said when it does not come up
+ * @throws Error with its output if it doesn't start.
  */
-export async function startWebMarket(): Promise<WebMarket> {
+export async function startWebMarket(): Promise<WebMarket & AsyncDisposable> {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-web-"));
   const folder = join(scratch, "market");
   const port = await freePorts(6);
@@ -49,54 +81,24 @@ export async function startWebMarket(): Promise<WebMarket> {
     await ended;
     rmSync(scratch, { recursive: true, force: true });
   };
-  let said = "";
+  let output = "";
+  let timer: NodeJS.Timeout | undefined;
   try {
-    const url = await new Promise<string>((resolve, reject) => {
-      const timer = setTimeout(
-        () => reject(new Error(`The market did not come up in time:\n${said}`)),
-        START_TIMEOUT_MS,
-      );
-      const hear = (chunk: Buffer): void => {
-        said += chunk.toString();
-        const address = /web app\s+(http:\S+)/.exec(said)?.[1];
-        // The log folder is the line after: everything before it was printed whole.
-        if (address === undefined || !said.includes("logs  ")) return;
-        clearTimeout(timer);
-        resolve(address);
+    await new Promise<void>((resolve, reject) => {
+      timer = setTimeout(() => reject(new Error(`The market didn't start in time:\n${output}`)), START_TIMEOUT_MS);
+      const onData = (chunk: Buffer): void => {
+        output += chunk.toString();
+        if (/web app\s+http:/.test(output)) resolve();
       };
-      child.stdout.on("data", hear);
-      child.stderr.on("data", hear);
-      void ended.then(() => reject(new Error(`The market ended:\n${said}`)));
+      child.stdout.on("data", onData);
+      child.stderr.on("data", onData);
+      void ended.then(() => reject(new Error(`The market stopped:\n${output}`)));
     });
-    const { config } = JSON.parse(readFileSync(join(folder, "web.json"), "utf8")) as {
-      config: { networks: [NetworkConfig] };
-    };
-    const enrollee = JSON.parse(readFileSync(join(folder, "visitor.json"), "utf8")) as Enrollee;
-    const { provider } = JSON.parse(readFileSync(join(folder, "aurora", "agent.json"), "utf8")) as WebMarket;
-    const signal: WebMarket["signal"] = (kind, name) => {
-      const pids = processesOf(kind, folder);
-      for (const pid of pids) process.kill(pid, name);
-      return pids.length;
-    };
-    return { url, network: config.networks[0], enrollee, provider, folder, signal, stop };
+    return { ...connectToMarket(folder), [Symbol.asyncDispose]: stop };
   } catch (error) {
     await stop();
     throw error;
+  } finally {
+    clearTimeout(timer);
   }
-}
-
-/** Processes of a market, by the module that they run. */
-function processesOf(kind: string, folder: string): readonly number[] {
-  return readdirSync("/proc")
-    .filter((name) => {
-      if (!/^\d+$/.test(name)) return false;
-      try {
-        const command = readFileSync(`/proc/${name}/cmdline`, "utf8");
-        return command.includes(kind) && command.includes(folder);
-      } catch {
-        // It ended meanwhile.
-        return false;
-      }
-    })
-    .map(Number);
 }

@@ -1,15 +1,15 @@
-import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { expect, type Page } from "@playwright/test";
 import axe from "axe-core";
-import type { Page } from "playwright-core";
-import { sizes } from "./stage.ts";
+
+/** Window sizes. */
+export const sizes = {
+  phone: { width: 390, height: 844 },
+  desktop: { width: 1280, height: 900 },
+} as const;
 
 /** Impacts that no page may have. */
 const IMPACTS: readonly unknown[] = ["serious", "critical"];
-
-/** Rules whose outcome depends on theme and width; what is left depends on the elements alone. */
-const RULES_OF_LOOKS = ["color-contrast", "link-in-text-block", "scrollable-region-focusable"];
 
 declare global {
   interface Window {
@@ -23,21 +23,20 @@ declare global {
  *
  * @param page that is open
  * @param name for the message
- * @param rules all of axe's unless told
  */
-export async function assertAccessible(page: Page, name: string, rules?: string[]): Promise<void> {
+export async function assertAccessible(page: Page, name: string): Promise<void> {
   // The library takes longer to read than a page to be looked at: once is enough.
   if (await page.evaluate(() => window.axe === undefined)) await page.evaluate(axe.source);
-  const violations = await page.evaluate(async (only) => {
+  const violations = await page.evaluate(async () => {
     if (window.axe === undefined) throw new Error("The rules of accessibility are not in the page.");
     // The slowest rule is of moderate impact, so nobody would read what it finds.
-    const chosen = only === undefined ? { rules: { region: { enabled: false } } } : { runOnly: only };
-    return (await window.axe.run({ ...chosen, resultTypes: ["violations"], selectors: false })).violations;
-  }, rules);
+    const rules = { region: { enabled: false } };
+    return (await window.axe.run({ rules, resultTypes: ["violations"], selectors: false })).violations;
+  });
   const bad = violations
     .filter(({ impact }) => IMPACTS.includes(impact))
     .map(({ id, impact, nodes }) => `${impact} ${id}: ${nodes.map(({ html }) => html.slice(0, 160)).join(" | ")}`);
-  assert.deepEqual(bad, [], `${name} breaks rules of accessibility`);
+  expect(bad, `${name} breaks rules of accessibility`).toStrictEqual([]);
 }
 
 /**
@@ -48,7 +47,7 @@ export async function assertAccessible(page: Page, name: string, rules?: string[
  */
 export async function assertFits(page: Page, name: string): Promise<void> {
   const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-  assert.ok(overflow <= 0, `${name} is ${overflow} px wider than its window`);
+  expect(overflow, `pixels by which ${name} is wider than its window`).toBeLessThanOrEqual(0);
 }
 
 /** Terms of the protocol, which stand in details alone. */
@@ -63,23 +62,18 @@ const TERMS = /\b(panel|escrow|quorum|fuel|shadow|quarantine|opening)s?\b/gi;
 export async function assertPlain(page: Page, name: string): Promise<void> {
   // biome-ignore lint/performance/useDomNodeTextContent: what is folded away doesn't count
   const text = await page.locator("body").innerText();
-  assert.deepEqual(text.match(TERMS) ?? [], [], `${name} has words that need an explanation`);
+  expect(text.match(TERMS) ?? [], `${name} has words that need an explanation`).toStrictEqual([]);
 }
 
-/**
- * What a page looks like, in both themes and at both widths: each is held against the rules, measured for overflow, and kept as a
- * picture.
- *
- * @param page that is open
- * @param name of the pictures
- * @param options folder for pictures; whether every rule is tried in every look
- */
-export async function lookAtPage(
-  page: Page,
-  name: string,
-  { folder, isThorough }: { readonly folder?: string | undefined; readonly isThorough: boolean },
-): Promise<void> {
-  let rules: string[] | undefined;
+/** Saves a picture of a page, if `QUORATE_SCREENSHOTS` names a folder. */
+export async function savePicture(page: Page, name: string): Promise<void> {
+  const folder = process.env.QUORATE_SCREENSHOTS;
+  if (folder) await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
+}
+
+/** Checks a page's words, then its accessibility and width in both themes and at both sizes. */
+export async function checkPage(page: Page, name: string): Promise<void> {
+  await assertPlain(page, name);
   for (const [size, viewport] of Object.entries(sizes)) {
     await page.setViewportSize(viewport);
     for (const colorScheme of ["light", "dark"] as const) {
@@ -91,13 +85,8 @@ export async function lookAtPage(
       );
       const title = `${name}, ${size}, ${colorScheme}`;
       await assertFits(page, title);
-      await assertAccessible(page, title, rules);
-      if (!isThorough) rules = RULES_OF_LOOKS;
-      if (folder !== undefined) {
-        const path = join(folder, `${name}-${size}-${colorScheme}.png`);
-        mkdirSync(dirname(path), { recursive: true });
-        await page.screenshot({ path, fullPage: true });
-      }
+      await assertAccessible(page, title);
+      await savePicture(page, `${name}-${size}-${colorScheme}`);
     }
   }
 }

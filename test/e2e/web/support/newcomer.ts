@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
-import type { Locator } from "playwright-core";
-import { assertAccessible, assertFits, assertPlain } from "./looks.ts";
-import type { Stage, Visitor, VisitorOptions } from "./stage.ts";
+import type { Locator } from "@playwright/test";
+import { expect, type Visit } from "./fixtures.ts";
+import { assertAccessible, assertFits, assertPlain, savePicture } from "./looks.ts";
+import type { Visitor, VisitorOptions } from "./visitor.ts";
 
 /** A screen and a theme. */
 export type Look = Required<Pick<VisitorOptions, "size" | "colorScheme">>;
@@ -20,15 +20,18 @@ export type Newcomer = Visitor & {
 /** Twice around the longest page. */
 const MOST_TABS = 150;
 
-/**
- * Brings a newcomer to the first page.
- *
- * @param stage where it is played
- * @param look their screen
- * @param folder for pictures; none are written without it
- */
-export async function newcomer(stage: Stage, look: Look, folder: string | undefined): Promise<Newcomer> {
-  const visitor = await stage.visitor(look);
+const LOOKS = (["desktop", "phone"] as const).flatMap((size) =>
+  (["light", "dark"] as const).map((colorScheme) => ({ size, colorScheme })),
+);
+
+/** The looks to test a newcomer in: all of them under `npm run test:web`, and otherwise the usual one. */
+export function looks(usual: Look): readonly Look[] {
+  return process.env.QUORATE_WEB_LOOKS === "all" ? LOOKS : [usual];
+}
+
+/** Brings a newcomer to the first page. */
+export async function arrive(visit: Visit, look: Look): Promise<Newcomer> {
+  const visitor = await visit(look);
   const { page } = visitor;
   let clicks = 0;
   const hasFocus = (control: Locator): Promise<boolean> => control.evaluate((it) => it === document.activeElement);
@@ -38,7 +41,7 @@ export async function newcomer(stage: Stage, look: Look, folder: string | undefi
     clicks: () => clicks,
     async press(role, name) {
       const control = page.getByRole(role, { name, disabled: false }).last();
-      await control.waitFor({ state: "attached" });
+      await expect(control).toBeAttached();
       for (let tabs = 0; !(await hasFocus(control)); tabs++) {
         assert.ok(tabs < MOST_TABS, `the keyboard doesn't reach ${name}`);
         await page.keyboard.press("Tab");
@@ -49,7 +52,7 @@ export async function newcomer(stage: Stage, look: Look, folder: string | undefi
     async sees(name) {
       const title = `newcomer-${name}-${look.size}-${look.colorScheme}`;
       await page.evaluate(() => scrollTo({ top: 0 }));
-      if (folder !== undefined) await page.screenshot({ path: join(folder, `${title}.png`), fullPage: true });
+      await savePicture(page, title);
       await assertPlain(page, title);
       await assertFits(page, title);
       await assertAccessible(page, title);

@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
+import type { Page } from "@playwright/test";
 import { build } from "esbuild";
-import type { WalletSettings } from "./wallet-page.ts";
+import type { PageWallet, WalletSettings } from "./wallet-page.ts";
 
 let bundled: Promise<string> | undefined;
 
@@ -31,4 +32,11 @@ export async function walletScripts(settings: WalletSettings): Promise<readonly 
     `window.testWalletSettings = ${JSON.stringify(settings)};`,
     `if (location.protocol === "http:") {${await bundled}}`,
   ];
+}
+
+/** Sets how the wallet of a page answers the next prompts. */
+export async function setWalletMode(page: Page, mode: PageWallet["mode"]): Promise<void> {
+  await page.evaluate((next) => {
+    window.testWallet.mode = next;
+  }, mode);
 }

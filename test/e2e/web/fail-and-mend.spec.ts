@@ -1,31 +1,19 @@
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import type { Page } from "@playwright/test";
 import { toDenseLinkPart } from "@quorate/core";
 import { readTable } from "@quorate/tables";
-import type { Page } from "playwright-core";
-import { lookAtPage } from "../support/looks.ts";
-import type { Stage } from "../support/stage.ts";
-import { TRUSTED } from "./requestAndWatch.ts";
+import { expect, test } from "./support/fixtures.ts";
+import { savePicture } from "./support/looks.ts";
+import { TRUSTED } from "./support/request-form.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
 const TABLE = Buffer.from("Straße;Stand\r\nMühlweg;10,5\r\n", "latin1");
-const SETTLED_TIMEOUT_MS = 240_000;
 
 const linkTo = (name: string, text: string): string => `#/request?code=${toDenseLinkPart({ name, text, args: "" })}`;
 
-/**
- * Somebody opens a shared program, pays though it fails, and is told so while they look elsewhere. They mend it and take the result
- * along. Their second tab has another form all the while.
- *
- * @param stage - Where it is played.
- * @param folder - For pictures; none are written without it.
- */
-export async function failAndMend(stage: Stage, folder: string | undefined): Promise<void> {
-  const { page, context, open, connect, tab } = await stage.visitor({ wallet: "funded", isFirstVisit: true });
-  const look = async (name: string): Promise<void> => {
-    if (folder !== undefined) await lookAtPage(page, name, { folder, isThorough: false });
-  };
+test("a program from a link fails at three providers, says why, and is fixed in the editor", async ({ visit }) => {
+  const { page, context, open, connect, tab } = await visit({ wallet: "funded" });
   await context.addInitScript(() => {
     document.hasFocus = () => false;
     const notify = function (this: unknown, title: string) {
@@ -38,14 +26,14 @@ export async function failAndMend(stage: Stage, folder: string | undefined): Pro
   await open(linkTo("rate.js", BROKEN));
   await connect();
   await page.locator("input[type=file]").setInputFiles({ name: "may.csv", mimeType: "text/csv", buffer: TABLE });
-  await page.getByRole("region", { name: "Your table may.csv" }).getByText("Mühlweg").waitFor();
+  await expect(page.getByRole("region", { name: "Your table may.csv" }).getByText("Mühlweg")).toBeVisible();
 
   const second = await tab(linkTo("other.lua", ""));
   await second.getByRole("textbox", { name: "Source of other.lua" }).pressSequentially("io.li");
   await second.getByRole("option", { name: /^io\.lines/ }).click();
-  await second.getByRole("textbox").getByText('io.lines("table.csv")').waitFor();
+  await expect(second.getByRole("textbox").getByText('io.lines("table.csv")')).toBeVisible();
   await page.reload();
-  await page.getByRole("textbox", { name: "Source of rate.js" }).waitFor();
+  await expect(page.getByRole("textbox", { name: "Source of rate.js" })).toBeVisible();
 
   await page.getByRole("button", { name: "Next: the price" }).click();
   await page.getByText("Send it without a run here.").click();
@@ -54,30 +42,30 @@ export async function failAndMend(stage: Stage, folder: string | undefined): Pro
   await page.getByRole("button", { name: /^Pay up to .* and start$/ }).click();
   await page.getByRole("button", { name: "Tell me when it's done" }).click();
   const said = page.getByRole("region", { name: "What the program said" });
-  await said.getByText("No rate was given.").waitFor({ timeout: SETTLED_TIMEOUT_MS });
+  await expect(said.getByText("No rate was given.")).toBeVisible();
   await page.waitForFunction(
     (news) => document.title === news && sessionStorage.getItem("told") === news,
     "No result: rate.js: may.csv",
   );
-  await look("job-failed");
+  await savePicture(page, "job-failed");
 
   await page.getByRole("button", { name: "Edit and run again" }).click();
   const editor = page.getByRole("textbox", { name: "Source of rate.js" });
   await editor.press("ControlOrMeta+a");
   await editor.pressSequentially("files.na");
-  await page.getByRole("option", { name: /^files\.names\(\)/ }).waitFor();
+  await expect(page.getByRole("option", { name: /^files\.names\(\)/ })).toBeVisible();
   await editor.press("ControlOrMeta+a");
   await editor.press("Delete");
   await page.keyboard.insertText(MENDED);
-  await page.getByRole("cell", { name: "Mühlweg,10.5" }).waitFor();
-  await look("request-own-table");
+  await expect(page.getByRole("cell", { name: "Mühlweg,10.5" })).toBeVisible();
+  await savePicture(page, "request-own-table");
   const row = { note: "=1+1", line: "Mühlweg,10.5" };
-  assert.deepEqual(JSON.parse(String(await download(page, "JSON"))), [row]);
-  assert.deepEqual((await readTable(await download(page, "Excel"), { name: "a.xlsx" })).rows, [Object.values(row)]);
+  expect(JSON.parse(String(await download(page, "JSON")))).toStrictEqual([row]);
+  expect((await readTable(await download(page, "Excel"), { name: "a.xlsx" })).rows).toStrictEqual([Object.values(row)]);
 
   await page.getByRole("button", { name: "Use the original instead" }).click();
-  await page.getByText("Your program gets may.csv exactly as it is.").waitFor();
-}
+  await expect(page.getByText("Your program gets may.csv exactly as it is.")).toBeVisible();
+});
 
 async function download(page: Page, name: string): Promise<Buffer> {
   const [file] = await Promise.all([

@@ -1,21 +1,19 @@
-import assert from "node:assert/strict";
-import type { Page } from "playwright-core";
+import type { Page } from "@playwright/test";
 import { parseAbiItem } from "viem";
-import type { Stage } from "../support/stage.ts";
-import { AGREED, CHOSEN, chooseCompanies, goToPrice, takeExample } from "./requestAndWatch.ts";
+import { expect, test } from "./support/fixtures.ts";
+import { AGREED, CHOSEN, chooseCompanies, goToPrice, takeExample } from "./support/request-form.ts";
+import { setWalletMode } from "./support/wallet.ts";
 
 const deposited = parseAbiItem(
   "event Deposited(address indexed token, address indexed account, address payer, uint96 amount)",
 );
-const SETTLED_TIMEOUT_MS = 240_000;
 
-/** A page is loaded anew at each step of a request, also while the wallet is being asked: nothing is lost, nothing is paid twice. */
-export async function resumeRequest(stage: Stage): Promise<void> {
-  const visitor = await stage.visitor({ wallet: "funded" });
+test("a request that is interrupted at each step continues, and is paid once", async ({ visit, market, chain }) => {
+  const visitor = await visit({ wallet: "funded" });
   const { page } = visitor;
   const reload = async (): Promise<void> => {
     await page.reload();
-    await page.getByRole("heading", { level: 1 }).first().waitFor();
+    await expect(page.getByRole("heading", { level: 1 }).first()).toBeVisible();
   };
   await visitor.open("#/request");
   await visitor.connect();
@@ -23,37 +21,37 @@ export async function resumeRequest(stage: Stage): Promise<void> {
   // The form: files, the run, typed terms and the step itself survive.
   await takeExample(page, "A year of weather in Seattle");
   await reload();
-  await page.getByRole("list", { name: "Data files" }).getByText("seattle-weather.csv").waitFor();
+  await expect(page.getByRole("list", { name: "Data files" }).getByText("seattle-weather.csv")).toBeVisible();
   await goToPrice(page, "145");
   await reload();
-  await page.getByRole("button", { name: "Ask for offers" }).waitFor();
+  await expect(page.getByRole("button", { name: "Ask for offers" })).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
-  assert.equal(await page.getByLabel("Maximum price per company").inputValue(), "145");
+  await expect(page.getByLabel("Maximum price per company")).toHaveValue("145");
 
   // The wallet is asked to sign the request, and the page is gone: keys are stored, nothing is published.
-  await hold(page);
+  await setWalletMode(page, "hold");
   await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Ask for offers" }).click());
   await reload();
-  await page.getByText("Your last job didn't reach anybody").waitFor();
+  await expect(page.getByText("Your last job didn't reach anybody")).toBeVisible();
   await page.getByRole("link", { name: "Continue with it" }).click();
-  await page.getByText("This job didn't reach anybody").waitFor();
+  await expect(page.getByText("This job didn't reach anybody")).toBeVisible();
   await page.getByRole("button", { name: "Send it again" }).click();
 
   // Offers come again from the relays, trust stays.
   await chooseCompanies(page);
-  await page.getByText(CHOSEN).waitFor();
+  await expect(page.getByText(CHOSEN)).toBeVisible();
   await reload();
-  await page.getByText(CHOSEN).waitFor();
+  await expect(page.getByText(CHOSEN)).toBeVisible();
 
   // The permit is held: a reload leads back to the offers.
-  await hold(page);
+  await setWalletMode(page, "hold");
   const open = (): Promise<void> => page.getByRole("button", { name: "Pay and start" }).click();
   await duringPrompt(page, "eth_signTypedData_v4", open);
   await reload();
-  await page.getByText(CHOSEN).waitFor();
+  await expect(page.getByText(CHOSEN)).toBeVisible();
 
   // The transaction is held after the permit: whether the wallet sent is not known to the page.
-  await hold(page);
+  await setWalletMode(page, "hold");
   await duringPrompt(page, "eth_signTypedData_v4", open);
   await duringPrompt(page, "eth_sendTransaction", () =>
     page.evaluate(() => {
@@ -62,27 +60,23 @@ export async function resumeRequest(stage: Stage): Promise<void> {
     }),
   );
   await reload();
-  await page.getByText("Your wallet was asked to pay, and its answer was lost.").waitFor();
+  await expect(page.getByText("Your wallet was asked to pay, and its answer was lost.")).toBeVisible();
   await page.getByRole("button", { name: "Check again and continue" }).click();
+  await chain.pauseAfterNextTransaction(page);
   await page.getByRole("button", { name: "My wallet shows nothing pending: send again" }).click();
-  await page.getByText("They're working on it").waitFor();
+  await expect(page.getByText("They're working on it")).toBeVisible();
+  await chain.resume();
   await reload();
-  await page.getByText(AGREED).waitFor({ timeout: SETTLED_TIMEOUT_MS });
+  await expect(page.getByText(AGREED)).toBeVisible();
 
-  const deposits = await stage.client.getLogs({
-    address: stage.market.network.market,
+  const deposits = await market.client.getLogs({
+    address: market.network.market,
     event: deposited,
     args: { account: visitor.account ?? "0x" },
     fromBlock: 0n,
   });
-  assert.equal(deposits.length, 1, "the escrow was paid in once");
-}
-
-async function hold(page: Page): Promise<void> {
-  await page.evaluate(() => {
-    window.testWallet.mode = "hold";
-  });
-}
+  expect(deposits.length, "the escrow was paid in once").toBe(1);
+});
 
 /** Does something, and waits until the wallet was asked. */
 async function duringPrompt(page: Page, method: string, act: () => Promise<void>): Promise<void> {

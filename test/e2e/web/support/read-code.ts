@@ -1,4 +1,4 @@
-import type { Locator } from "playwright-core";
+import type { Locator } from "@playwright/test";
 import decodeQR from "qr/decode.js";
 
 /** What a phone's camera reads of a QR code on a page. */

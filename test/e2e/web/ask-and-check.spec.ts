@@ -1,0 +1,202 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { type ExpectedStatement, type Papers, personOf } from "@quorate/proofs";
+import { returnedConsent } from "@quorate/sdk/queries";
+import type { CheckedReceipt, CheckReceiptOptions } from "@quorate/web/receipt-check";
+import { build } from "esbuild";
+import { chooseFile } from "./support/files.ts";
+import { expect, test } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { assertAccessible } from "./support/looks.ts";
+import { playSite, SITE } from "./support/other-site.ts";
+import { fillPapers, hrefOf, longRequest } from "./support/question-form.ts";
+import { seedEmployee } from "./support/seed.ts";
+import type { Visitor } from "./support/visitor.ts";
+
+const WORDS = /annual income is at least 104\u202f250 USD on \d{4}-\d{2}-\d{2}/;
+
+test("a question is asked with its subject's consent and answered with a proof, and its receipt is checked", async ({
+  visit,
+  market,
+}) => {
+  const { papers, code } = await seedEmployee(market);
+
+  // The subject binds its records to its wallet.
+  const subject = await visit({ wallet: "funded", dollars: 0 });
+  await subject.open("#/records");
+  await subject.connect();
+  await subject.page.getByRole("button", { name: "Unlock my records" }).click();
+  await subject.page.getByRole("textbox", { name: "Your code" }).fill(code.toLowerCase().replaceAll("-", " "));
+  await fillPapers(subject.page, papers);
+  await subject.page.getByRole("button", { name: "Link my records" }).click();
+  await expect(subject.page.getByText("Published", { exact: true })).toBeVisible();
+  const card = await hrefOf(subject.page, "Link to your card");
+
+  // The asker writes the question; what says nothing is refused in words.
+  const asker = await visit({ wallet: "funded" });
+  await asker.open(card);
+  await asker.connect();
+  const { page } = asker;
+  const value = page.getByRole("textbox", { name: "Value" });
+  await value.fill("0");
+  await expect(page.getByText(/says nothing about anybody/).first()).toBeVisible();
+  await value.fill("104250");
+  // Another tab has a question of its own, and leaves this one alone.
+  const other = await asker.tab("#/ask");
+  await expect(other.getByRole("textbox", { name: "Value" })).toHaveValue("");
+  await other.getByRole("textbox", { name: "Value" }).fill("7");
+  await expect(other.getByText(/is at least 7 USD/).first()).toBeVisible();
+  await other.close();
+  await expect(page.getByText(WORDS).first()).toBeVisible();
+  await fillPapers(page, papers);
+  await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor Mortgage");
+  await page.getByRole("button", { name: "Create the request" }).click();
+  const request = await longRequest(page);
+
+  // The subject scans a code, reads what would be learned, and consents. The consent comes to the asker by itself.
+  await expect(page.getByRole("img", { name: "QR code of the link for them" })).toBeVisible();
+  await page.getByRole("button", { name: "Copy the link", exact: true }).click();
+  await expect(page.getByRole("button", { name: "Copied: now send it" })).toBeVisible();
+  const short = await page.evaluate(() => navigator.clipboard.readText());
+  assert.ok(short.length < 100 && short.startsWith(market.url), short);
+  await subject.open(new URL(short).hash);
+  await expect(subject.page.getByText("Nobody has checked this name.")).toBeVisible();
+  await expect(subject.page.getByText("They call themselves “Harbor Mortgage”.")).toBeVisible();
+  await expect(subject.page.getByText("Yes, it's true")).toBeVisible();
+  await expect(subject.page.getByRole("heading", { name: "What stays hidden" })).toBeVisible();
+  await subject.page.getByRole("button", { name: "I agree" }).click();
+  await expect(subject.page.getByText("They have your consent.")).toBeVisible();
+  await expect(page.getByText("You have their consent.")).toBeVisible();
+
+  // The long link may name a page of the asker's site, which gets the consent in the fragment.
+  await playSite(subject.context);
+  const back = `${SITE}apply`;
+  const tab = await subject.tab(`${request}?${new URLSearchParams({ back })}`);
+  await expect(tab.getByText(back, { exact: true })).toBeVisible();
+  await tab.getByRole("link", { name: "Go back to harbor.localhost" }).click();
+  await tab.waitForURL(`${back}#**`);
+  const [queryId] = /0x[0-9a-f]{64}$/.exec(page.url()) ?? [];
+  assert.ok(queryId !== undefined);
+  expect(returnedConsent(tab.url(), queryId as `0x${string}`)?.query).toBe(queryId);
+
+  // A reload in between loses nothing.
+  await page.reload();
+  await page.getByRole("button", { name: "Get the price" }).click();
+  await page.getByRole("button", { name: "Pay and ask" }).click();
+  await expect(page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
+  await hrefOf(page, "Link to the receipt");
+  expect(
+    (await asker.prompts()).filter((method) => method.startsWith("eth_s")),
+    "the sealed question, the permit, the transaction",
+  ).toStrictEqual(["eth_signTypedData_v4", "eth_signTypedData_v4", "eth_sendTransaction"]);
+  const downloading = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Download the receipt" }).click();
+  const file = test.info().outputPath("receipt.json");
+  await (await downloading).saveAs(file);
+
+  // The subject sees who asked.
+  await subject.open("#/records");
+  await expect(subject.page.getByText("Answered", { exact: true })).toBeVisible();
+  await Promise.all([asker.leave(), subject.leave()]);
+
+  // Whoever is shown the receipt needs no wallet.
+  const stranger = await visit();
+  await stranger.open("#/check");
+  await chooseFile(stranger.page, file);
+  await expect(stranger.page.getByText("The proof is good. Do you trust the data provider?")).toBeVisible();
+  await stranger.page.getByRole("button", { name: "How it was checked" }).click();
+  for (const part of ["Computed here", "Compared with the chain", "Checked by the verifier on chain"]) {
+    const item = stranger.page
+      .getByRole("listitem")
+      .filter({ has: stranger.page.getByRole("heading", { name: part }) });
+    await expect(item.getByRole("img", { name: "passed" })).toBeVisible();
+  }
+  for (const signal of ["The answer, encrypted", "One use of the record", "The provider's data", "The question"]) {
+    await expect(stranger.page.getByRole("term").filter({ hasText: signal })).toBeVisible();
+  }
+  await stranger.page.getByRole("checkbox", { name: /^I trust/ }).click({ force: true });
+
+  // It says about whom once the papers are compared.
+  await expect(stranger.page.getByText("The proof is good. Is it theirs?")).toBeVisible();
+  await fillPapers(stranger.page, { ...papers, documentNumber: "P0" });
+  await expect(stranger.page.getByText("This receipt isn't theirs")).toBeVisible();
+  await fillPapers(stranger.page, papers);
+  await expect(stranger.page.getByText(`Yes, it's about ${papers.name}.`)).toBeVisible();
+  await expect(stranger.page.getByText("The receipt is good")).toBeVisible();
+
+  // One that was changed is refused, with what that means.
+  const changed = JSON.parse(readFileSync(file, "utf8")) as { statement: { value: string } };
+  changed.statement.value = "204250";
+  await stranger.page.getByRole("link", { name: "Check something else" }).click();
+  await stranger.page.getByRole("textbox", { name: "Or paste it" }).fill(JSON.stringify(changed));
+  await stranger.page.getByRole("button", { name: "Check it" }).click();
+  await expect(stranger.page.getByText("Don't rely on this receipt: it was changed")).toBeVisible();
+  await expect(stranger.page.getByText("RECEIPT_ANSWER")).toBeVisible();
+
+  // A relying party's own page embeds the same check.
+  await checkEmbedded(market, stranger, papers, readFileSync(file, "utf8"));
+});
+
+type Embedded = {
+  defineReceiptElement(): void;
+  readonly RECEIPT_CHECKED_EVENT: string;
+};
+
+/** A page of a relying party, with nothing of the app but the element. */
+async function checkEmbedded(
+  { network }: WebMarket,
+  { context }: Visitor,
+  papers: Papers,
+  receipt: string,
+): Promise<void> {
+  const entry = fileURLToPath(import.meta.resolve("@quorate/web/receipt-check"));
+  const bundle = await build({
+    entryPoints: [entry],
+    bundle: true,
+    write: false,
+    platform: "browser",
+    format: "iife",
+    globalName: "receiptCheck",
+    logLevel: "silent",
+  });
+  const page = await context.newPage();
+  await page.setContent("<!doctype html><html lang='en'><title>A lender</title><main><h1>A lender</h1></main></html>");
+  await page.addScriptTag({ content: bundle.outputFiles[0]?.text ?? "" });
+  const { provider, statement } = JSON.parse(receipt) as {
+    readonly provider: `0x${string}`;
+    readonly statement: ExpectedStatement;
+  };
+  const options: CheckReceiptOptions = {
+    accepts: {
+      chainId: network.chainId,
+      market: network.queryMarket as `0x${string}`,
+      providers: [provider],
+      verifiers: { "sealed-answer": network.verifiers?.["sealed-answer"] ?? [], scorecard: [] },
+      statement,
+      person: personOf(papers),
+    },
+    rpc: network.rpc,
+  };
+  const verdict = await page.evaluate(
+    async ({ text, given }) => {
+      const { defineReceiptElement, RECEIPT_CHECKED_EVENT } = (window as unknown as { receiptCheck: Embedded })
+        .receiptCheck;
+      defineReceiptElement();
+      const element = document.createElement("quorate-receipt");
+      document.querySelector("main")?.append(element);
+      const checked = new Promise<CheckedReceipt>((resolve) => {
+        element.addEventListener(RECEIPT_CHECKED_EVENT, (event) =>
+          resolve((event as CustomEvent<CheckedReceipt>).detail),
+        );
+      });
+      Object.assign(element, { options: given, receipt: text });
+      return (await checked).verdict;
+    },
+    { text: receipt, given: options },
+  );
+  expect(verdict).toBe("accepted");
+  await expect(page.getByRole("heading", { name: "The receipt is good." })).toBeVisible();
+  await expect(page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
+  await assertAccessible(page, "the embedded check of a receipt");
+}

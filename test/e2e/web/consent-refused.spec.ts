@@ -1,0 +1,56 @@
+import { createRelayClient, handedOver, handOver } from "@quorate/wire";
+import { expect, test } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { fillPapers, hrefOf, longRequest } from "./support/question-form.ts";
+import { seedSubject } from "./support/seed.ts";
+
+test("a question with the wrong ID details can't be agreed to, and one that is declined goes nowhere", async ({
+  visit,
+  market,
+}) => {
+  const { papers, user } = await seedSubject(market);
+  const subject = await visit({ user: await user() });
+  await subject.open("#/records");
+  await subject.page.getByRole("button", { name: "Unlock my records" }).click();
+  const card = await hrefOf(subject.page, "Link to your card");
+
+  const asker = await visit({ wallet: "funded", dollars: 0 });
+  await asker.open("#/");
+  await asker.connect();
+  const requestOf = async (name: string): Promise<string> => {
+    await asker.open(card);
+    await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
+    await fillPapers(asker.page, { ...papers, name });
+    await asker.page.getByRole("button", { name: "Create the request" }).click();
+    return longRequest(asker.page);
+  };
+
+  await subject.open(await requestOf("Somebody Else"));
+  await expect(subject.page.getByText("The asker typed ID details that don't match your record.")).toBeVisible();
+  await expect(subject.page.getByText("CONSENT_REFUSED_PERSON")).toBeVisible();
+  await expect(subject.page.getByRole("button", { name: "I agree" })).toHaveCount(0);
+
+  await requestOf(papers.name);
+  const short = await hrefOf(asker.page, "Link for them");
+  await subject.open(short);
+  await expect(subject.page.getByRole("button", { name: "I agree" })).toBeVisible();
+  await subject.page.getByRole("button", { name: "No", exact: true }).click();
+  await expect(subject.page.getByText("You said no.")).toBeVisible();
+  expect(await leftFor(market, short.slice("#/consent/".length))).toStrictEqual(["request"]);
+  await expect(asker.page.getByRole("button", { name: "Get the price" })).toHaveCount(0);
+});
+
+/** What relays have for a link, up to now: a mark of its own comes after everything that was sent. */
+async function leftFor({ network }: WebMarket, secret: string): Promise<readonly string[]> {
+  const { chainId, market, relays } = network;
+  const relay = createRelayClient({ urls: relays.slice(0, 1), domain: { chainId, market } });
+  const expiry = Math.floor(Date.now() / 1_000) + 60;
+  await handOver(relay, secret, { json: { mark: true }, expiry });
+  const found: string[] = [];
+  for await (const json of handedOver(relay, secret, { signal: AbortSignal.timeout(60_000) })) {
+    const [kind = ""] = Object.keys(json as object);
+    if (kind === "mark") return found;
+    found.push(kind);
+  }
+  throw new Error("the relay stopped before it gave back what was just sent");
+}

@@ -1,0 +1,137 @@
+import { randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
+import type { Page } from "@playwright/test";
+import { publishProgram, signProgram } from "@quorate/sdk";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { workbookOf } from "../../../packages/web/app/parts/workbook.ts";
+import { expect, test } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { arrive, looks } from "./support/newcomer.ts";
+import { AGREED, TRUSTED } from "./support/request-form.ts";
+
+/** Numbers as text, as they come out of many programs. */
+const READINGS = Buffer.from(
+  workbookOf([
+    ["Straße", "Zähler", "Stand"],
+    ["Am Ufer 1", "A", "5,5"],
+    ["Am Ufer 1", "A", "9"],
+    ["Mühlweg 2", "B", "1.204,25"],
+    ["Mühlweg 2", "B", "1.205,00"],
+  ]),
+);
+const WRONG = Buffer.from("meter;reading\nA;5\nA;4\n");
+
+for (const look of looks({ size: "phone", colorScheme: "light" })) {
+  test(`a newcomer sees a result with one click: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
+    visit,
+  }) => {
+    const { page, press, sees } = await arrive(visit, look);
+    await press("button", "Draw the winners");
+    await expect(page.getByText("Ada, Fola and Chloe win.")).toBeVisible();
+    await sees("example");
+    await press("link", "Let three companies check it");
+    await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
+  });
+}
+
+for (const look of looks({ size: "phone", colorScheme: "dark" })) {
+  test(`a newcomer has three providers check a workbook in ten clicks: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
+    visit,
+  }) => {
+    const { page, press, clicks, sees } = await arrive(visit, look);
+    const total = page.getByRole("region", { name: /^Result: / }).getByText("2409.25");
+    await press("link", "Use my own spreadsheet");
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), press("button", "Choose a file")]);
+    await chooser.setFiles({ name: "Zähler im Mai.xlsx", mimeType: "application/octet-stream", buffer: READINGS });
+    await expect(page.getByRole("region", { name: "Your table" }).getByText("1204.25")).toBeVisible();
+    await press("button", "Totals by group");
+    await expect(total).toBeVisible();
+    await expect(page.getByText("Not sent to anybody: Zähler.")).toBeVisible();
+    await sees("table");
+
+    await press("button", "Next: the price");
+    await expect(page.getByText("3 companies check each other")).toBeVisible();
+    for (const name of TRUSTED) await press("checkbox", name);
+    await sees("price");
+    await press("button", "Connect a wallet");
+    await press("button", "Use a test wallet");
+    await press("button", "Pay up to 307 tUSD and start");
+    await expect(page.getByText(AGREED)).toBeVisible();
+    await expect(total).toBeVisible();
+    expect(clicks()).toBeLessThanOrEqual(10);
+    await sees("result");
+
+    const [download] = await Promise.all([page.waitForEvent("download"), press("button", /^CSV$/)]);
+    expect(readFileSync(await download.path(), "utf8")).toBe(
+      "\ufeffStraße,lines,Stand\r\nAm Ufer 1,2,14.5\r\nMühlweg 2,2,2409.25\r\n",
+    );
+    await press("button", "Run it again with other data");
+    await expect(page.getByRole("heading", { name: "New job" })).toBeVisible();
+    await expect(total).toBeVisible();
+  });
+}
+
+test("a program says what's wrong with a table, and a stranger's program runs too", async ({ visit, market }) => {
+  const { page, open } = await visit();
+  await open("#/request");
+  await page.getByRole("button", { name: "Share a bill" }).click();
+  await drop(page, "wrong.csv", WRONG);
+  await page.getByRole("textbox", { name: "Price per unit" }).fill("2");
+  await expect(page.getByText("wrong.csv, line 3: A shows less than in wrong.csv, line 2.")).toBeVisible();
+  await drop(page, "Zähler im Mai.xlsx", READINGS);
+  await expect(page.getByRole("region", { name: "Result: meters" }).getByText("7.00").first()).toBeVisible();
+
+  const name = await publish(market);
+  await page.getByRole("button", { name: "Choose something else" }).click();
+  await page.getByText("A program that somebody else published").click();
+  await page.getByRole("textbox", { name: "Its name" }).fill(name.toUpperCase());
+  await page.getByRole("button", { name: "Find" }).click();
+  await page.getByRole("button", { name: "Take it" }).click();
+  await expect(page.getByText("Nobody else has looked at it")).toBeVisible();
+  await page.reload();
+  await page.getByRole("textbox", { name: "side" }).fill("12");
+  await expect(page.getByText("144").first()).toBeVisible();
+});
+
+test("a browser that asks for German gets it, and can switch to English for good", async ({ visit }) => {
+  const visitor = await visit({ language: "de-AT" });
+  const { page } = visitor;
+  await visitor.open("#/");
+  expect(await page.locator("html").getAttribute("lang")).toBe("de");
+  await page.getByRole("button", { name: "Gewinner auslosen" }).click();
+  await expect(page.getByText("Ada, Fola und Chloe gewinnen.")).toBeVisible();
+  await page.getByRole("link", { name: "Von drei Anbietern prüfen lassen" }).click();
+  await expect(page.getByRole("region", { name: "Ergebnis: winners" }).getByText("Fola")).toBeVisible();
+
+  await page.getByRole("button", { name: "English" }).click();
+  await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
+  await visitor.open("#/");
+  await expect(page.getByRole("button", { name: "Draw the winners" })).toBeVisible();
+  expect(await page.locator("html").getAttribute("lang")).toBe("en");
+});
+
+/** Brings a file, in place of the one before. */
+async function drop(page: Page, name: string, buffer: Buffer): Promise<void> {
+  await page.locator("input[type=file]").first().setInputFiles({ name, mimeType: "text/csv", buffer });
+}
+
+/** Somebody puts a program on the relays. Returns its name, which no other has. */
+async function publish({ relays }: WebMarket): Promise<string> {
+  const name = `square-${randomInt(1e9)}`;
+  const author = privateKeyToAccount(generatePrivateKey());
+  const program = await signProgram(
+    {
+      name,
+      version: "1.0",
+      title: "Square",
+      about: "Squares a number.",
+      columns: [],
+      options: [{ name: "side", about: "The number." }],
+      example: { file: "sides.csv", text: "side\n2\n", options: { side: "2" } },
+    },
+    'export default ({ args }) => String(Number(args[0].split("=")[1]) ** 2);\n',
+    author,
+  );
+  await publishProgram(relays, program, author);
+  return name;
+}

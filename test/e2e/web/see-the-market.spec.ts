@@ -1,0 +1,121 @@
+import { createRelayClient, signProfile } from "@quorate/wire";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { expect, test } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { holdCalls } from "./support/network.ts";
+import { SITE } from "./support/other-site.ts";
+import { fillInRequest } from "./support/request-form.ts";
+import { seedRequester } from "./support/seed.ts";
+import { connectWallet } from "./support/visitor.ts";
+
+test("the market shows its figures, jobs, providers and their pay, and a provider can be trusted", async ({
+  visit,
+  market,
+}) => {
+  await (await seedRequester(market)).settleJob();
+  const { context, page, open } = await visit();
+  const { network } = market;
+  const tokens = [...network.tokens, { address: `0x${"11".repeat(20)}`, symbol: "WETH", decimals: 18 }];
+  await context.route("**/config.json", (route) =>
+    route.fulfill({ json: { version: 1, networks: [{ ...network, tokens }] } }),
+  );
+  const harbor = await publishProfile(market);
+  await open("#/");
+  await expect(page.getByRole("img", { name: /^Jobs opened by / })).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Paid by .* for jobs/ })).toBeVisible();
+  await expect(page.getByRole("list", { name: "Companies online" }).getByRole("listitem").first()).toBeVisible();
+
+  // Totals and prices never mix tokens.
+  await page.getByRole("radiogroup", { name: "Show amounts in" }).getByText("WETH").click();
+  await expect(page.getByText("Nobody has paid in WETH yet.")).toBeVisible();
+  await open("#/request");
+  await fillInRequest(page, "150");
+  await page.getByRole("radiogroup", { name: "Pay with" }).getByText("WETH").click();
+  await expect(page.getByText("Enter an amount in WETH.")).toBeVisible();
+  await page.getByLabel("Maximum price per company").fill("0.05");
+  await expect(page.getByText("No company online can run this for WETH.")).toBeVisible();
+
+  // Filters live in the address: what is linked is what is seen.
+  await open("#/jobs?status=accepted");
+  const rows = page.getByRole("region", { name: "Jobs", exact: true }).getByRole("row");
+  await expect(rows.nth(1)).toBeVisible();
+  await expect(rows.getByText(/^(No agreement|Program failed|Not computed)$/)).toHaveCount(0);
+  await page.getByRole("textbox", { name: "ID contains" }).fill("0xzz");
+  await expect(page.getByText("No job matches these filters.")).toBeVisible();
+  await page.waitForFunction(() => location.hash === "#/jobs?status=accepted&id=0xzz");
+  expect(await page.evaluate(() => location.search), "no host sees what is looked for").toBe("");
+  await page.getByRole("button", { name: "Show all jobs" }).click();
+  await expect(rows.nth(1)).toBeVisible();
+
+  // A provider: who it says it is, how it stands, what it was paid and why.
+  await open("#/providers");
+  // Who answers questions too: by the name that its account signed.
+  const payroll = page.getByRole("region", { name: "Tidewater Payroll" });
+  await expect(payroll.getByRole("link", { name: "Tidewater Payroll" })).toBeVisible();
+  await expect(payroll.getByRole("img", { name: "signed profile" })).toBeVisible();
+  await page.getByRole("link", { name: "Track record" }).first().click();
+  await expect(page.getByRole("heading", { name: "Track record" })).toBeVisible();
+  const history = page.getByRole("region", { name: "Jobs they computed" });
+  await expect(history.getByText(/gets its whole price|gets the standby fee|isn't paid/).first()).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Income by / })).toBeVisible();
+  await page.getByRole("button", { name: /^Trust / }).click();
+  await expect(page.getByText("Trusted by you")).toBeVisible();
+  await page.evaluate(() => {
+    location.hash = "#/trust";
+  });
+  await expect(page.getByText("Only the 1 company on your list may run your jobs.")).toBeVisible();
+  await page.getByRole("button", { name: "Add a company" }).click();
+  await expect(page.getByText(/The trust policy cannot be used/)).toBeVisible();
+  await expect(page.getByRole("button", { name: "Save" })).toBeDisabled();
+  await page.getByRole("button", { name: "Undo changes" }).click();
+
+  // The contact is the word of a company's own website.
+  await context.route(`${SITE}.well-known/quorate.json`, (route) =>
+    route.fulfill({
+      headers: { "access-control-allow-origin": "*" },
+      json: { version: 1, providers: [{ address: harbor }], contact: "ops@harbor.example" },
+    }),
+  );
+  await open(`#/providers/${harbor}`);
+  await expect(page.getByRole("link", { name: SITE })).toBeVisible();
+  await page.getByRole("button", { name: "Ask the site" }).click();
+  await expect(page.getByText("Contact: ops@harbor.example")).toBeVisible();
+});
+
+test("money goes into the market and out again, and two tabs agree", async ({ visit }) => {
+  const { page, open, connect, tab, prompts } = await visit({ wallet: "funded", dollars: 300 });
+  await open("#/account");
+  await connect();
+  const second = await tab("#/account");
+  await connectWallet(second);
+  await expect(second.getByText("300 tUSD", { exact: true }).first()).toBeVisible();
+  await page.getByRole("textbox", { name: "Amount to deposit" }).fill("120.5");
+  // While a slow node keeps the receipt back, nobody is sent to their wallet.
+  const release = await holdCalls(page, "eth_getTransactionReceipt");
+  await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
+  await expect(page.getByText("Waiting for the chain")).toBeVisible();
+  release();
+  await expect(page.getByText("120.5 tUSD went into the job market.")).toBeVisible();
+  expect((await prompts()).slice(-2)).toStrictEqual(["eth_signTypedData_v4", "eth_sendTransaction"]);
+  for (const place of [page, second]) {
+    await expect(place.getByText("179.5 tUSD", { exact: true }).first()).toBeVisible();
+    await expect(place.getByRole("region", { name: "Money in and out" }).getByText("Deposited").first()).toBeVisible();
+  }
+  await second.close();
+  await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
+  await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
+  await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
+  await expect(page.getByText("120.5 tUSD went to your wallet.")).toBeVisible();
+  await expect(page.getByText("300 tUSD", { exact: true }).first()).toBeVisible();
+});
+
+/** A company that names a website, and never works. Returns its account. */
+async function publishProfile({ network }: WebMarket): Promise<string> {
+  const company = privateKeyToAccount(generatePrivateKey());
+  const domain = { chainId: network.chainId, market: network.market };
+  const createdAt = Math.floor(Date.now() / 1_000);
+  const body = { name: "Harbor Compute", url: SITE, agents: [], engines: [], endpoints: [] };
+  const profile = await signProfile({ body, createdAt, expiry: createdAt + 3_600 }, company, domain);
+  await createRelayClient({ urls: network.relays, domain }).putProfile(profile);
+  return company.address;
+}

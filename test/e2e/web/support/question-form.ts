@@ -1,0 +1,25 @@
+// Steps through the forms for a question.
+import assert from "node:assert/strict";
+import { expect, type Page } from "@playwright/test";
+import type { Papers } from "@quorate/proofs";
+
+/** Fills in papers where the page asks for them. */
+export async function fillPapers(page: Page, papers: Papers): Promise<void> {
+  await page.getByLabel("Name", { exact: true }).fill(papers.name);
+  await page.getByLabel("Birth date").fill(papers.birthDate);
+  await page.getByLabel("Document number").fill(papers.documentNumber);
+}
+
+/** The link that holds the whole request for consent, for whoever has no relay in common. */
+export async function longRequest(page: Page): Promise<string> {
+  await page.getByRole("button", { name: "Send it another way" }).click();
+  return await hrefOf(page, "Link to the request for consent");
+}
+
+/** Where a link leads, once it is there. */
+export async function hrefOf(page: Page, name: string): Promise<string> {
+  const href = await page.getByRole("link", { name }).getAttribute("href");
+  assert.ok(href !== null);
+  expect(href, `${name} leads to a page of the app`).toMatch(/^#\//);
+  return href;
+}

@@ -1,0 +1,191 @@
+// What a test starts from, made through the SDK. Each call uses new accounts, so tests can't disturb each other.
+import assert from "node:assert/strict";
+import { randomInt, randomUUID } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "@playwright/test";
+import { fuelFor, toDenseLinkPart } from "@quorate/core";
+import { importRecords, registerSubject } from "@quorate/domain";
+import { deriveSubjectSecret, type KnownVerifiers, type Papers, toJson } from "@quorate/proofs";
+import { engines } from "@quorate/sandbox";
+import {
+  createRequester,
+  deriveRequesterSecrets,
+  encodeJobRecord,
+  type MarketClient,
+  makePackage,
+  memoryKeyStore,
+  parseTrustPolicy,
+  type Requester,
+} from "@quorate/sdk";
+import { createSubject, encodeSubjectState, memorySubjectStore, type SubjectClient } from "@quorate/sdk/queries";
+import { loadKeystore } from "@quorate/service";
+import { type Address, createWalletClient, defineChain, type Hex, http } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { dollars } from "../../../../packages/devnet/src/organizations.ts";
+import { root } from "../../../../scripts/lib/workspace.ts";
+import type { WebMarket } from "./local-market.ts";
+
+/** Somebody who has used the app before. */
+export type User = {
+  readonly privateKey: Hex;
+  /** What their browser's database holds, by store and key. */
+  readonly stored: Partial<Record<"jobs" | "queries" | "subjects" | "settings", Record<string, unknown>>>;
+};
+
+const TIMEOUT_MS = 120_000;
+const DAY_MS = 86_400_000;
+
+/** A client of the job market or the query market that signs with a key. */
+export function marketClient({ network, rpc, client }: WebMarket, market: Address, privateKey: Hex): MarketClient {
+  const { chainId, name } = network;
+  const nativeCurrency = { name: "Ether", symbol: "ETH", decimals: 18 };
+  const chain = defineChain({ id: chainId, name, nativeCurrency, rpcUrls: { default: { http: [rpc] } } });
+  const wallet = createWalletClient({ account: privateKeyToAccount(privateKey), chain, transport: http(rpc) });
+  return { public: client, wallet, chainId, market };
+}
+
+/** A funded requester who trusts the three cheapest providers, and derives job keys from their wallet. */
+export type SeededRequester = {
+  readonly sdk: Requester;
+  /** Publishes a request for the app's stock example. */
+  publishJob(): Promise<Hex>;
+  /** Publishes such a request, pays, and waits until the job is settled. */
+  settleJob(): Promise<Hex>;
+  /** The requester as a user of the app, with their jobs so far. */
+  user(): Promise<User>;
+};
+
+/** Seeds a requester without jobs. */
+export async function seedRequester(market: WebMarket): Promise<SeededRequester> {
+  const { network, relays, token } = market;
+  const privateKey = generatePrivateKey();
+  await market.fund(privateKeyToAccount(privateKey).address, 5_000);
+  const client = marketClient(market, network.market, privateKey);
+  const [secret] = await deriveRequesterSecrets(client);
+  assert.ok(secret);
+  const trust = { version: 1, allow: market.providers.slice(0, 3) };
+  const trustPolicy = parseTrustPolicy(trust);
+  const sdk = createRequester({ client, relays, keyStore: memoryKeyStore(), trustPolicy, secret, confirmations: 1 });
+  const publishJob = async (): Promise<Hex> => {
+    const wishes = { token, priceCeiling: dollars(150), seats: 3, spares: 0 };
+    return (await sdk.requestJob({ prepared: stockExample(), wishes, label: "Risk and return of five stocks" })).jobId;
+  };
+  return {
+    sdk,
+    publishJob,
+    async settleJob() {
+      const jobId = await publishJob();
+      const offers = [];
+      for await (const offer of sdk.collectOffers(jobId, { timeoutMs: TIMEOUT_MS })) {
+        offers.push(offer);
+        if ((await sdk.selectOffers(jobId, offers)).complete) break;
+      }
+      await sdk.openJob(jobId, await sdk.selectOffers(jobId, offers));
+      for await (const _ of sdk.watchJob(jobId, { signal: AbortSignal.timeout(TIMEOUT_MS) }));
+      assert.equal((await sdk.resume(jobId)).stage, "settled");
+      return jobId;
+    },
+    async user() {
+      const jobs = Object.fromEntries((await sdk.listJobs()).map((job) => [job.jobId, encodeJobRecord(job)]));
+      const networkKey = [network.chainId, network.market, network.queryMarket].join("-").toLowerCase();
+      return { privateKey, stored: { jobs, settings: { [`trust/${networkKey}`]: trust } } };
+    },
+  };
+}
+
+function stockExample(): ReturnType<typeof makePackage> {
+  const engine = engines.find(({ name }) => name === "quickjs");
+  assert.ok(engine);
+  const limits = { fuel: fuelFor(20_000), memoryBytes: 64 * 1024 ** 2, outputBytes: 65_536, wallTimeMs: 20_000 };
+  return makePackage({
+    manifest: { version: 1, engine, program: "stocks.js", args: ["MSFT"], env: {}, limits },
+    files: {
+      "stocks.js": readFileSync(join(root, "packages/web/app/features/request/programs/stocks.js")),
+      "stocks.csv": readFileSync(join(root, "node_modules/vega-datasets/data/stocks.csv")),
+    },
+  });
+}
+
+/** Somebody on the payroll who has an enrollment code. */
+export type Employee = { readonly papers: Papers; readonly code: string };
+
+/** Adds a person who earns 150,000 a year to the running payroll provider, as its operator would. */
+export async function seedEmployee({ folder }: WebMarket): Promise<Employee> {
+  const home = join(folder, "payroll");
+  const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
+  const account = await loadKeystore(join(home, "keys/agent.json"), passphrase);
+  const access = { dataDir: join(home, "data"), account };
+  const reference = randomUUID();
+  const papers = { name: "Robin Example", birthDate: "1988-04-12", documentNumber: `T${randomInt(1e11, 1e12)}` };
+  const day = (offset: number): string => new Date(Date.now() + offset * DAY_MS).toISOString().slice(0, 10);
+  const row = { reference, ...papers, income: 150_000, from: day(-30), until: day(30), answers: 5 };
+  const path = join(home, `${reference}.csv`);
+  writeFileSync(path, `${Object.keys(row)}\n${Object.values(row)}\n`);
+  const column = (name: keyof typeof row) => ({ column: name });
+  await importRecords({
+    ...access,
+    isNew: true,
+    source: { format: "csv", path },
+    mapping: {
+      version: 1,
+      subject: column("reference"),
+      papers: { name: column("name"), birthDate: column("birthDate"), documentNumber: column("documentNumber") },
+      records: [
+        {
+          attribute: "annual income",
+          unit: "USD",
+          value: column("income"),
+          validFrom: column("from"),
+          validUntil: column("until"),
+          budget: column("answers"),
+        },
+      ],
+    },
+  });
+  const { code } = await registerSubject({ ...access, reference, papers });
+  return { papers, code };
+}
+
+/** An employee who has enrolled with their wallet, and whose record is published. */
+export type SeededSubject = {
+  readonly sdk: SubjectClient;
+  readonly address: Address;
+  readonly papers: Papers;
+  /** The app's address for asking about them. */
+  readonly cardLink: string;
+  /** The subject as a user of the app, with what they have seen and agreed to so far. */
+  user(): Promise<User>;
+};
+
+/** Seeds a subject, whose wallet has no money. */
+export async function seedSubject(market: WebMarket): Promise<SeededSubject> {
+  const { queryMarket, demo, verifiers } = market.network;
+  assert.ok(queryMarket && demo);
+  // The demo person's provider is the payroll provider.
+  const { provider, providerUrl } = demo;
+  const { papers, code } = await seedEmployee(market);
+  const privateKey = generatePrivateKey();
+  const account = privateKeyToAccount(privateKey);
+  const sdk = createSubject({
+    client: marketClient(market, queryMarket, privateKey),
+    secret: await deriveSubjectSecret(account, provider),
+    provider,
+    providerUrl,
+    store: memorySubjectStore(),
+    verifiers: verifiers as KnownVerifiers,
+  });
+  await sdk.enrol({ code, papers });
+  const states = async () => (await sdk.records()).map(({ state }) => state);
+  await expect.poll(states, { intervals: [1_000] }).toStrictEqual(["published"]);
+  return {
+    sdk,
+    address: account.address,
+    papers,
+    cardLink: `#/ask/${toDenseLinkPart(toJson(await sdk.card()))}`,
+    async user() {
+      const states = (await sdk.states()).map((state) => [state.stateId, encodeSubjectState(state)]);
+      return { privateKey, stored: { subjects: Object.fromEntries(states) } };
+    },
+  };
+}
