@@ -37,7 +37,8 @@ export default function AskPage(): ReactNode {
     >
       {network.queryMarket === undefined ? (
         <NoQueryMarket />
-      ) : draft === undefined ? (
+      ) : draft === undefined || card !== undefined ? (
+        // Dropping the card from the address mounts the page again, which would lose a press or a keystroke.
         <Wait>Loading your draft</Wait>
       ) : (
         <Form draft={draft} update={update} discard={discard} />
@@ -120,6 +121,8 @@ function Form({
           card={card}
           dataset={dataset.data}
           drafted={drafted}
+          isLoading={dataset.isLoading}
+          isTyping={shown !== draft}
         />
       </Card>
     </>

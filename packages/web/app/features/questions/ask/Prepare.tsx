@@ -1,7 +1,7 @@
 import { personOf } from "@quorate/proofs";
 import { type Asker, type FetchedDataset, offerFor, type SubjectCard } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { useAsker } from "../../../connection/asker.ts";
@@ -52,6 +52,8 @@ export function Prepare({
   card,
   dataset,
   drafted,
+  isLoading,
+  isTyping,
 }: {
   readonly draft: AskDraft;
   readonly update: (change: Partial<AskDraft>) => void;
@@ -60,6 +62,10 @@ export function Prepare({
   readonly card: SubjectCard | undefined;
   readonly dataset: FetchedDataset | undefined;
   readonly drafted: DraftedStatement | undefined;
+  /** The data provider hasn't sent `dataset` yet. */
+  readonly isLoading: boolean;
+  /** `drafted` hasn't caught up with `draft` yet. */
+  readonly isTyping: boolean;
 }): ReactNode {
   const { account } = useSession();
   const asker = useAsker();
@@ -93,6 +99,16 @@ export function Prepare({
       navigate(`/questions/${queryId}`);
     },
   });
+  // A press waits until it's known whether anything is missing.
+  const [isPressed, setPressed] = useState(false);
+  const { mutate } = preparing;
+  useEffect(() => {
+    if (!isPressed || isLoading || isTyping) return;
+    setPressed(false);
+    setAsked(missing !== undefined);
+    if (missing === undefined) mutate();
+  }, [isPressed, isLoading, isTyping, missing, mutate]);
+  const isBusy = isPressed || preparing.isPending;
   return (
     <div className="stack-wide">
       <div className="grid-2">
@@ -131,22 +147,16 @@ export function Prepare({
       {account === undefined ? undefined : (
         <>
           <div className="row">
-            <Button
-              kind="primary"
-              isDisabled={!canSign || preparing.isPending}
-              onPress={() => {
-                setAsked(true);
-                if (missing === undefined) preparing.mutate();
-              }}
-            >
+            <Button kind="primary" isDisabled={!canSign || isBusy} onPress={() => setPressed(true)}>
               Create the request
             </Button>
-            <Button kind="quiet" isDisabled={preparing.isPending} onPress={() => void discard()}>
+            <Button kind="quiet" isDisabled={isBusy} onPress={() => void discard()}>
               Clear the form
             </Button>
+            {isPressed && isLoading ? <Wait>Waiting for the data provider</Wait> : undefined}
             {preparing.isPending ? <Wait>Checking the data provider against the chain</Wait> : undefined}
           </div>
-          {isAsked && missing !== undefined ? (
+          {isAsked && !isLoading && missing !== undefined ? (
             <Note tone="warn">
               <p>{missing}</p>
             </Note>

@@ -1,0 +1,73 @@
+// A press on "Create the request" always ends in a request or in a reason that stays.
+import type { Page } from "@playwright/test";
+import { expect, test, type Visit } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { holdRequests } from "./support/network.ts";
+import { fillPapers } from "./support/question-form.ts";
+import { seedSubject } from "./support/seed.ts";
+
+const createButton = (page: Page) => page.getByRole("button", { name: "Create the request", disabled: false });
+const QUESTION_PAGE = /#\/questions\/0x/;
+
+/** Holds back the data providers' answers until the returned function is called. */
+function holdProviders(page: Page, { network }: WebMarket): Promise<() => void> {
+  return holdRequests(page, (request) => network.domains.some((url) => request.url().startsWith(url)));
+}
+
+/** Opens the form for a question about a new subject, with all but the value filled in. */
+async function openForm(visit: Visit, market: WebMarket): Promise<Page> {
+  const { cardLink, papers } = await seedSubject(market);
+  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  await open(cardLink);
+  await fillPapers(page, papers);
+  return page;
+}
+
+test("a press before the data provider has answered creates the request once it has", async ({ visit, market }) => {
+  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  await open("#/questions");
+  await page.getByRole("button", { name: /^Ask about / }).click();
+  await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
+  const release = await holdProviders(page, market);
+  await page.reload();
+
+  await createButton(page).click();
+  release();
+  await expect(page).toHaveURL(QUESTION_PAGE);
+});
+
+test("an early press on an incomplete form says what's missing, and completing it sends nothing", async ({
+  visit,
+  market,
+}) => {
+  const { cardLink, papers } = await seedSubject(market);
+  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  const release = await holdProviders(page, market);
+  await open(cardLink);
+  await createButton(page).click();
+  await expect(page.getByText("Waiting for the data provider")).toBeVisible();
+  release();
+
+  const hint = page.getByText("You get a link to send them.");
+  await expect(createButton(page)).toBeVisible();
+  await expect(hint).toBeHidden();
+  await page.getByRole("textbox", { name: "Value" }).fill("90000");
+  await fillPapers(page, papers);
+  await expect(hint).toBeVisible();
+  await createButton(page).click();
+  await expect(page).toHaveURL(QUESTION_PAGE);
+});
+
+test("a press right after typing uses what was typed", async ({ visit, market }) => {
+  const page = await openForm(visit, market);
+  const button = await createButton(page).elementHandle();
+  await page.getByRole("textbox", { name: "Value" }).focus();
+  // In one task, so the preview of the question, which lags behind typing, can't catch up.
+  await button?.evaluate(async (element: HTMLElement) => {
+    document.execCommand("insertText", false, "90000");
+    await Promise.resolve();
+    element.click();
+  });
+  await expect(page).toHaveURL(QUESTION_PAGE);
+  await expect(page.getByText(/at least 90\u202f000 USD/).first()).toBeVisible();
+});
