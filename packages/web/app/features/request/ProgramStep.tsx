@@ -1,4 +1,5 @@
-import { lazy, type ReactNode, Suspense, useState } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
+import type { Task } from "../../lib/useTask.ts";
 import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
 import { ChooseProgram } from "./ChooseProgram.tsx";
 import { DataCard } from "./DataCard.tsx";
@@ -31,27 +32,17 @@ export function ProgramStep({
   ready,
   prepared,
   problems,
+  loading,
 }: {
   readonly stored: StoredDraft;
   readonly known: KnownTasks;
   readonly ready: Ready | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
+  /** Loads the program that was chosen. */
+  readonly loading: Task;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
-  const [failure, setFailure] = useState<unknown>();
-  const [isLoading, setLoading] = useState(false);
-  const act = async (action: () => Promise<void>): Promise<void> => {
-    setLoading(true);
-    setFailure(undefined);
-    try {
-      await action();
-    } catch (thrown) {
-      setFailure(thrown);
-    } finally {
-      setLoading(false);
-    }
-  };
   const takeExample = async (example: Example): Promise<void> => {
     changeFiles(await loadExample(example));
     change({
@@ -124,14 +115,14 @@ export function ProgramStep({
         }
       >
         <div className="stack">
-          {isLoading ? <Wait>Loading it</Wait> : undefined}
-          {failure === undefined ? undefined : <ErrorNote error={failure} />}
+          {loading.isBusy ? <Wait>Loading it</Wait> : undefined}
+          {loading.error === undefined ? undefined : <ErrorNote error={loading.error} />}
           {files.program === undefined ? (
             <ChooseProgram
-              onReady={(name) => void act(() => chooseProgram(stored, name))}
-              onPublished={(file) => void act(() => chooseProgram(stored, undefined, file))}
-              onExample={(example) => void act(() => takeExample(example))}
-              onWrite={() => void act(write)}
+              onReady={(name) => void loading.run(() => chooseProgram(stored, name))}
+              onPublished={(file) => void loading.run(() => chooseProgram(stored, undefined, file))}
+              onExample={(example) => void loading.run(() => takeExample(example))}
+              onWrite={() => void loading.run(write)}
             />
           ) : undefined}
           {draft.source === "ready" && files.program !== undefined ? (

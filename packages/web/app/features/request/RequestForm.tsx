@@ -6,6 +6,7 @@ import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import type { Address } from "viem";
 import { useSession } from "../../connection/index.ts";
 import { useAddressQuery } from "../../lib/location.ts";
+import { useTask } from "../../lib/useTask.ts";
 import { routes } from "../../routes.ts";
 import { Button, Checkbox, ErrorNote, Note, Stepper, Wait } from "../../ui/index.ts";
 import { buildParts, headingsOf, isEmptyForm } from "./draft.ts";
@@ -126,17 +127,19 @@ export function RequestForm({
       if (key !== undefined) change({ tried: { key, how: "ran", plan } });
     },
   );
-  // Whoever is faster than the trial run goes on as soon as it's done.
+  // A press on "Next" waits for whatever is still being loaded or read, then for the trial run.
   const [isGoingOn, setGoingOn] = useState(false);
-  const isRunning = isReading || live.state.kind === "loading" || live.state.kind === "running";
+  const loading = useTask();
+  const isRunning = loading.isBusy || isReading || live.state.kind === "loading" || live.state.kind === "running";
   const mustWait = isRunning && prepared.problem === undefined;
+  const mustStart = live.state.kind === "idle" && waitsFor === undefined && key !== undefined;
   useEffect(() => {
     if (!isGoingOn || (mustWait && !canPrice)) return;
+    if (mustStart && !canPrice) return live.start();
     setGoingOn(false);
     if (canPrice) location.hash = addresses.price;
-  }, [isGoingOn, mustWait, canPrice]);
+  }, [isGoingOn, mustWait, mustStart, canPrice, live.start]);
   const goOn = (): void => {
-    if (!canPrice && live.state.kind === "idle") live.start();
     setProblemsShown(!canPrice);
     setGoingOn(true);
   };
@@ -155,7 +158,14 @@ export function RequestForm({
         {step === "data" ? (
           <>
             <div className={stored.files.program === undefined ? undefined : styles.bench}>
-              <ProgramStep stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
+              <ProgramStep
+                stored={stored}
+                known={known}
+                ready={ready}
+                prepared={prepared}
+                problems={built?.problems}
+                loading={loading}
+              />
               {stored.files.program === undefined ? undefined : (
                 <ResultPane
                   headings={headingsOf(draft)}
