@@ -47,7 +47,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(other.getByRole("textbox", { name: "Value" })).toHaveValue("");
   await other.getByRole("textbox", { name: "Value" }).fill("7");
   await expect(other.getByText(/is at least 7 USD/).first()).toBeVisible();
-  await other.close();
+  await asker.closeTab(other);
   await expect(page.getByText(WORDS).first()).toBeVisible();
   await fillPapers(page, papers);
   await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor Mortgage");

@@ -83,7 +83,7 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
 });
 
 test("money goes into the market and out again, and two tabs agree", async ({ visit }) => {
-  const { page, open, connect, tab, prompts } = await visit({ wallet: "funded", dollars: 300 });
+  const { page, open, connect, tab, closeTab, prompts } = await visit({ wallet: "funded", dollars: 300 });
   await open("#/account");
   await connect();
   const second = await tab("#/account");
@@ -101,7 +101,7 @@ test("money goes into the market and out again, and two tabs agree", async ({ vi
     await expect(place.getByText("179.5 tUSD", { exact: true }).first()).toBeVisible();
     await expect(place.getByRole("region", { name: "Money in and out" }).getByText("Deposited").first()).toBeVisible();
   }
-  await second.close();
+  await closeTab(second);
   await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
   await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
   await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();

@@ -37,6 +37,8 @@ export type Visitor = {
   connect(): Promise<void>;
   /** Opens a second tab. */
   tab(fragment: string): Promise<Page>;
+  /** Closes a second tab and activates the first, as a browser with windows does. Clicks need a tab that draws frames. */
+  closeTab(tab: Page): Promise<void>;
   /** What the wallet was asked to confirm so far. */
   prompts(): Promise<readonly string[]>;
   /** Closes the browser early, so that it stops following the chain. */
@@ -109,6 +111,10 @@ export async function createVisitor(
       const second = await context.newPage();
       await openIn(second, fragment);
       return second;
+    },
+    async closeTab(tab) {
+      await tab.close();
+      await page.bringToFront();
     },
     prompts: () => page.evaluate(() => window.testWallet.prompts()),
     leave: () => closeContext(context),
