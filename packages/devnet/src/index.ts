@@ -1,4 +1,4 @@
-export { unaccountedMoney } from "./balances.ts";
+export { sumOfBalances, unaccountedMoney } from "./balances.ts";
 export { type Deployment, deployMarket, localWindows } from "./deploy.ts";
 export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
 export {
