@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
-import { dirname, join, sep } from "node:path";
+import { dirname, join } from "node:path";
 import react from "@vitejs/plugin-react";
-import { type BuildEnvironmentOptions, defineConfig, type Plugin, type UserConfig } from "vite";
+import { type BuildEnvironmentOptions, defineConfig, normalizePath, type Plugin, type UserConfig } from "vite";
 import { documentation } from "./documentation.ts";
 import { inEveryLanguage, languageOf, languages } from "./languages/plugin.ts";
 import { contentPolicy } from "./src/serve/policy.ts";
@@ -24,7 +24,8 @@ const policyInPage: Plugin = {
   ],
 };
 
-const here = (file: string): string => join(import.meta.dirname, file);
+/** With forward slashes on Windows too, like the ids of modules. */
+const here = (file: string): string => normalizePath(join(import.meta.dirname, file));
 
 /** What the entry needs to choose a language. */
 const CHOOSER = /\/app\/(start|shell\/language)\.ts$|\.html$/;
@@ -48,7 +49,7 @@ const firstScreenInOnePiece: NonNullable<BuildEnvironmentOptions["rolldownOption
 };
 
 /** Files of public data sets, which the package's exports do not name. */
-const datasets: string = join(dirname(dirname(createRequire(import.meta.url).resolve("vega-datasets"))), "data", sep);
+const datasets: string = `${normalizePath(dirname(dirname(createRequire(import.meta.url).resolve("vega-datasets"))))}/data/`;
 
 /** Addresses are relative, so that the built site works in any folder of any host. */
 const config: UserConfig = defineConfig({

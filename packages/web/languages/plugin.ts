@@ -1,10 +1,11 @@
-import { globSync, readFileSync } from "node:fs";
-import { basename, dirname, join, sep } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import PO from "pofile";
-import type { Plugin } from "vite";
+import { normalizePath, type Plugin } from "vite";
 import { rewriteTexts } from "./texts.ts";
 
-const app: string = join(dirname(import.meta.dirname), "app", sep);
+/** With forward slashes on Windows too, like the ids of modules. */
+const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
 const PROGRAMS = /\/programs\/src\/(index|catalogue|descriptions\/.+)\.ts$/;
 /** At the end of a module's id: in which language it is written. */
@@ -12,13 +13,15 @@ const MARK = /\?language=([\w-]+)$/;
 
 /** Translations by their English words, by language. */
 const catalogues: Readonly<Record<string, ReadonlyMap<string, string>>> = Object.fromEntries(
-  globSync("*.po", { cwd: import.meta.dirname }).map((file) => {
-    const { items } = PO.parse(readFileSync(join(import.meta.dirname, file), "utf8"));
-    const translations = items.flatMap(({ msgid, msgstr: [words = ""] }) =>
-      words === "" ? [] : [[msgid, words] as const],
-    );
-    return [basename(file, ".po"), new Map(translations)];
-  }),
+  readdirSync(import.meta.dirname)
+    .filter((file) => file.endsWith(".po"))
+    .map((file) => {
+      const { items } = PO.parse(readFileSync(join(import.meta.dirname, file), "utf8"));
+      const translations = items.flatMap(({ msgid, msgstr: [words = ""] }) =>
+        words === "" ? [] : [[msgid, words] as const],
+      );
+      return [basename(file, ".po"), new Map(translations)];
+    }),
 );
 
 const isTranslated = (id: string): boolean => (id.startsWith(app) || PROGRAMS.test(id)) && /\.tsx?$/.test(id);
