@@ -15,10 +15,12 @@ import { checkImports } from "./check-imports.ts";
 import { checkLicences, isAllowed } from "./check-licences.ts";
 import { compareTree } from "./check-trees.ts";
 import { keepFiles } from "./lib/check.ts";
+import { rewriteReferences } from "./lib/emit.ts";
+import { loosenPragma } from "./lib/interfaces.ts";
 import { exportsOf, loadProgram } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
 import { completeLockfile } from "./lockfile.ts";
-import { loosenPragma, packedManifest, rewriteReferences } from "./pack.ts";
+import { packedManifest } from "./pack.ts";
 import { judgeSizes } from "./web.ts";
 
 let repository = "";

@@ -1,45 +1,79 @@
-// npm runs this in a clone of the repository when somebody installs the command line from git, and packs what it leaves.
+// npm runs this in its own clone of the repository when somebody installs from git, and packs what it leaves there.
 // Plain JavaScript for Node 20, which runs no TypeScript: the build is bundled first.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, realpathSync, renameSync, unlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-// With --global, npm comes here twice. First it links the clone in place of the package's folder, where it installs the bundler
-// without --global. It would unpack through that link, and then delete the clone. A checkout that somebody links stays as it is.
-const target = join(process.env.npm_config_global_prefix ?? root, "lib", "node_modules", "quorate");
-if (existsSync(target) && realpathSync(target) === root) {
-  if (process.env._PACOTE_NO_PREPARE_) {
-    unlinkSync(target);
-    mkdirSync(target);
-  }
+// The build replaces everything in the folder, so it must never run in somebody's checkout.
+if (!/^git-clone/.test(basename(root)) || basename(dirname(dirname(root))) !== "_cacache") {
+  console.error("Nothing is built in a checkout. To make the files that users install, run: npm run build");
   process.exit(0);
 }
-// What npm was told for the installation is not for these.
+
+// With --global, npm 10 and 11 come here twice. The first time they have linked the clone in place of the package's folder. They would
+// unpack through that link, and then delete the clone. Global packages are in lib/node_modules, or in node_modules on Windows.
+const link = ["lib/node_modules", "node_modules"]
+  .map((folder) => join(process.env.npm_config_global_prefix ?? root, folder, "quorate"))
+  .find((path) => existsSync(path) && realpathSync(path) === root);
+if (link !== undefined) {
+  unlinkSync(link);
+  mkdirSync(link);
+  process.exit(0);
+}
+
+// What npm was told for the installation doesn't apply to the build.
 const env = Object.fromEntries(
   Object.entries(process.env).filter(
-    ([name]) => !/^npm_config_(global|location|prefix|local|omit|include)/i.test(name),
+    ([name]) => !/^npm_config_(global|location|prefix|local|omit|include)(_prefix|_workspace_root)?$/i.test(name),
   ),
 );
-const quietly = ["--no-save", "--ignore-scripts", "--prefer-offline"];
-const install = (...args) =>
-  execFileSync("npm", ["install", ...args, ...quietly], { cwd: root, env, stdio: [0, 2, 2] });
-if (!existsSync(join(root, "node_modules"))) install("--include=dev");
-// Next to the build; npm would remove the bundler with all that is for development.
-const aside = join(root, "bundler");
-renameSync(join(root, "node_modules"), aside);
-const programs = ["cli", "domain", "proofs", "web"].flatMap((name) => ["-w", `packages/${name}`]);
-install("--workspaces", ...programs, "--omit=dev", "--omit=optional", "--omit=peer");
-renameSync(aside, join(root, "scripts", "node_modules"));
 
-const { rolldown } = await import("rolldown");
-const build = await rolldown({
-  input: join(root, "scripts", "lib", "command.ts"),
-  external: /^(node:|rolldown)/,
-  platform: "node",
-});
-const file = join(root, "scripts", "lib", "command.mjs");
-await build.write({ file });
-const { buildCommand } = await import(pathToFileURL(file).href);
-await buildCommand(root);
+/**
+ * Runs Node in the clone. The build's tools load native code, which Windows can't delete until their process has ended.
+ *
+ * @param {string[]} args
+ */
+function node(...args) {
+  execFileSync(process.execPath, args, { cwd: root, env: { ...env, NODE_ENV: "production" }, stdio: [0, 2, 2] });
+}
+
+/** Installs what the build reads, in the lockfile's versions: no test tools, no Hardhat and no second Node. */
+function installBuildTools() {
+  const folders = ["scripts", ...readdirSync(join(root, "packages")).map((name) => `packages/${name}`)];
+  const originals = new Map();
+  for (const folder of folders) {
+    const file = join(root, folder, "package.json");
+    originals.set(file, readFileSync(file, "utf8"));
+    const { devDependencies, optionalDependencies: _, ...manifest } = JSON.parse(originals.get(file));
+    // The web app bundles its development dependencies.
+    writeFileSync(file, JSON.stringify(folder === "packages/web" ? { ...manifest, devDependencies } : manifest));
+  }
+  const scope = ["--workspaces", "--include-workspace-root", "--include=dev", "--include=optional", "--omit=peer"];
+  // The servers' packages want a newer Node than 20, but they are only bundled here.
+  const manners = ["--no-save", "--ignore-scripts", "--prefer-offline", "--no-engine-strict", "--loglevel=error"];
+  node(String(process.env.npm_execpath), "install", ...scope, ...manners);
+  for (const [file, text] of originals) writeFileSync(file, text);
+}
+
+installBuildTools();
+const built = join(root, ".built");
+const bundled = "scripts/lib/build-clone.mjs";
+const external = ["rolldown", "rolldown/utils", "vite"].flatMap((name) => ["--external", name]);
+const options = ["--platform", "node", "--no-codeSplitting", "--logLevel", "silent", "--file", bundled];
+node("node_modules/rolldown/bin/cli.mjs", "scripts/lib/build-clone.ts", ...external, ...options);
+node(bundled, built);
+for (const name of readdirSync(root))
+  if (name !== basename(built) && name !== ".git") rmSync(join(root, name), { recursive: true });
+for (const name of readdirSync(built)) renameSync(join(built, name), join(root, name));

@@ -1,16 +1,21 @@
 // The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and not needed by
 // everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a command needs it.
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { basename, join, posix } from "node:path";
 import type { Plugin } from "rolldown";
 import { unpackArtifacts } from "../circuits/stored.ts";
 import { bundle } from "./bundle.ts";
+import { listFiles } from "./emit.ts";
+import { ALL_LIBRARIES, addLibraries } from "./libraries.ts";
 import { commandLine } from "./programs.ts";
 import { readManifest, root } from "./workspace.ts";
 
 /** Of the local market alone, since they load their own files or have parts for one platform; and what packages only try to load. */
 const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
+
+/** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
+const LEFT_OUT = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
 
 /** Node 20 has no SQLite. Commands that need it run with another Node, the others must load all the same. */
 const sqlite: Plugin = {
@@ -32,24 +37,25 @@ const threads: Plugin = {
   },
 };
 
-/** Builds the command line into the folder that becomes the package; its `packages/*\/dist` are made anew. */
+/** Builds the package `quorate` in a new folder: the command line, the web app (which must be built) and the libraries. */
 export async function buildCommand(target: string): Promise<void> {
   const { files = [], devDependencies: _, scripts: __, workspaces: ___, ...manifest } = readManifest(root);
-  if (target !== root) {
-    for (const file of [...files, "README.md", "LICENSE"])
-      if (existsSync(join(root, file))) cpSync(join(root, file), join(target, file), { recursive: true });
-    // npm warns of scripts that it doesn't run.
-    writeFileSync(join(target, "package.json"), `${JSON.stringify({ ...manifest, files }, undefined, 2)}\n`);
-  }
-  for (const page of readdirSync(join(target, "docs"), { recursive: true, encoding: "utf8" }))
-    if (page.endsWith(".md")) keepLinks(join("docs", page), target, files);
+  const filter = (path: string): boolean => !LEFT_OUT.test(path.slice(root.length));
+  for (const file of [...files, "README.md", "LICENSE"])
+    cpSync(join(root, file), join(target, file), { recursive: true, filter });
+  // npm warns of scripts that it doesn't run.
+  writeFileSync(join(target, "package.json"), JSON.stringify({ ...manifest, files }));
+  for (const page of listFiles(join(target, "docs")))
+    if (page.endsWith(".md")) keepLinks(`docs/${page}`, target, files);
   keepLinks("README.md", target, files);
   const dist = (name: string): string => join(target, "packages", name, "dist");
-  for (const name of ["cli", "cluster", "proofs", "sandbox"]) rmSync(dist(name), { recursive: true, force: true });
+  const useSiteFiles = (text: string, name: string): string => (name === "runtimes" ? pointAtSite(text) : text);
   const place = (text: string, name: string, inside: string): string => {
     if (name === "cli" || name === "devnet") return text;
     const url = `new URL(${JSON.stringify(`../../${name}/dist/${inside}.js`)}, import.meta.url).href`;
-    return text.replaceAll('.ts", import.meta.url', '.js", import.meta.url').replaceAll("import.meta.url", url);
+    return useSiteFiles(text, name)
+      .replaceAll('.ts", import.meta.url', '.js", import.meta.url')
+      .replaceAll("import.meta.url", url);
   };
   const shared = { external: EXTERNAL, place, plugins: [sqlite] };
   const [sandbox, prover] = [join(dist("sandbox"), "node"), join(dist("proofs"), "prover")];
@@ -72,14 +78,28 @@ export async function buildCommand(target: string): Promise<void> {
   const parts = { private: true, type: "module", optionalDependencies: node, devDependencies: market };
   writeFileSync(join(dist("cli"), "package.json"), `${JSON.stringify(parts, undefined, 2)}\n`);
   writeFileSync(join(dist("cli"), "licences.md"), licencesOf(modules));
+  await addLibraries(target, ALL_LIBRARIES, useSiteFiles);
+}
+
+/** Points the addresses of the interpreters at the web app's copies, so that the package has them once. */
+function pointAtSite(text: string): string {
+  const assets = join(root, "packages", "web", "site", "assets");
+  return text.replaceAll(/(?<=new URL\(")\.\.\/\.\.\/(runtimes\/[^"]+\.br)/g, (_, file: string) => {
+    const bytes = readFileSync(join(root, "packages", "runtimes", file));
+    const copy = readdirSync(assets).find(
+      (name) => name.startsWith(basename(file, ".br")) && readFileSync(join(assets, name)).equals(bytes),
+    );
+    if (copy === undefined) throw new Error(`The built web app has no copy of packages/runtimes/${file}`);
+    return `../../../web/site/assets/${copy}`;
+  });
 }
 
 /** Leaves the words alone of links in a page that lead to files of the checkout. */
 function keepLinks(page: string, target: string, files: readonly string[]): void {
-  const isCarried = (path: string): boolean => files.some((file) => `${path}/`.startsWith(join(file, "/")));
+  const isCarried = (path: string): boolean => files.some((file) => `${path}/`.startsWith(posix.join(file, "/")));
   const text = readFileSync(join(target, page), "utf8");
   const kept = text.replaceAll(/\[([^\]]*)\]\(([^)#\s]+)(#[^)]*)?\)/g, (link, words: string, to: string) =>
-    to.startsWith("http") || to === "LICENSE" || isCarried(join(dirname(page), to)) ? link : words,
+    to.startsWith("http") || to === "LICENSE" || isCarried(posix.join(posix.dirname(page), to)) ? link : words,
   );
   if (kept !== text) writeFileSync(join(target, page), kept);
 }

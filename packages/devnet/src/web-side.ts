@@ -78,7 +78,7 @@ async function whyMissing(): Promise<string | undefined> {
     const { siteFolder } = await import("@quorate/web");
     return existsSync(join(siteFolder, "index.html"))
       ? undefined
-      : "an installation from git doesn't include it. A checkout of the repository does, and so does the packed file";
+      : `${siteFolder} has no built app. Install quorate again`;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ERR_MODULE_NOT_FOUND")
       return "the package @quorate/web is not installed";

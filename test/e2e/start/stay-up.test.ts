@@ -69,6 +69,8 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
   assert.match(next.text(), /starting clean: removing the files of the last local market/);
   assert.match(next.text(), /the market stays up/);
+  const [, web = ""] = /web app +(http:\S+)/.exec(next.text()) ?? assert.fail(next.text());
+  assert.match(await (await fetch(web)).text(), /<script type="module"/);
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 
   const [job, question] = await Promise.all([runExample("job"), runExample("question")]);

@@ -14,8 +14,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { after, before, describe, it } from "node:test";
+import { after, before, beforeEach, describe, it } from "node:test";
 import { testAddress } from "@quorate/testkit";
+import { digestOf } from "../../../scripts/lib/files.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { oldestNodeOf, run } from "./install.ts";
 import { copyGitInstallation, packOnce } from "./packed.ts";
@@ -28,6 +29,8 @@ const npm = ["--prefer-offline", "--no-audit", "--no-fund"];
 const MOST_MEGABYTES = 150;
 let node = "";
 let cache = "";
+/** New for each test, so that none sees the settings or downloads of another. */
+let home = "";
 let formerName = "";
 let searchPath = process.env.PATH;
 
@@ -42,7 +45,7 @@ function filesOf(path: string): readonly string[] {
 /** Runs the installed command with the oldest Node it is for. */
 function quorate(...args: readonly string[]): { readonly status: number | null; readonly text: string } {
   const { NODE_EXTRA_CA_CERTS } = process.env;
-  const env = { HOME: folder, PATH: searchPath, NODE_EXTRA_CA_CERTS, npm_config_cache: cache };
+  const env = { HOME: home, PATH: searchPath, NODE_EXTRA_CA_CERTS, npm_config_cache: cache };
   const { status, stdout, stderr } = spawnSync(node, [join(global, "bin", "quorate"), ...args], {
     cwd: folder,
     encoding: "utf8",
@@ -58,6 +61,10 @@ describe("the installed command line", () => {
     const packed = await packOnce();
     formerName = packed["@quorate/cli"] ?? "";
     run("npm", ["install", "--global", "--prefix", global, ...npm, packed.quorate ?? ""], folder);
+  });
+
+  beforeEach(() => {
+    home = mkdtempSync(join(folder, "home-"));
   });
 
   after(() => rmSync(folder, { recursive: true, force: true }));
@@ -173,7 +180,7 @@ describe("the installed command line", () => {
       assert.equal(status, 0, text);
       assert.doesNotMatch(text, /Installing/);
     }
-    const parts = (): string[] => globSync("{.cache,Library/Caches}/quorate/parts/*", { cwd: folder });
+    const parts = (): string[] => globSync("{.cache,Library/Caches}/quorate/parts/*", { cwd: home });
     for (const words of ["account deposit 5", "devnet fund"]) {
       const { status, text } = quorate(...words.split(" "), "--passphrase-file", passphrase);
       assert.match(text, /^NODE_UNREACHABLE/m);
@@ -193,12 +200,9 @@ describe("the installed command line", () => {
     await copyGitInstallation(prefix);
     assert.deepEqual(readdirSync(join(prefix, "lib", "node_modules")), ["quorate"]);
     const fromGit = join(prefix, "lib", "node_modules", "quorate");
-    // The web app is built for the packed file only, and scripts are left out there; parts were installed above.
-    const shared = (path: string): readonly string[] =>
-      filesOf(path).filter((file) => !/^(packages\/(web\/site|cli\/dist\/node_modules)\/|package\.json )/.test(file));
-    assert.deepEqual(shared(fromGit), shared(installed));
-    const main = join("packages", "cli", "dist", "main.js");
-    assert.equal(readFileSync(join(fromGit, main), "utf8"), readFileSync(join(installed, main), "utf8"));
+    assert.deepEqual(filesOf(fromGit), filesOf(installed));
+    assert.equal(digestOf(["*"], fromGit), digestOf(["*"], installed));
+    assert.ok(existsSync(join(fromGit, "packages", "web", "site", "index.html")));
     const version = run(node, [join(prefix, "bin", "quorate"), "--version"], folder);
     assert.equal(version.trim(), readManifest(root).version);
   });

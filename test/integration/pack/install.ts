@@ -1,8 +1,8 @@
 // What a user does: npm and Node outside of the workspace.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
 import { minVersion } from "semver";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 
@@ -11,11 +11,16 @@ import { readManifest, root } from "../../../scripts/lib/workspace.ts";
  *
  * @returns what it prints
  */
-export function run(program: string, args: readonly string[], cwd: string, timeout?: number): string {
-  const PATH = (process.env.PATH ?? "")
+export function run(
+  program: string,
+  args: readonly string[],
+  cwd: string,
+  firstOnPath: readonly string[] = [],
+): string {
+  const inherited = (process.env.PATH ?? "")
     .split(delimiter)
-    .filter((folder) => !folder.startsWith(join(root, "node_modules")))
-    .join(delimiter);
+    .filter((folder) => !folder.startsWith(join(root, "node_modules")));
+  const PATH = [...firstOnPath, ...inherited].join(delimiter);
   const { HOME, npm_config_cache, NODE_EXTRA_CA_CERTS } = process.env;
   const env = { HOME, PATH, CI: "true", npm_config_cache, NODE_EXTRA_CA_CERTS };
   const { status, stdout, stderr, error } = spawnSync(program, args, {
@@ -23,24 +28,49 @@ export function run(program: string, args: readonly string[], cwd: string, timeo
     encoding: "utf8",
     env,
     maxBuffer: 64 << 20,
-    ...(timeout === undefined ? {} : { timeout, killSignal: "SIGKILL" }),
   });
   assert.equal(status, 0, `${program} ${args.join(" ")}: ${error?.message ?? ""}\n${stdout}${stderr}`);
   return stdout;
 }
 
-/** Longest time of an installation: a connection to the registry that stalls is given up and made anew. */
-const INSTALL_MS = 120_000;
-
 /** Installs what a folder's package.json or the arguments name, from npm's cache where it can. */
 export function install(folder: string, ...packages: readonly string[]): void {
   const args = ["install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline", "--fetch-timeout=30000"];
-  try {
-    run("npm", [...args, ...packages], folder, INSTALL_MS);
-  } catch (error) {
-    console.error("npm is asked a second time:", error instanceof Error ? error.message : error);
-    run("npm", [...args, ...packages], folder, 2 * INSTALL_MS);
+  run("npm", [...args, ...packages], folder);
+}
+
+/** The folder of a package from the registry, which is kept in `.cache`. Several test files may ask for it at once. */
+function installTool(name: string, version: string): string {
+  const tools = join(root, ".cache", "tools");
+  const place = join(tools, `${name}-${version}`);
+  if (!existsSync(place)) {
+    mkdirSync(tools, { recursive: true });
+    const draft = mkdtempSync(`${place}.`);
+    writeFileSync(join(draft, "package.json"), "{}");
+    install(draft, `${name}@${version}`);
+    publish(draft, place);
   }
+  return join(place, "node_modules", name);
+}
+
+/** Renames a finished folder, or drops it if another process was faster. */
+export function publish(draft: string, folder: string): void {
+  try {
+    renameSync(draft, folder);
+  } catch (error) {
+    if (!existsSync(folder)) throw error;
+    rmSync(draft, { recursive: true });
+  }
+}
+
+/** One release of each npm that users have. */
+export const NPM_VERSIONS = { 10: "10.9.11", 11: "11.19.1", 12: "12.2.3" } as const;
+
+/** Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one. */
+export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly string[], cwd: string): void {
+  const node = major === 12 ? process.execPath : oldestNodeOf(root);
+  const npm = join(installTool("npm", NPM_VERSIONS[major]), "bin", "npm-cli.js");
+  run(node, [npm, "install", "--prefer-offline", "--no-audit", "--no-fund", ...args], cwd, [dirname(node)]);
 }
 
 /**
@@ -52,12 +82,10 @@ export function install(folder: string, ...packages: readonly string[]): void {
 export function oldestNodeOf(folder: string): string {
   const version = minVersion(readManifest(folder).engines?.node ?? "")?.version;
   assert.ok(version !== undefined, folder);
-  const place = join(root, ".cache", "nodes", version);
-  const program = join(place, "node_modules", `node-${process.platform}-${process.arch}`, "bin", "node");
-  if (!existsSync(program)) {
-    mkdirSync(place, { recursive: true });
-    writeFileSync(join(place, "package.json"), "{}");
-    install(place, `node-${process.platform}-${process.arch}@${version}`);
-  }
-  return program;
+  const platform = `${process.platform}-${process.arch}`;
+  return join(
+    installTool(platform === "darwin-arm64" ? `node-bin-${platform}` : `node-${platform}`, version),
+    "bin",
+    "node",
+  );
 }

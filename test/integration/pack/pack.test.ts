@@ -7,14 +7,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
-import { TSC } from "../../../scripts/lib/compile.ts";
 import { installedWith, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
-import { runExample } from "../sdk/guide.ts";
+import { readScopedExample, runExample } from "../sdk/guide.ts";
+import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { install, oldestNodeOf, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
-import { buildPrograms, findNarrower } from "./released.ts";
+import { buildPrograms, findNarrower, RELEASES } from "./released.ts";
 
 /** Their main entries run in browsers. */
 const ISOMORPHIC = ["core", "abi", "wire", "chain", "sandbox", "receipt-check", "proofs", "sdk"];
@@ -26,9 +26,6 @@ const entries = names.flatMap((name) =>
     specifier: join("@quorate", name, subpath),
   })),
 );
-/** Outside of the repository, so that nothing resolves to the workspace by accident. */
-const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
-after(() => rmSync(project, { recursive: true, force: true }));
 /** What the entry points export, by the Node that imported them. */
 const imported = new Map<string, ReturnType<typeof importedNames>>();
 
@@ -36,7 +33,7 @@ const imported = new Map<string, ReturnType<typeof importedNames>>();
  * Makes the project depend on packages of ours, and installs them. Its lockfile has what the workspace has installed: that lies in npm's cache
  * already; for the rest npm would ask the registry some hundred times, which takes minutes where it is slow. npm drops what is not needed.
  */
-function installPacked(packed: Readonly<Record<string, string>>): void {
+function installPacked(project: string, packed: Readonly<Record<string, string>>): void {
   const dependencies = Object.fromEntries(Object.entries(packed).map(([name, tarball]) => [name, `file:${tarball}`]));
   // For peers npm would look at the registry, where nothing of ours is yet, or somebody else's.
   const overrides = Object.fromEntries(Object.keys(dependencies).map((name) => [name, `$${name}`]));
@@ -69,39 +66,6 @@ function installPacked(packed: Readonly<Record<string, string>>): void {
 /** The oldest Node that a package runs on by its `engines`. */
 const oldestNode = (name: string): string => oldestNodeOf(join(root, "packages", name));
 
-/** Imports specifiers in the project, each after the other, and returns the names that they export, or the error. */
-function importedNames(
-  node: string,
-  specifiers: readonly string[],
-): Readonly<Record<string, readonly string[] | string>> {
-  const script = `const names = {};
-    for (const specifier of ${JSON.stringify(specifiers)})
-      names[specifier] = await import(specifier).then((module) => Object.keys(module).sort(), (error) => error.stack);
-    console.log(JSON.stringify(names));
-    process.exit();`;
-  const printed = run(node, ["--input-type=module", "--eval", script], project).trim().split("\n").at(-1) ?? "";
-  return JSON.parse(printed) as Readonly<Record<string, readonly string[] | string>>;
-}
-
-/** Value names on record, which scripts/check-exports.ts keeps equal to the source. */
-function recordedNames(name: string, subpath: string): readonly string[] {
-  const file = join(root, "test", "vectors", "exports", `${name}.json`);
-  const surface = JSON.parse(readFileSync(file, "utf8")) as Record<string, string[]>;
-  return (surface[subpath] ?? []).filter((entry) => !entry.startsWith("type "));
-}
-
-/** Errors that a compiler reports in the consumer and in our declarations; those of others are theirs. */
-function ourErrors(compiler: string, compilerOptions: Record<string, unknown>, file: string): readonly string[] {
-  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions, files: [file] }));
-  const tsc =
-    compiler === "typescript" ? [join(root, "node_modules/typescript/bin/tsc"), "--pretty", "false", "-p"] : TSC;
-  const { stdout } = spawnSync(process.execPath, [...tsc, project], {
-    encoding: "utf8",
-    cwd: project,
-  });
-  return stdout.split("\n").filter((line) => /^(\w+\.ts|node_modules\/@quorate\/)|^error/.test(line));
-}
-
 /** Packages that a guide tells people to install. */
 function installedBy(guide: string): readonly string[] {
   const [, names] = /dist\/quorate-\{(.*?)\}/.exec(readFileSync(join(root, "docs", "guides", guide), "utf8")) ?? [];
@@ -122,19 +86,26 @@ test("guides install all packages that theirs need", () => {
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
   const wanted = installedBy("sdk.md").map((name) => `@quorate/${name}`);
-  installPacked(Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
-  await runExample(t, project, oldestNode("sdk"));
+  // Outside of the repository, so that nothing resolves to the workspace by accident.
+  const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
+  t.after(() => rmSync(project, { recursive: true, force: true }));
+  installPacked(project, Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
+  await runExample(t, project, oldestNode("sdk"), await readScopedExample());
 });
 
 describe("packed packages", () => {
+  let project = "";
+  after(() => rmSync(project, { recursive: true, force: true }));
   before(async () => {
-    const { quorate: _, "@quorate/cli": __, ...packed } = await packOnce();
-    installPacked(packed);
+    project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
+    const { quorate: _, slim = "", ...packed } = await packOnce();
+    installPacked(project, { ...packed, quorate: slim });
     for (const node of new Set([process.execPath, ...entries.map(({ name }) => oldestNode(name))])) {
       const fitting = entries.filter(({ name }) => node === process.execPath || node === oldestNode(name));
       imported.set(
         node,
         importedNames(
+          project,
           node,
           fitting.map(({ specifier }) => specifier),
         ),
@@ -163,7 +134,10 @@ describe("packed packages", () => {
       packages: Record<string, { resolved?: string }>;
     };
     const ours = Object.entries(lock.packages).filter(([path]) => path.includes("node_modules/@quorate/"));
-    assert.deepEqual(ours.map(([path]) => path).sort(), names.map((name) => `node_modules/@quorate/${name}`).sort());
+    assert.deepEqual(
+      ours.map(([path]) => path).sort(),
+      [...names, "cli"].map((name) => `node_modules/@quorate/${name}`).sort(),
+    );
     for (const [path, { resolved }] of ours) assert.match(resolved ?? "", /^file:.*\.tgz$/, path);
   });
 
@@ -197,9 +171,30 @@ describe("packed packages", () => {
     }
   });
 
-  it("have every name of the first release, take what it took, and give what it gave", () => {
-    assert.deepEqual(findNarrower(project), []);
+  it("share one QuorateError, which also recognizes the errors of the package quorate", () => {
+    const program = `import { QuorateError } from "@quorate/core";
+      import * as whole from "quorate/core";
+      const found = [];
+      for (const name of ["@quorate/sdk", "quorate/sdk"])
+        try {
+          (await import(name)).parseTrustPolicy("nonsense");
+        } catch (error) {
+          found.push(error instanceof QuorateError, error instanceof whole.QuorateError);
+        }
+      for (const name of ["@quorate/chain", "@quorate/service"]) {
+        const { ChainResetError, PolicyError } = await import(name);
+        found.push(QuorateError.prototype.isPrototypeOf((ChainResetError ?? PolicyError).prototype));
+      }
+      console.log(found.join());`;
+    const printed = run(process.execPath, ["--input-type=module", "--eval", program], project);
+    assert.equal(printed, "true,true,true,true,true,true\n");
   });
+
+  for (const release of Object.keys(RELEASES)) {
+    it(`have every name of release ${release}, take what it took, and give what it gave`, () => {
+      assert.deepEqual(findNarrower(project, release), []);
+    });
+  }
 
   it("run programs that were built against the first release", async (t) => {
     const built = buildPrograms(project);
@@ -254,23 +249,13 @@ describe("packed packages", () => {
           `import * as m${index} from "${specifier}";\nexport const n${index}: typeof m${index} = m${index};`,
       );
       writeFileSync(join(project, "consumer.ts"), `${lines.join("\n")}\n`);
-      const shared = {
-        target: "es2022",
-        lib: ["es2024", "dom", "dom.iterable", "esnext.disposable"],
-        module: moduleResolution === "bundler" ? "preserve" : "nodenext",
-        moduleResolution,
-        strict: true,
-        noEmit: true,
-        types: ["node"],
-        typeRoots: [join(root, "node_modules", "@types")],
-      };
       // Errors in our declarations would hide behind skipLibCheck; the older compiler, slow over those of others, proves that they resolve.
       for (const [tsc, skipLibCheck] of [
         ["typescript-native", false],
         ["typescript", true],
       ] as const) {
-        const compilerOptions = { ...shared, skipLibCheck };
-        assert.deepEqual(ourErrors(tsc, compilerOptions, "consumer.ts"), [], tsc);
+        const compilerOptions = { ...consumerOptions(moduleResolution), skipLibCheck };
+        assert.deepEqual(ourErrors(project, tsc, compilerOptions, "consumer.ts"), [], tsc);
       }
     });
   }
@@ -281,6 +266,7 @@ describe("packed packages", () => {
       'import { QuorateError } from "@quorate/core";\nnew QuorateError(1, "a number is no code");\n',
     );
     const errors = ourErrors(
+      project,
       "typescript-native",
       { module: "nodenext", strict: true, noEmit: true, skipLibCheck: true, types: [] },
       "mistake.ts",

@@ -1,28 +1,40 @@
 // Everything that users install, built once from each state of the sources for all tests of it.
-import { cpSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import assert from "node:assert/strict";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { isMain } from "../../../scripts/lib/check.ts";
 import { digestOf, repositoryFiles } from "../../../scripts/lib/files.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { packPackages } from "../../../scripts/pack.ts";
-import { run } from "./install.ts";
+import { installWithNpm, publish, run } from "./install.ts";
 
 let sourcesDigest: string | undefined;
 
-/** Fills a folder below `.cache` unless that was done with the same sources and the same recipe. */
-async function buildOnce(name: string, build: (folder: string) => unknown): Promise<string> {
+/** A hash of everything that goes into the packages. */
+function digestSources(): string {
   const isLeftOut =
-    /^(test\/(?!contracts\/harness|integration\/pack\/packed)|(?!README|SECURITY)[^/]*\.md$)|\.test\.ts$/;
-  sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file))).slice(0, 16);
+    /^(\.ci|\.github|bench|docs\/decisions|test(?!\/contracts\/harness|\/integration\/pack\/(packed|install)\.ts))\/|^(?!README|SECURITY)[^/]*\.md$|\.test\.ts$/;
+  sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file)));
+  return sourcesDigest;
+}
+
+/** Fills a folder below `.cache`, unless that was done from inputs with the same hash. */
+export async function buildOnce(
+  name: string,
+  build: (folder: string) => unknown,
+  digest: string = digestSources(),
+): Promise<string> {
   const kept = join(root, ".cache", name);
-  const folder = join(kept, sourcesDigest);
+  const key = digest.slice(0, 16);
+  const folder = join(kept, key);
   if (!existsSync(folder)) {
     const draft = `${folder}.${process.pid}`;
     await build(draft);
-    for (const old of readdirSync(kept).filter((each) => !each.includes(".")))
-      rmSync(join(kept, old), { recursive: true });
-    renameSync(draft, folder);
+    for (const old of readdirSync(kept).filter((each) => each !== key && !each.includes(".")))
+      rmSync(join(kept, old), { recursive: true, force: true });
+    publish(draft, folder);
   }
   return folder;
 }
@@ -30,20 +42,41 @@ async function buildOnce(name: string, build: (folder: string) => unknown): Prom
 /**
  * Packs all packages.
  *
- * @returns the tarballs by the names of their packages, as `@quorate/core`
+ * @returns the tarballs by the names of their packages, as `@quorate/core`. The slim file is `slim`.
  */
 export async function packOnce(): Promise<Readonly<Record<string, string>>> {
   const folder = await buildOnce("packed", packPackages);
   // `quorate-core-0.1.0.tgz` is @quorate/core, and `quorate-0.1.0.tgz` the command line.
   return Object.fromEntries(
     readdirSync(folder).map((file) => [
-      file.replace(/^quorate-(?=\D)/, "@quorate/").replace(/-\d+\.\d+\.\d+.*$/, ""),
+      file
+        .replace("quorate-slim", "slim")
+        .replace(/^quorate-(?=\D)/, "@quorate/")
+        .replace(/-\d+\.\d+\.\d+.*$/, ""),
       join(folder, file),
     ]),
   );
 }
 
-/** Has npm build and install the command line from a repository with the files of this checkout, outside of it, and keeps a copy. */
+/** The flags of the line in a guide that installs from git. */
+export function readInstallFlags(guide: string): readonly string[] {
+  const [, flags] =
+    /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", "guides", guide), "utf8")) ?? [];
+  return flags?.split(" ") ?? assert.fail(`${guide} doesn't install from git`);
+}
+
+/** Commits the files in a folder to a new repository, and returns its URL for npm. */
+export function commitAll(repository: string): string {
+  run("git", ["init", "--quiet"], repository);
+  // npm clones it three times, and nobody keeps it: packing it well takes longer than all the rest of a clone.
+  for (const setting of ["core.compression", "pack.window"]) run("git", ["config", setting, "0"], repository);
+  run("git", ["add", "--all"], repository);
+  const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
+  run("git", [...author, "commit", "--quiet", "--message", "test"], repository);
+  return `git+${pathToFileURL(repository)}`;
+}
+
+/** Has the oldest npm and Node build and install a repository with the files of this checkout, outside of it, and keeps a copy. */
 function installFromGit(copy: string): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate from git "));
   try {
@@ -51,15 +84,7 @@ function installFromGit(copy: string): void {
     const files = run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], root).split("\0");
     for (const file of files.filter((name) => name !== "" && existsSync(join(root, name))))
       cpSync(join(root, file), join(repository, file));
-    run("git", ["init", "--quiet"], repository);
-    // npm clones it three times, and nobody keeps it: packing it well takes longer than all the rest of a clone.
-    for (const setting of ["core.compression", "pack.window"]) run("git", ["config", setting, "0"], repository);
-    run("git", ["add", "--all"], repository);
-    const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
-    run("git", [...author, "commit", "--quiet", "--message", "test"], repository);
-    // As the README says. Without --global, npm does more of the work itself.
-    const flags = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
-    run("npm", ["install", ...flags, `git+file://${encodeURI(repository)}`], folder);
+    installWithNpm(10, [...readInstallFlags("cli.md"), "--prefix", prefix, commitAll(repository)], folder);
     cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
   } finally {
     rmSync(folder, { recursive: true, force: true });

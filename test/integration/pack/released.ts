@@ -1,35 +1,50 @@
-// What the first release promised to programs: its declarations as they were packed, and programs that were written against them.
+// What each release promised to programs: its declarations, and programs that were written against the first one.
+// record-release.ts makes the files in released/, so the tests need no git history.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
 import { TSC } from "../../../scripts/lib/compile.ts";
+import { writeFiles } from "../../../scripts/lib/emit.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
 
 const stored = join(import.meta.dirname, "released");
 
-/**
- * Exports that give more than in the first release, by entry point. They still take what they took.
- * - ABIs, events, effects, advice, mappings and messages have got new members.
- * - A receipt isn't `ok` if nobody said what it must say.
- * - A class with private members equals no copy of itself.
- */
-const CHANGED: Readonly<Record<string, readonly string[]>> = {
-  core: ["commitmentSetTypes", "signedCommitmentTypes"],
-  abi: ["jobMarketAbi", "mortgageDeskAbi", "queryMarketAbi"],
-  "abi/artifacts": ["jobMarketArtifact", "mortgageDeskArtifact", "queryMarketArtifact"],
-  agent: ["reduce", "wantedEffects"],
-  chain: ["decodeMarketLog", "marketEvents"],
-  domain: ["importMappingSchema", "parseImportMapping"],
-  proofs: ["verifyReceipt"],
-  sdk: ["createRequester", "decodeQueryMarketLog", "jobViewOf"],
-  service: ["StateDatabase", "openDatabase"],
-  wire: ["createRelayClient", "envelopeSchema", "hashBody", "parseEnvelope", "signEnvelope"],
+type Exceptions = {
+  /** Exports that give more than they did, by entry point. They still take what they took. */
+  readonly changed: Readonly<Record<string, readonly string[]>>;
+  /** Exports whose parameters have changed. */
+  readonly takeMore: readonly string[];
 };
 
-/** Digests name the terms of the job as well: contracts that were deployed since ask for it. A check of receipts tells `onStep` of one more step. */
-const TAKE_MORE = ["commitmentSetDigest", "signedCommitmentDigest", "checkReceipt"];
+/** Each release by its commit. */
+export const RELEASES: Readonly<Record<string, Exceptions>> = {
+  a7a4c89: {
+    // ABIs, events, effects, advice, mappings and messages have new members. A receipt isn't `ok` if nobody said what it must say.
+    changed: {
+      core: ["commitmentSetTypes", "signedCommitmentTypes"],
+      abi: ["jobMarketAbi", "mortgageDeskAbi", "queryMarketAbi"],
+      "abi/artifacts": ["jobMarketArtifact", "mortgageDeskArtifact", "queryMarketArtifact"],
+      agent: ["reduce", "wantedEffects"],
+      chain: ["decodeMarketLog", "marketEvents"],
+      domain: ["importMappingSchema", "parseImportMapping"],
+      proofs: ["verifyReceipt"],
+      sdk: ["createRequester", "decodeQueryMarketLog", "jobViewOf"],
+      wire: ["createRelayClient", "envelopeSchema", "hashBody", "parseEnvelope", "signEnvelope"],
+    },
+    // Digests name the terms of the job as well: newer contracts ask for it. A check of receipts tells `onStep` of one more step.
+    // The last two take the market that `startLocalMarket` returns, which has new members.
+    takeMore: ["commitmentSetDigest", "signedCommitmentDigest", "checkReceipt", "listenToRequester", "runStories"],
+  },
+  "01d8f3d9": { changed: {}, takeMore: [] },
+};
+
+/** The names that a Solidity source declares. */
+export function listSolidityNames(text: string): readonly string[] {
+  const declarations = /^\s*(?:function|event|error|struct|enum|type|interface|library|\w+ constant) (\w+)/gm;
+  return [...new Set(Array.from(text.matchAll(declarations), ([, name = ""]) => name))].sort();
+}
 
 function compile(folder: string, files: readonly string[], more: object = {}): string {
   const compilerOptions = {
@@ -46,64 +61,76 @@ function compile(folder: string, files: readonly string[], more: object = {}): s
   return spawnSync(process.execPath, [...TSC, folder], { cwd: folder, encoding: "utf8" }).stdout;
 }
 
-/**
- * Puts the declarations of the first release into a project, in a folder where they come before what is installed.
- *
- * @returns the folder
- */
-export function unpackRelease(project: string): string {
-  const packages = join(project, "released/node_modules/@quorate");
+/** Puts the declarations of a release into a folder of a project, where they come before what is installed. Returns the folder. */
+function unpackRelease(project: string, release: string): string {
+  const packages = join(project, release, "node_modules/@quorate");
   mkdirSync(packages, { recursive: true });
-  run("tar", ["xzf", join(stored, "declarations.tgz"), "-C", packages], project);
-  return join(project, "released");
+  run("tar", ["xzf", join(stored, `${release}.tgz`), "-C", packages], project);
+  return join(project, release);
 }
 
-/** Exports of the first release that are gone from the packages of a project, take less or give something else, but for {@link CHANGED}. */
-export function findNarrower(project: string): readonly string[] {
-  const packages = join(unpackRelease(project), "node_modules/@quorate");
-  const names: string[] = [];
-  const lines: string[] = [];
+/** Copies the declarations of packages without private members, with which a class equals no copy of itself. */
+function copyDeclarations(from: string, to: string): void {
+  const files = globSync(["*/package.json", "*/*.d.ts", "*/dist/**/*.d.ts"], { cwd: from });
+  writeFiles(
+    to,
+    files.map((file) => [file, readFileSync(join(from, file), "utf8").replaceAll("#private;", "")] as const),
+  );
+}
+
+/** Exports of a release that are gone from a project's packages, take less or give something else, apart from its exceptions. */
+export function findNarrower(project: string, release: string): readonly string[] {
+  const { changed, takeMore } = RELEASES[release] ?? assert.fail(`${release} is no release`);
+  const packages = join(unpackRelease(project, release), "node_modules/@quorate");
   const findings: string[] = [];
-  for (const name of [
-    "abi",
-    "agent",
-    "chain",
-    "core",
-    "domain",
-    "proofs",
-    "relay",
-    "sandbox",
-    "sdk",
-    "service",
-    "web",
-    "wire",
-  ]) {
-    const surfaceIn = (folder: string) =>
-      JSON.parse(readFileSync(join(folder, `${name}.json`), "utf8")) as Readonly<Record<string, readonly string[]>>;
-    const now = surfaceIn(join(root, "test/vectors/exports"));
-    for (const [subpath, exported] of Object.entries(surfaceIn(join(packages, "exports")))) {
-      const entry = join(name, subpath);
-      findings.push(
-        ...exported.filter((each) => !now[subpath]?.includes(each)).map((each) => `${entry}: ${each} is gone`),
-      );
+  const today = join(project, release, "today");
+  copyDeclarations(join(project, "node_modules/@quorate"), join(today, "node_modules/@quorate"));
+  copyDeclarations(packages, packages);
+  // TypeScript takes two packages with the same name and version for one, and would compare nothing.
+  assert.notEqual(
+    readManifest(join(packages, "core")).version,
+    readManifest(join(today, "node_modules/@quorate/core")).version,
+  );
+  // The first line proves that the compiler reports what is missing.
+  const lines = [{ label: "control", text: 'import type { NeverExported } from "@quorate/core";' }];
+  for (const name of readdirSync(join(packages, "exports")).map((file) => file.replace(/\.json$/, ""))) {
+    const surface = JSON.parse(readFileSync(join(packages, "exports", `${name}.json`), "utf8")) as Record<
+      string,
+      string[]
+    >;
+    for (const [subpath, exported] of Object.entries(surface)) {
+      const entry = posix.join(name, subpath);
+      if (name === "contracts") {
+        const file = join(project, "node_modules/@quorate", entry);
+        const now = existsSync(file) ? listSolidityNames(readFileSync(file, "utf8")) : [];
+        findings.push(...exported.filter((each) => !now.includes(each)).map((each) => `${entry}: ${each} is gone`));
+        continue;
+      }
       const file = entriesOf(readManifest(join(packages, name))).find((each) => each.subpath === subpath)?.file;
       const [before, after] = [`old${lines.length}`, `new${lines.length}`];
-      names.push("");
       lines.push(
-        `import type * as ${before} from "./released/node_modules/@quorate/${name}/${file}"; import type * as ${after} from "@quorate/${entry}";`,
+        { label: entry, text: `import type * as ${before} from "../node_modules/@quorate/${name}/${file}";` },
+        { label: entry, text: `import type * as ${after} from "@quorate/${entry}";` },
       );
-      for (const each of exported.filter((each) => !each.startsWith("type ") && !TAKE_MORE.includes(each))) {
-        names.push(`${entry}: ${each}`);
-        const wanted = CHANGED[entry]?.includes(each)
-          ? `typeof ${before}.${each} extends (...given: infer T) => unknown ? (...given: T) => unknown : unknown`
-          : `typeof ${before}.${each}`;
-        lines.push(`export const _${lines.length} = (now: typeof ${after}.${each}): ${wanted} => now;`);
+      for (const each of exported) {
+        const old = `typeof ${before}.${each}`;
+        const sameParameters = `${old} extends (...given: infer T) => unknown ? (...given: T) => unknown : unknown`;
+        const wanted = takeMore.includes(each) ? "unknown" : changed[entry]?.includes(each) ? sameParameters : old;
+        const text = each.startsWith("type ")
+          ? `import { ${each} as _${lines.length} } from "@quorate/${entry}";`
+          : `export const _${lines.length} = (now: typeof ${after}.${each}): ${wanted} => now;`;
+        lines.push({ label: `${entry}: ${each}`, text });
       }
     }
   }
-  writeFileSync(join(project, "surface.ts"), lines.join("\n"));
-  const errors = compile(project, ["surface.ts"], { noEmit: true }).matchAll(/^surface\.ts\((\d+),.*: (error .*)$/gm);
-  return [...findings, ...Array.from(errors, ([, line, error]) => `${names[Number(line) - 1]}: ${error}`)];
+  writeFileSync(join(today, "surface.ts"), lines.map(({ text }) => text).join("\n"));
+  const printed = compile(today, ["surface.ts"], { noEmit: true });
+  const [control, ...errors] = Array.from(
+    printed.matchAll(/^surface\.ts\((\d+),.*?: (error .*(?:\n .*)*)/gm),
+    ([, line, error]) => `${lines[Number(line) - 1]?.label}: ${error}`,
+  );
+  assert.match(control ?? printed, /^control: error TS2305/);
+  return [...findings, ...errors];
 }
 
 /**
@@ -112,7 +139,7 @@ export function findNarrower(project: string): readonly string[] {
  * @returns the folder with the JavaScript, which imports what the project has installed
  */
 export function buildPrograms(project: string): string {
-  const folder = unpackRelease(project);
+  const folder = unpackRelease(project, "a7a4c89");
   const files = ["provider.ts", "question.ts", "request.ts"];
   for (const file of files) writeFileSync(join(folder, file), readFileSync(join(stored, file)));
   const built = join(project, "built");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { temporaryFolder } from "./fixture.ts";
-import { runExample } from "./guide.ts";
+import { readScopedExample, runExample } from "./guide.ts";
 
 const modules = fileURLToPath(new URL("../../../node_modules", import.meta.url));
 
@@ -12,5 +12,5 @@ test("the example of the guide requests a job on real relays and prints its resu
 }, async (t) => {
   const folder = await temporaryFolder(t);
   await symlink(modules, join(folder, "node_modules"));
-  await runExample(t, folder, process.execPath);
+  await runExample(t, folder, process.execPath, await readScopedExample());
 });

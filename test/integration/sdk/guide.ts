@@ -16,11 +16,16 @@ const guide = new URL("../../../docs/guides/sdk.md", import.meta.url);
 const NAME = "request.mjs";
 
 /** The code block of the guide that follows `<!-- example: request.mjs -->`. */
-async function example(): Promise<string> {
+export async function readExample(): Promise<string> {
   const text = await readFile(guide, "utf8");
   const block = text.split(`<!-- example: ${NAME} -->\n`)[1]?.match(/^```js\n([\s\S]*?)\n```$/m)?.[1];
   assert.ok(block, `the guide has an example ${NAME}`);
   return block;
+}
+
+/** The example with the names of the separate packages. */
+export async function readScopedExample(): Promise<string> {
+  return (await readExample()).replaceAll('from "quorate/', 'from "@quorate/');
 }
 
 /**
@@ -55,7 +60,7 @@ export async function runExample(t: TestContext, folder: string, node: string, p
   await chain.mint(requester.address, 100_000_000n);
 
   const keyStore = join(folder, "jobs");
-  await writeFile(join(folder, NAME), program ?? (await example()));
+  await writeFile(join(folder, NAME), program ?? (await readExample()));
   const settings = {
     rpcUrl: chain.rpcUrl,
     ...chain.domain,

@@ -1,0 +1,83 @@
+// The guides' install lines with each npm. The repository has the real package.json, .npmrc and prepare.mjs, and a build that takes no
+// time. command.test.ts checks the real build, which npm 10 runs once.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { cpSync, globSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { listFiles, writeFiles } from "../../../scripts/lib/emit.ts";
+import { digestOf } from "../../../scripts/lib/files.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { installWithNpm, NPM_VERSIONS, run } from "./install.ts";
+import { buildOnce, commitAll, readInstallFlags } from "./packed.ts";
+
+const REAL_FILES = ["package.json", ".npmrc", ".gitignore", "scripts/prepare.mjs"];
+const BUILD = `import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+if (existsSync("node_modules/not-for-the-build")) throw new Error("development tools were installed");
+if (!readFileSync("scripts/package.json", "utf8").includes("not-for-the-build")) throw new Error("a manifest stayed changed");
+const target: string = process.argv[2];
+mkdirSync(target + "/packages/cli/bin", { recursive: true });
+writeFileSync(target + "/packages/cli/bin/quorate.mjs", '#!/usr/bin/env node\\nconsole.log("built");');
+writeFileSync(target + "/package.json", '{"name":"quorate","version":"0.1.0","files":["packages"]}');
+`;
+
+function writeRepository(folder: string): void {
+  for (const file of REAL_FILES) cpSync(join(root, file), join(folder, file));
+  writeFiles(folder, [
+    ["scripts/lib/build-clone.ts", BUILD],
+    ["scripts/package.json", '{"name":"@quorate/scripts","devDependencies":{"not-for-the-build":"file:tool"}}'],
+    ["scripts/tool/package.json", "{}"],
+    ["packages/cli/package.json", '{"name":"@quorate/cli"}'],
+    ["packages/cli/bin/quorate.mjs", 'console.log("not built");'],
+  ]);
+}
+
+for (const major of [10, 11, 12] as const) {
+  for (const [guide, place] of [
+    ["cli.md", { bin: "bin", modules: "lib/node_modules" }],
+    ["sdk.md", { bin: "node_modules/.bin", modules: "node_modules" }],
+  ] as const) {
+    test(`npm ${major} builds and installs from git with the line in ${guide}, readable for every user`, async () => {
+      const flags = readInstallFlags(guide);
+      const inputs = digestOf([...REAL_FILES, "test/integration/pack/{git.test,install}.ts"]);
+      const digest = createHash("sha256")
+        .update([inputs, NPM_VERSIONS[major], ...flags].join())
+        .digest("hex");
+      const install = (copy: string): void => {
+        const folder = mkdtempSync(join(tmpdir(), "quorate npm "));
+        try {
+          const [repository, prefix] = [join(folder, "repository"), join(folder, "prefix")];
+          writeRepository(repository);
+          mkdirSync(prefix);
+          installWithNpm(major, [...flags, "--prefix", prefix, commitAll(repository)], prefix);
+          cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
+        } finally {
+          rmSync(folder, { recursive: true, force: true });
+        }
+      };
+      const prefix = await buildOnce(`npm-${major}-${guide.replace(".md", "")}`, install, digest);
+      assert.equal(run(join(prefix, place.bin, "quorate"), [], prefix), "built\n");
+      const installed = join(prefix, place.modules, "quorate");
+      assert.deepEqual(listFiles(installed), ["package.json", "packages/cli/bin/quorate.mjs"]);
+      assert.ok(lstatSync(installed).isDirectory());
+      for (const path of globSync("**", { cwd: installed }))
+        assert.ok(lstatSync(join(installed, path)).mode & 0o004, path);
+    });
+  }
+}
+
+test("every page gives the same flags for installing from git", () => {
+  assert.deepEqual(readInstallFlags("first-job.md"), readInstallFlags("cli.md"));
+  assert.deepEqual(readInstallFlags("integrate.md"), readInstallFlags("sdk.md"));
+});
+
+test("prepare.mjs leaves a checkout as it is", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "git-clone"));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  writeRepository(folder);
+  const read = () => listFiles(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]);
+  const before = read();
+  run(process.execPath, ["scripts/prepare.mjs"], folder);
+  assert.deepEqual(read(), before);
+});

@@ -1,0 +1,202 @@
+// The SDK and the Solidity interfaces from one install, as docs/guides/sdk.md describes it. command.test.ts checks that git gives the
+// same files as the whole packed file.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, posix } from "node:path";
+import { after, before, describe, it } from "node:test";
+import { runInNewContext } from "node:vm";
+import { build } from "esbuild";
+import { createHardhatRuntimeEnvironment } from "hardhat/hre";
+import { listFiles, writeFiles } from "../../../scripts/lib/emit.ts";
+import { collectInterfaces } from "../../../scripts/lib/interfaces.ts";
+import { ALL_LIBRARIES, SDK_LIBRARIES } from "../../../scripts/lib/libraries.ts";
+import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
+import { runExample } from "../sdk/guide.ts";
+import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
+import { install, oldestNodeOf, run } from "./install.ts";
+import { packOnce } from "./packed.ts";
+
+const viem = `viem@${readManifest(join(root, "packages", "sdk")).dependencies?.viem}`;
+
+/** Clients from the project's own viem, and one mistake that proves that the types aren't `any`. */
+const CLIENTS = `import { createPublicClient, createWalletClient, http } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { mainnet } from "viem/chains";
+import type { MarketClient } from "quorate/sdk";
+const [chain, transport] = [mainnet, http()];
+const wallet = createWalletClient({ account: privateKeyToAccount("0x01"), chain, transport });
+export const client: MarketClient = { public: createPublicClient({ chain, transport }), wallet, chainId: 1, market: "0x01" };
+// @ts-expect-error A wallet client can't read contracts.
+export const wrong: MarketClient = { ...client, public: wallet };
+`;
+
+for (const { file, libraries, maxMegabytes } of [
+  { file: "slim", libraries: SDK_LIBRARIES, maxMegabytes: 80 },
+  { file: "quorate", libraries: ALL_LIBRARIES, maxMegabytes: 150 },
+]) {
+  const entries = libraries
+    .flatMap((name) =>
+      entriesOf(readManifest(join(root, "packages", name))).map(({ subpath }) => ({
+        name,
+        subpath,
+        specifier: posix.join("quorate", name, subpath),
+      })),
+    )
+    .filter(
+      ({ specifier }) => file !== "slim" || !["quorate/abi/artifacts", "quorate/sdk/queries"].includes(specifier),
+    );
+
+  describe(`one install of the packed file "${file}"`, () => {
+    let project = "";
+    let installed = "";
+    const evaluate = (program: string): string =>
+      run(oldestNodeOf(root), ["--input-type=module", "--eval", program], project);
+
+    before(async () => {
+      // Outside of the repository, so that nothing resolves to the workspace by accident.
+      project = mkdtempSync(join(tmpdir(), "quorate-sdk-"));
+      installed = join(project, "node_modules", "quorate");
+      writeFileSync(join(project, "package.json"), '{"name":"consumer","version":"1.0.0","type":"module"}');
+      install(project, (await packOnce())[file] ?? "", viem);
+    });
+    after(() => rmSync(project, { recursive: true, force: true }));
+
+    it(`takes less than ${maxMegabytes} MB with viem, and has no interpreter or proving key twice`, (t) => {
+      const modules = join(project, "node_modules");
+      const sizes = listFiles(modules).map((path) => ({ path, bytes: statSync(join(modules, path)).size }));
+      const ours = sizes.filter(({ path }) => path.startsWith("quorate/"));
+      const [total = 0, own] = [sizes, ours].map((files) => files.reduce((sum, { bytes }) => sum + bytes, 0) / 1e6);
+      t.diagnostic(`${total.toFixed(1)} MB, of which quorate has ${own?.toFixed(1)}`);
+      assert.ok(total < maxMegabytes, `${total} MB`);
+      const hashes = ours
+        .filter(({ path }) => /\.(br|zkey)$/.test(path))
+        .map(({ path }) =>
+          createHash("sha256")
+            .update(readFileSync(join(modules, path)))
+            .digest("hex"),
+        );
+      assert.equal(new Set(hashes).size, hashes.length);
+    });
+
+    it("runs the guide's example on the oldest Node", (t) => runExample(t, project, oldestNodeOf(root)));
+
+    it("has every entry point with the exports on record, on the oldest Node", () => {
+      const wanted = entries.map(({ name, subpath, specifier }) => [
+        specifier,
+        [...recordedNames(name, subpath)].sort(),
+      ]);
+      const specifiers = entries.map(({ specifier }) => specifier);
+      assert.deepEqual(importedNames(project, oldestNodeOf(root), specifiers), Object.fromEntries(wanted));
+    });
+
+    it("has types for every entry point, which accept clients of the project's own viem", () => {
+      const lines = entries.map(({ specifier }, index) => `export * as m${index} from "${specifier}";\n`);
+      writeFileSync(join(project, "consumer.ts"), CLIENTS + lines.join(""));
+      const options = consumerOptions(file === "slim" ? "nodenext" : "bundler");
+      assert.deepEqual(ourErrors(project, "typescript-native", options, "consumer.ts"), []);
+    });
+
+    it("is bundled for the browser without a module of Node or GPL code", async () => {
+      const { metafile } = await build({
+        stdin: {
+          contents: ["sdk", "sdk/result-element", "wire", "receipt-check"]
+            .map((entry, index) => `export * as m${index} from "quorate/${entry}";`)
+            .join("\n"),
+          resolveDir: project,
+        },
+        absWorkingDir: project,
+        bundle: true,
+        write: false,
+        format: "esm",
+        platform: "browser",
+        metafile: true,
+        logLevel: "silent",
+      });
+      const used = Object.keys(metafile.inputs).flatMap(
+        (path) => /quorate\/packages\/([\w-]+)\/dist/.exec(path)?.[1] ?? [],
+      );
+      assert.ok(used.includes("sandbox"));
+      assert.deepEqual(
+        Object.keys(metafile.inputs).filter((path) => path.includes("gpl-")),
+        [],
+      );
+      for (const name of new Set(used))
+        assert.equal(readManifest(join(installed, "packages", name)).license, "MIT", name);
+      // @hpke/common asks Node's crypto behind a check for globalThis.crypto, which every browser has.
+      const outside = Object.values(metafile.outputs).flatMap(({ imports }) =>
+        imports.filter(({ path }) => path !== "crypto"),
+      );
+      assert.deepEqual(outside, []);
+    });
+
+    it("has scripts that define the HTML elements on a page without a bundler", () => {
+      const defined: string[] = [];
+      const customElements = { get: () => undefined, define: (name: string) => defined.push(name) };
+      for (const script of ["receipt-check/quorate-receipt.js", "sdk/quorate-result.js"]) {
+        const page = { customElements, HTMLElement: class {}, TextEncoder, TextDecoder, URL, crypto };
+        runInNewContext(readFileSync(join(installed, "packages", script), "utf8"), page);
+      }
+      assert.deepEqual(defined, ["quorate-receipt", "quorate-result"]);
+    });
+
+    it("has the license of every library", () => {
+      for (const name of libraries) {
+        const text = readFileSync(join(installed, "packages", name, "LICENSE"), "utf8");
+        assert.match(text, name === "proofs" ? /GNU GENERAL PUBLIC LICENSE/ : /MIT License/, name);
+      }
+    });
+
+    it("has the Solidity interfaces where Foundry's remapping and Hardhat look for the guide's imports", async (t) => {
+      const sources = listFiles(join(installed, "contracts")).map(
+        (path) => [path, readFileSync(join(installed, "contracts", path), "utf8")] as const,
+      );
+      // solidity.test.ts compiles these.
+      assert.deepEqual(new Map(sources), collectInterfaces());
+      const imports = readFileSync(join(root, "docs/guides/integrate.md"), "utf8").match(/^import .*\.sol";$/gm) ?? [];
+      assert.ok(imports.length >= 5);
+      writeFiles(project, [
+        [
+          "contracts/Consumer.sol",
+          ["// SPDX-License-Identifier: MIT", "pragma solidity ^0.8.24;", ...new Set(imports)].join("\n"),
+        ],
+      ]);
+      const hardhat = await createHardhatRuntimeEnvironment({ solidity: "0.8.37" }, {}, project);
+      // Resolves every import without compiling, and prints the sources.
+      t.mock.method(console, "log", () => {});
+      const { flattened } = await hardhat.tasks.getTask("flatten").run();
+      for (const name of ["interface IJobMarket", "contract MockJobMarket", "contract MockQueryMarket"])
+        assert.ok(flattened.includes(name), name);
+    });
+
+    if (file === "slim") {
+      it("has nothing but the SDK's libraries and their dependencies, and no GPL code", () => {
+        const isGpl = (path: string): boolean =>
+          /SPDX-License-Identifier: GPL|GNU GENERAL PUBLIC/.test(readFileSync(join(installed, path), "utf8"));
+        assert.deepEqual(listFiles(installed).filter(isGpl), []);
+        assert.deepEqual(readdirSync(join(installed, "packages")).sort(), [...libraries, "node_modules"].sort());
+      });
+      return;
+    }
+
+    it("loads every interpreter from the web app's files", () => {
+      // Loading checks each file's hash.
+      const program = `import { loadRuntime, runtimes } from "quorate/runtimes";
+        for (const { name } of runtimes) console.log((await loadRuntime(name)).name);`;
+      assert.deepEqual(
+        evaluate(program).trim().split("\n").sort(),
+        readdirSync(join(root, "packages/runtimes/runtimes")).sort(),
+      );
+    });
+
+    it("makes a proof with the command line's prover and keys", () => {
+      const program = `import { createProver, proveSample } from "quorate/proofs/node";
+        const prover = await createProver();
+        await proveSample(prover);
+        await prover.close();
+        console.log("proved");`;
+      assert.equal(evaluate(program), "proved\n");
+    });
+  });
+}
