@@ -38,7 +38,7 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
   const loss = createLoss();
   // With the id of a real chain, everybody takes it for that.
   const chain = `${folder}-chain.mjs`;
-  const anvil = new URL("./anvil-process.ts", import.meta.url);
+  const anvil = new URL("../anvil-process.ts", import.meta.url);
   writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
   const site = await startSite({
     folder,

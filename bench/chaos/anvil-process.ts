@@ -7,7 +7,7 @@ const [port = "8545", intervalMs = "1000", ...others] = process.argv.slice(2);
 // The program itself, not npm's wrapper: a killed wrapper leaves the node behind.
 const machine = process.arch === "x64" ? "amd64" : process.arch;
 const binary = fileURLToPath(
-  new URL(`../../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),
+  new URL(`../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),
 );
 const node = spawn(
   binary,
