@@ -36,7 +36,7 @@ const commands = {
   "test:web": {
     entry: "scripts/test-web.ts",
     needs: [artifacts],
-    about: "the web app in a browser; --full for the long version, --screenshots for pictures of every page",
+    about: "the web app in a browser; --screenshots for pictures of every page",
   },
   check: {
     entry: "scripts/test.ts",

@@ -99,7 +99,12 @@ export function listSteps(): readonly Step[] {
       tier: "full",
       work: commands(script("no page of the web app is above its size limit", "scripts/web.ts --sizes")),
     },
-    { name: "browser", tier: "full", after: ["web build"], work: { kind: "playwright", config: "test/e2e/web" } },
+    {
+      name: "browser",
+      tier: "full",
+      after: ["web build", "compile"],
+      work: { kind: "playwright", config: "test/e2e/web" },
+    },
     {
       name: "packed",
       tier: "full",
