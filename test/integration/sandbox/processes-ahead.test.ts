@@ -5,7 +5,6 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
 import type { Package } from "@quorate/core";
 import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";
 import { processesBelow } from "../../../packages/sandbox/src/node/peak-memory.ts";
@@ -15,8 +14,7 @@ import { processLimits } from "../../../packages/sandbox/src/node/start-process.
 import type { RunResult } from "../../../packages/sandbox/src/result.ts";
 import { runPackage } from "../../../packages/sandbox/src/run-package.ts";
 import { command, quickjsPackage, wasiPackage } from "../../../packages/sandbox/src/testing/build.ts";
-
-const hostileChild = fileURLToPath(new URL("../../../packages/sandbox/src/testing/hostile-child.ts", import.meta.url));
+import { hostileChild } from "../../../packages/sandbox/src/testing/hostile-child-path.ts";
 
 const saying = (text: string): Package =>
   wasiPackage(command(`(call $write (i32.const 16) (i32.const ${text.length}))`, `(data (i32.const 16) "${text}")`));

@@ -6,7 +6,6 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { encodePackage, FailureCause, type Package, ReportCode } from "@quorate/core";
 import fc from "fast-check";
@@ -21,9 +20,9 @@ import {
   quickjsPackage,
   wasiPackage,
 } from "../../../packages/sandbox/src/testing/build.ts";
+import { hostileChild } from "../../../packages/sandbox/src/testing/hostile-child-path.ts";
 
 const isolations = await availableIsolations();
-const hostileChild = fileURLToPath(new URL("../../../packages/sandbox/src/testing/hostile-child.ts", import.meta.url));
 
 function assertReport(result: RunResult, code: ReportCode, detail: RegExp): void {
   assert.ok(result.kind === "report", JSON.stringify(result));
