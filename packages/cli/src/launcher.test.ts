@@ -92,11 +92,19 @@ function createInstallation(t: TestContext) {
   const npm = write("tools/node_modules/npm/bin/npm-cli.js", NPM);
   write("tools/npm", `#!/bin/sh\n[ "$OS" != win32 ] && exec "${process.execPath}" "${npm}" "$@"`);
   const NODE_OPTIONS = `--import=${pathToFileURL(write("pretend.mjs", PRETEND))}`;
-  const machine = { OS: "linux", CPU: "x64", VERSION: "20.19.0", HOME: home, PATH: join(home, "tools"), NODE_OPTIONS };
+  const machine = {
+    OS: "linux",
+    CPU: "x64",
+    VERSION: "20.19.0",
+    HOME: home,
+    TEMP: home,
+    PATH: join(home, "tools"),
+    NODE_OPTIONS,
+  };
 
   async function run(words: string, env: Readonly<Record<string, string>> = {}) {
     const launcher = join(home, cli, "bin", "quorate.mjs");
-    const child = spawn(process.execPath, [launcher, ...words.split(" ")], { env: { ...machine, ...env } });
+    const child = spawn(process.execPath, [launcher, ...words.split(" ")], { cwd: home, env: { ...machine, ...env } });
     const [stdout, stderr, [status]] = await Promise.all([
       text(child.stdout),
       text(child.stderr),

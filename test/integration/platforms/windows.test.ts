@@ -19,6 +19,7 @@ import { preview, previewApart } from "../../../packages/cli/src/preview.ts";
 import { writeWhole } from "../../../packages/cli/src/write-whole.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
 import { sealedFiles } from "../../../packages/sdk/src/internal/sealedFiles.ts";
+import { repositoryFiles } from "../../../scripts/lib/files.ts";
 import { pretendPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
 
 const { open, rename } = promises;
@@ -139,4 +140,12 @@ test("bundling starts npm's script with Node, without a shell", (t) => {
   });
   assert.throws(() => bundleProgram(join(folder, "a.ts"), join(folder, "a.js")), { code: "BUILD_FAILED" });
   assert.deepEqual(started, [process.execPath, script, "exec", false]);
+});
+
+test("git for Windows can check out every file of the repository", () => {
+  const invalid = /[<>:"\\|?*]|[. ](\/|$)|(^|\/)(con|prn|aux|nul|com\d|lpt\d)(\.|\/|$)/i;
+  assert.deepEqual(
+    repositoryFiles().filter((file) => invalid.test(file)),
+    [],
+  );
 });
