@@ -47,7 +47,12 @@ export function judgeReport(
       printed.set(show(line.file), ((printed.get(show(line.file)) ?? "") + line.text).slice(-KEPT_OUTPUT));
     else if (line.type === "pass") outcome.passed.push({ name: line.name, file: show(line.file), ms: line.ms });
     else if (line.type === "skip")
-      fail(line.name, line.file, "skipped: a test that is not run does not count as passed", line.ms);
+      fail(
+        line.name,
+        line.file,
+        "a test that is skipped, unfinished or expected to fail doesn't count as passed",
+        line.ms,
+      );
     // What files of one process print is the output of all.
     else
       fail(

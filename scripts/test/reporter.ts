@@ -60,6 +60,8 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
       if (data.entryFile === undefined && data.nesting === 0 && resolve(data.name) === file) {
         return type === "test:fail" ? { type: "fail", name, file, ms, detail: FILE_FAILED } : undefined;
       }
+      const isExcused = [data.skip, data.todo, data.expectFailure].some((mark) => mark !== undefined && mark !== false);
+      if (type === "test:pass" && isExcused) return { type: "skip", name, file, ms };
       // A suite fails with its tests, which are counted; when it fails by itself (a hook, its body) it counts.
       if (
         data.details.type === "suite" &&
@@ -68,7 +70,6 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
         return undefined;
       }
       if (type === "test:fail") return { type: "fail", name, file, ms, detail: formatError(data.details.error) };
-      if (data.skip !== undefined || data.todo !== undefined) return { type: "skip", name, file, ms };
       return { type: "pass", name, file, ms };
     }
     case "test:summary":

@@ -21,6 +21,8 @@ export type RunOptions = {
 const STEP_TIMEOUT_MS = 60 * 60_000;
 /** Ends a hanging test before its step, so that the failure has a name. */
 const TEST_TIMEOUT_MS = 15 * 60_000;
+/** In a shared process node:test obeys these without a flag, and doesn't report the tests it leaves out. */
+const FOCUSED = /\b(test|it|describe|suite)\.only\(|\bonly: true\b/;
 
 /** Runs a step. One that crashed or ran no test has a failure that says so. */
 export async function runStep({ name, work }: Step, options: RunOptions): Promise<StepResult> {
@@ -55,6 +57,11 @@ async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions
   const files = work.kind === "node-test" ? work.files.map((file) => resolve(root, file)) : undefined;
   // Without files, `node --test` would run every test it finds.
   if (files?.length === 0) return { passed: [], failures: [] };
+  const focused = files?.find((file) => FOCUSED.test(readFileSync(file, "utf8")));
+  if (focused !== undefined) {
+    const detail = "a test is marked as the only one to run, which hides the others";
+    return { passed: [], failures: [{ name: "no test is focused", file: focused, ms: 0, detail }] };
+  }
   const end = await runProgram(buildCommand(work, report, seed), STEP_TIMEOUT_MS, { QUORATE_TEST_REPORT: report });
   const lines = existsSync(report) ? parseReport(readFileSync(report, "utf8")) : [];
   return judgeReport(lines, { ...end, files, step });

@@ -64,6 +64,14 @@ for (const isolation of ["process", "none"] as const) {
       assert.deepEqual(result.failed, ["s", "t", "u"]);
     });
 
+    it("counts a skipped suite, an expected failure and a focused test as failed", async () => {
+      const excused =
+        'describe.skip("s", () => it("a", assert.fail)); it("e", { expectFailure: true }, () => assert.fail());';
+      assert.deepEqual((await run("excused", `${excused} it("v", () => {});`, isolation)).failed, ["s", "e"]);
+      const focused = `it.${"only"}("one", () => {}); it("two", () => assert.fail());`;
+      assert.deepEqual((await run("focused", focused, isolation)).failed, ["no test is focused"]);
+    });
+
     it("counts a file without a test, one that leaves early, and one that crashes, as failed", async () => {
       assert.deepEqual((await run("empty", "", isolation)).failed, ["the file runs its tests to the end"]);
       const left = await run("leaves", 'test("x", () => process.exit(0)); test("y", () => {});', isolation);
