@@ -6,11 +6,17 @@ import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
 
 /** The folder that holds all downloaded parts. */
 export function getPartsFolder() {
+  const folder = join(getCacheFolder(), "quorate", "parts");
+  // A relative one would run whatever the current folder holds under that name.
+  if (!isAbsolute(folder)) throw Object.assign(new Error("your home folder is unknown"), { syscall: "homedir" });
+  return folder;
+}
+
+function getCacheFolder() {
   const { XDG_CACHE_HOME = "", LOCALAPPDATA } = process.env;
-  const below = (/** @type {string} */ cache) => join(cache, "quorate", "parts");
-  if (isAbsolute(XDG_CACHE_HOME)) return below(XDG_CACHE_HOME);
-  if (process.platform === "win32") return below(LOCALAPPDATA || join(homedir(), "AppData", "Local"));
-  return below(join(homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache"));
+  if (isAbsolute(XDG_CACHE_HOME)) return XDG_CACHE_HOME;
+  if (process.platform === "win32") return LOCALAPPDATA || join(homedir(), "AppData", "Local");
+  return join(homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache");
 }
 
 /** The command that starts npm. On Windows `npm` is a batch file, which needs a shell, so Node runs npm's script instead. */

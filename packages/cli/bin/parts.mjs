@@ -66,7 +66,9 @@ function providePart(part) {
     return folder;
   } catch (error) {
     const { message, syscall } = /** @type {NodeJS.ErrnoException} */ (error);
-    const advice = syscall === undefined ? "Try again." : "Set XDG_CACHE_HOME to a folder that you can write to.";
+    const writable =
+      "Set XDG_CACHE_HOME to a folder that you can write to. A system service can't download: run its setup command again as its user.";
+    const advice = syscall === undefined ? "Try again." : writable;
     throw new LauncherError(
       "PARTS_MISSING",
       `This command needs ${part.description}, which couldn't be installed: ${message}. ${advice}${part.alternative ?? ""}`,

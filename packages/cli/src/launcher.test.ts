@@ -225,6 +225,7 @@ describe("the launcher", () => {
     for (const [part, env, message] of [
       ["node", { FAULT: "fail" }, /needs Node 24\.99\.0, .* npm failed .* https:\/\/nodejs\.org\/dist\/v24\.99\.0\/$/],
       ["node", { PATH: home }, /npm wasn't found/],
+      ["node", { HOME: "" }, /your home folder is unknown\. Set XDG_CACHE_HOME/],
       [
         "node",
         { XDG_CACHE_HOME: join(home, "downloads") },
