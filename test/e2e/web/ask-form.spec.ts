@@ -36,6 +36,24 @@ test("a press before the data provider has answered creates the request once it 
   await expect(page).toHaveURL(QUESTION_PAGE);
 });
 
+test("typing takes back a press that still waits for the data provider", async ({ visit, market }) => {
+  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  await open("#/questions");
+  await page.getByRole("button", { name: /^Ask about / }).click();
+  await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
+  const release = await holdProviders(page, market);
+  await page.reload();
+
+  await createButton(page).click();
+  await expect(page.getByText("Waiting for the data provider")).toBeVisible();
+  await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor B");
+  await expect(createButton(page)).toBeVisible();
+  release();
+  await expect(page.getByText("You get a link to send them.")).toBeVisible();
+  await createButton(page).click();
+  await expect(page).toHaveURL(QUESTION_PAGE);
+});
+
 test("an early press on an incomplete form says what's missing, and completing it sends nothing", async ({
   visit,
   market,

@@ -108,6 +108,13 @@ export function Prepare({
     setAsked(missing !== undefined);
     if (missing === undefined) mutate();
   }, [isPressed, isLoading, isTyping, missing, mutate]);
+  // Typing takes a waiting press back, or it would submit a half-typed field.
+  useEffect(() => {
+    if (!isPressed) return;
+    const cancel = (): void => setPressed(false);
+    document.addEventListener("input", cancel, { capture: true });
+    return () => document.removeEventListener("input", cancel, { capture: true });
+  }, [isPressed]);
   const isBusy = isPressed || preparing.isPending;
   return (
     <div className="stack-wide">
