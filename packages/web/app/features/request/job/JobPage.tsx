@@ -1,6 +1,6 @@
 import { JobStatus, Outcome } from "@quorate/core";
 import { type ReactNode, useState } from "react";
-import { type Hex, isHash } from "viem";
+import { type Hex, isAddressEqual, isHash } from "viem";
 import { useParams } from "wouter";
 import { useSession } from "../../../connection/index.ts";
 import { shortHex } from "../../../lib/format.ts";
@@ -125,7 +125,8 @@ function Open({ known }: { readonly known: KnownJob }): ReactNode {
   const selfHelp = isHelping ?? account?.isBurner === true;
   const { view, error } = useJobView(known, selfHelp);
   // The contract may report the job as open before its events arrive, even before the payment's receipt does.
-  const hasPaid = known.stage === "open" && known.record !== undefined;
+  const payer = known.stage === "open" ? known.record?.request.requester : undefined;
+  const hasPaid = payer !== undefined && account !== undefined && isAddressEqual(payer, account.address);
   return (
     <div className="stack-wide">
       {error === undefined ? undefined : <ErrorNote error={error} />}
