@@ -66,6 +66,11 @@ const forbidden: IForbiddenRuleType[] = [
       dependencyTypes: ["local"],
     },
   ),
+  rule(
+    "product code imports no scripts, benchmarks or tests",
+    { path: "^packages/", pathNot: TESTS },
+    { path: "^(scripts|bench|test)/" },
+  ),
   rule("tests are for tests only", { path: "^packages/", pathNot: TESTS }, { path: TESTS }),
   rule("there is no such file or export", {}, { couldNotResolve: true, pathNot: String.raw`\?url$` }),
   rule("imports go in a circle", {}, { circular: true }),

@@ -80,6 +80,14 @@ describe("imports", () => {
     );
   });
 
+  it("of scripts are refused in product code, and allowed in tests that need the bundle", async () => {
+    put("scripts/lib/programs.ts", "");
+    const line = 'import "../../../scripts/lib/programs.ts";';
+    assert.deepEqual(await findings({ "cli/bin/a.ts": line, "cli/src/a.test.ts": line }), [
+      "packages/cli/bin/a.ts → scripts/lib/programs.ts: product code imports no scripts, benchmarks or tests",
+    ]);
+  });
+
   it("of other wrong kinds are found", async () => {
     const sources = {
       "core/src/index.ts": 'import "./deep.ts";',
