@@ -1,4 +1,4 @@
-import type { Papers } from "@quorate/receipt-check";
+import type { Papers } from "@quorate/receipt-check/questions";
 import type { JsonObject, SubjectKey } from "@quorate/wire";
 import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import * as z from "zod";
