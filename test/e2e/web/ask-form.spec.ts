@@ -23,13 +23,19 @@ async function openForm(visit: Visit, market: WebMarket): Promise<Page> {
   return page;
 }
 
-test("a press before the data provider has answered creates the request once it has", async ({ visit, market }) => {
+/** Opens the completed form about the demo person, and keeps it waiting for the data provider until `release` is called. */
+async function openLoadingForm(visit: Visit, market: WebMarket): Promise<{ page: Page; release: () => void }> {
   const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
   await open("#/questions");
   await page.getByRole("button", { name: /^Ask about / }).click();
   await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
   const release = await holdProviders(page, market);
   await page.reload();
+  return { page, release };
+}
+
+test("a press before the data provider has answered creates the request once it has", async ({ visit, market }) => {
+  const { page, release } = await openLoadingForm(visit, market);
 
   await createButton(page).click();
   release();
@@ -37,12 +43,7 @@ test("a press before the data provider has answered creates the request once it 
 });
 
 test("typing takes back a press that still waits for the data provider", async ({ visit, market }) => {
-  const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
-  await open("#/questions");
-  await page.getByRole("button", { name: /^Ask about / }).click();
-  await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
-  const release = await holdProviders(page, market);
-  await page.reload();
+  const { page, release } = await openLoadingForm(visit, market);
 
   await createButton(page).click();
   await expect(page.getByText("Waiting for the data provider")).toBeVisible();
