@@ -31,6 +31,8 @@ export type Understood = {
   readonly sheet?: string;
   /** All sheets that hold something. */
   readonly sheets?: readonly string[];
+  /** Hidden sheets that hold something; absent if there are none. They aren't in `sheets`, and are read only if `sheet` names one. */
+  readonly hiddenSheets?: readonly string[];
   /** Line with the names of the columns; 0 if there is none. */
   readonly headerLine: number;
   /** Absent if no number needs it. */

@@ -49,7 +49,9 @@ describe("a workbook", () => {
     const sheets =
       '<sheet name="Pay" r:id="r1"/><sheet name="Old" r:id="r2"/><sheet name="x" state="hidden" r:id="r2"/>';
     const bytes = xlsx(`${header}<row><c><v>1</v></c></row>`, { sheets });
-    const { doubts } = await readTable(bytes);
+    const { doubts, understood } = await readTable(bytes);
+    assert.deepEqual(understood.hiddenSheets, ["x"]);
+    assert.equal((await readTable(bytes, { sheet: "x" })).understood.sheet, "x");
     assert.deepEqual(
       doubts.map(({ option, readings }) => [option, readings.map(({ value }) => value)]),
       [["sheet", ["Pay", "Old"]]],
@@ -86,12 +88,12 @@ describe("a workbook", () => {
     const hiddenIn = async (bytes: Uint8Array): Promise<unknown> => {
       const found: unknown[] = [];
       for await (const rows of (await openTable(() => [bytes], {})).rows())
-        found.push(...rows.map(({ hidden }) => hidden));
+        found.push(...rows.map(({ hidden, isHidden }) => [hidden, isHidden]));
       return found;
     };
     const expected = [
-      [false, true, false],
-      [true, true, true],
+      [[false, true, false], undefined],
+      [[true, true, true], true],
     ];
     const cells = "<c><v>1</v></c>".repeat(3);
     const cols = '<cols><col min="1" max="1"/><col min="2" max="2" hidden="1"/></cols>';

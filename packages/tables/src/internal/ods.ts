@@ -21,6 +21,7 @@ export function openOds(bytes: Uint8Array): Workbook {
   return {
     format: "ods",
     sheets,
+    hiddenSheets: [],
     *rows(sheet) {
       let isIn = false;
       let isOver = false;
@@ -56,7 +57,8 @@ export function openOds(bytes: Uint8Array): Workbook {
             const count = cells.texts.length === 0 ? 0 : Math.min(repeated, MOST_REPEATED);
             const hidden = Array.from(cells.texts, (_, n) => isHidden || hiddenColumns[n] === true);
             const row = { cells: cells.texts, typed: cells.typed, ...(hidden.includes(true) ? { hidden } : {}) };
-            for (let n = 1; n <= count; n += 1) rows.push({ line: line + n, ...row });
+            for (let n = 1; n <= count; n += 1)
+              rows.push({ line: line + n, ...row, ...(isHidden ? { isHidden } : {}) });
             line += repeated;
           } else if (/^(covered-)?table-cell$/.test(tag.name)) {
             if (tag.kind === "open") [cell, text] = [tag, ""];

@@ -19,10 +19,13 @@ const HEAD = 200;
  */
 export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
   const book = openWorkbook(bytes);
-  const found = book.sheets.map((name) => ({ name, head: headOf(book, name) })).filter(({ head }) => head.length > 0);
+  const [found = [], hidden = []] = [book.sheets, book.hiddenSheets].map((names) =>
+    names.map((name) => ({ name, head: headOf(book, name) })).filter(({ head }) => head.length > 0),
+  );
   const sheets = found.map(({ name }) => name);
+  const hiddenSheets = hidden.map(({ name }) => name);
   const said = options.sheet;
-  const chosen = said === undefined ? found[0] : found.find(({ name }) => name.trim() === said.trim());
+  const chosen = said === undefined ? found[0] : [...found, ...hidden].find(({ name }) => name.trim() === said.trim());
   if (chosen === undefined)
     throw new TableProblem(
       said === undefined
@@ -30,7 +33,7 @@ export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
         : `it has no such sheet; there is ${sheets.map((name) => `"${name}"`).join(", ")}`,
     );
   return {
-    known: { format: book.format, sheet: chosen.name, sheets },
+    known: { format: book.format, sheet: chosen.name, sheets, ...(hidden.length > 0 ? { hiddenSheets } : {}) },
     evidence: {
       sheet: said !== undefined ? "as you said" : sheets.length === 1 ? "there is no other" : "it's the first one",
     },

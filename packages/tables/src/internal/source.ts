@@ -6,7 +6,7 @@ export type Bytes = () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /** A file whose cells can be told apart. */
 export type Source = {
-  readonly known: Pick<Understood, "format" | "encoding" | "delimiter" | "sheet" | "sheets">;
+  readonly known: Pick<Understood, "format" | "encoding" | "delimiter" | "sheet" | "sheets" | "hiddenSheets">;
   readonly evidence: Understood["evidence"];
   readonly doubts: readonly Doubt[];
   /** The first rows. */

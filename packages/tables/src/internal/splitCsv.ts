@@ -7,8 +7,20 @@ export type RawRow = {
   readonly typed?: readonly boolean[];
   /** Which of them a workbook doesn't show, if it hides any row or column. */
   readonly hidden?: readonly boolean[];
+  /** The whole row is hidden or filtered out. Without this, `hidden` marks the cells of hidden columns. */
+  readonly isHidden?: true;
+  /** Cells of a workbook whose text isn't a value to rely on. Refuse the table if their column is used. */
+  readonly flaws?: readonly CellFlaw[];
   /** The file ends in this row, without a line end. */
   readonly isUnended?: true;
+};
+
+/** A cell of a workbook that has no reliable value. */
+export type CellFlaw = {
+  /** Index in `cells`. */
+  readonly column: number;
+  /** The cause and the remedy, without the cell's value: "cell B4 holds a formula's error; correct the formula". */
+  readonly why: string;
 };
 
 /** Longest row, characters: many times what anybody has, and little enough to hold. */

@@ -5,6 +5,7 @@ export type Workbook = {
   readonly format: "xlsx" | "ods";
   /** Names of the sheets that people see, in their order. */
   readonly sheets: readonly string[];
+  readonly hiddenSheets: readonly string[];
   /** Rows of a sheet, in pieces. */
   rows(sheet: string): Generator<readonly RawRow[], void>;
 };

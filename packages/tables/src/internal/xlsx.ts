@@ -26,20 +26,24 @@ export function openXlsx(bytes: Uint8Array): Workbook {
     paths.set(attributeIn(attributes, "Id") ?? "", target.startsWith("/") ? target.slice(1) : `xl/${target}`);
   }
   const sheets = new Map<string, string>();
+  const hiddenSheets: string[] = [];
   let epoch = EPOCHS[1900];
   let isUncalculated = false;
   for (const { name, attributes } of tagsOf(wholePart(bytes, "xl/workbook.xml"))) {
     if (name === "workbookPr" && isSet(attributes, "date1904")) epoch = EPOCHS[1904];
     if (name === "calcPr") isUncalculated = isSet(attributes, "fullCalcOnLoad");
     const path = paths.get(attributeIn(attributes, "id") ?? "");
-    if (name === "sheet" && path !== undefined && !/hidden/i.test(attributeIn(attributes, "state") ?? ""))
-      sheets.set(attributeIn(attributes, "name") ?? "", path);
+    if (name !== "sheet" || path === undefined) continue;
+    sheets.set(attributeIn(attributes, "name") ?? "", path);
+    if (/hidden/i.test(attributeIn(attributes, "state") ?? ""))
+      hiddenSheets.push(attributeIn(attributes, "name") ?? "");
   }
   let texts: readonly string[] | undefined;
   let styles: readonly Style[] | undefined;
   return {
     format: "xlsx",
-    sheets: [...sheets.keys()],
+    sheets: [...sheets.keys()].filter((name) => !hiddenSheets.includes(name)),
+    hiddenSheets,
     *rows(sheet) {
       texts ??= sharedTexts(bytes);
       styles ??= stylesOf(wholePart(bytes, "xl/styles.xml"));
@@ -152,7 +156,7 @@ function readRows(xml: string, context: Context): readonly RawRow[] {
       at = -1;
     } else if (tag.name === "row") {
       const hidden = isHidden || hiddenColumns.length > 0 ? { hidden: Array.from(cells.texts, isOutOfSight) } : {};
-      rows.push({ line, cells: cells.texts, typed: cells.typed, ...hidden });
+      rows.push({ line, cells: cells.texts, typed: cells.typed, ...hidden, ...(isHidden ? { isHidden } : {}) });
     } else if (tag.name === "c" && tag.kind !== "close") {
       const place = /^[A-Z]+/.exec(attributeIn(tag.attributes, "r") ?? "")?.[0];
       at = place === undefined ? at + 1 : columnOf(place);
