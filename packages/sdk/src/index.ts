@@ -68,6 +68,7 @@ export { type CheckDrawParameters, checkDraw, type DrawnByBlock, drawnByBlock } 
 export * from "./draws/fixDraw.ts";
 export { fixedDrawOf } from "./draws/fixedDrawOf.ts";
 export * from "./draws/readDraw.ts";
+export * from "./draws/verifyDraw.ts";
 export {
   type ContractErrorArguments,
   ContractRefused,

@@ -1,7 +1,7 @@
 // A draw has one number, whatever is closed, lost or changed between the wallet's yes and the block that decides.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import type { FixedDraw } from "@quorate/programs";
+import { type FixedDraw, findProgram, type Program } from "@quorate/programs";
 import {
   checkDraw,
   type DrawnByBlock,
@@ -12,6 +12,7 @@ import {
   memorySendingStore,
   readDraw,
   type SendingStore,
+  verifyDraw,
 } from "@quorate/sdk";
 import { fileSendingStore } from "@quorate/service";
 import { assertCode, until } from "@quorate/testkit";
@@ -141,5 +142,24 @@ describe("a draw", { timeout: 120_000 }, () => {
     for (const changes of forged) await assertCode(() => check(changes), "DRAW_REFUSED");
     await assertCode(() => check({ from: source.replace(note, `0x${"0".repeat(64)}`) }), "NODE_REFUSED");
     assert.equal(drawnByBlock(["seats=1", "from=drand quicknet, round 5"]), undefined);
+  });
+
+  test("is refused when a chosen seed was locked in beside the block's hash", async () => {
+    const program = findProgram("draw@1.0") as Program;
+    const chosen = `seed=${"7".repeat(64)}`;
+    const draw = { ...newDraw([chosen]), program: program.sha256 };
+    const client = walletClient();
+    const { note } = await fixDraw(client, { draw });
+    await chain.test.mine({ blocks: 3 });
+    const { number, source } = await readDraw(client, { note });
+    const common = { requester: chain.account(1).address, chainId: chain.domain.chainId };
+    for (const decoy of ["block", "seed", "seats"]) {
+      const args = [chosen, `${decoy}=${number}`, `from=${source}`];
+      const found = await verifyDraw({ ...common, program, args, listHash: draw.list, client: chain.public });
+      assert.equal(found.state, "refused", decoy);
+      const drawn = drawnByBlock(args) as DrawnByBlock;
+      const checking = { ...common, drawn, draw: { ...draw, settings: args } };
+      await assertCode(() => checkDraw(chain.public, checking), "DRAW_REFUSED");
+    }
   });
 });

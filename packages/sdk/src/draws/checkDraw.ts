@@ -1,7 +1,7 @@
 import { askNodes } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource } from "@quorate/programs";
-import { type Address, hexToString, isAddressEqual, type PublicClient, TransactionNotFoundError } from "viem";
+import { type Address, isAddressEqual, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
 import { read } from "../internal/read.ts";
 
 /** A draw whose number is a block's. */
@@ -61,13 +61,18 @@ export async function checkDraw(
   });
   const { fixed, decides } = value;
   const others = draw.settings.filter((arg) => arg !== from);
-  const settings = others.filter((arg) => !arg.endsWith(`=${decides.hash}`));
+  // A program that has `seed` draws by it, whichever other argument holds the block's hash.
+  const seed = others.find((arg) => arg.startsWith("seed=")) ?? others.find((arg) => arg.endsWith(`=${decides.hash}`));
+  const settings = others.filter((arg) => arg !== seed);
   const isTrue =
     source.chainId === chainId &&
-    settings.length === others.length - 1 &&
+    seed?.slice(seed.indexOf("=") + 1) === decides.hash &&
+    new Set(draw.settings.map((arg) => arg.split("=")[0])).size === draw.settings.length &&
+    // The note has one setting a line, so a line break would let it stand for two sets of settings.
+    !settings.some((arg) => arg.includes("\n")) &&
     fixed.blockNumber === source.block - DRAW_LATER &&
     isAddressEqual(fixed.from, requester) &&
-    hexToString(fixed.input) === drawNote({ ...draw, settings });
+    fixed.input === stringToHex(drawNote({ ...draw, settings }));
   if (isTrue) return;
   throw new FatalError(
     "DRAW_REFUSED",
