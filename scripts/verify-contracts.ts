@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { readOptions } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
+import { listContracts } from "./verify/contract.ts";
 
 const USAGE = `usage: npm run verify:contracts -- [options]
 
@@ -13,6 +14,9 @@ parts at a time. Takes hours on two cores. What held is not run again until some
 was ended goes on where it was.
 
   --only <part>   one of attacks, invariants, fuzz, differential, formal, coverage, mutation; may be repeated
+  --contract <name>
+                  only the checks of one contract beside the markets, such as RewardDistributor: its tests, its properties and
+                  invariants at length, and every mutant of it. Takes minutes; may be repeated
   --again         run also what held before
   --at-once <n>   parts beside each other, a core and 1 GB of memory each (2)
   --json          one line of JSON last on standard output, everything else on standard error
@@ -36,8 +40,9 @@ async function run(argv: readonly string[]): Promise<{ readonly held: boolean; r
 }
 
 const flag = { type: "boolean" } as const;
-const { only, again, json, ...options } = readOptions(USAGE, {
+const { only, contract, again, json, ...options } = readOptions(USAGE, {
   only: { type: "string", multiple: true },
+  contract: { type: "string", multiple: true },
   "at-once": { type: "string", default: "2" },
   again: flag,
   json: flag,
@@ -45,17 +50,22 @@ const { only, again, json, ...options } = readOptions(USAGE, {
 const unknown = only?.find((name) => !PARTS.includes(name));
 const atOnce = Number(options["at-once"]);
 if (unknown !== undefined) throw new Error(`there is no part ${unknown}: ${PARTS.join(", ")}`);
+const missing = contract?.find((name) => !listContracts().has(name));
+if (missing !== undefined)
+  throw new Error(`--contract takes one of ${[...listContracts().keys()].join(", ")}, not ${missing}`);
+if (contract !== undefined && only !== undefined) throw new Error("use either --contract or --only");
 if (!Number.isSafeInteger(atOnce) || atOnce < 1) throw new Error("--at-once takes a whole number from 1 on");
 
 const { held: isBuilt } = await run([join(root, "node_modules/hardhat/dist/src/cli.js"), "build", "--quiet"]);
 if (!isBuilt) process.exit(1);
-const wanted = [...new Set([...LONGEST, ...PARTS])].filter((name) => only?.includes(name) ?? true);
+const wanted = [...new Set(contract ?? [...LONGEST, ...PARTS])].filter((name) => only?.includes(name) ?? true);
 const figures: Record<string, unknown> = {};
 const fallen: string[] = [];
 const work = async (): Promise<void> => {
   for (let name = wanted.shift(); name !== undefined; name = wanted.shift()) {
     console.error(`${name}: begins`);
-    const { held, line } = await run([scriptFor(name), ...(again ? ["--again"] : [])]);
+    const script = contract === undefined ? [scriptFor(name)] : [scriptFor("contract"), `^${name}/`];
+    const { held, line } = await run([...script, ...(again ? ["--again"] : [])]);
     console.error(`${held ? "✔" : "✘"} ${name}: ${line || "did not come to its end"}`);
     figures[name] = line === "" ? null : JSON.parse(line);
     if (!held) fallen.push(name);
@@ -63,7 +73,7 @@ const work = async (): Promise<void> => {
 };
 await Promise.all(Array.from({ length: atOnce }, work));
 // In their order, whichever ended first.
-const shown = PARTS.filter((name) => name in figures).map((name) => [name, figures[name]]);
+const shown = (contract ?? PARTS).filter((name) => name in figures).map((name) => [name, figures[name]]);
 const verdict = fallen.length === 0 ? "all parts hold" : `not held: ${fallen.join(", ")}`;
 console.log(json ? JSON.stringify(Object.fromEntries(shown)) : verdict);
 process.exitCode = fallen.length === 0 ? 0 : 1;

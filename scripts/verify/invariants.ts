@@ -37,6 +37,13 @@ export function filesWith(
   });
 }
 
+/** A piece for each test file that has invariants. */
+export function campaigns(): readonly Piece[] {
+  return filesWith("invariant_All", { invariant: LONG }, ([campaign], file) => {
+    return { count: numberedInvariants(read(file)).size, callsEach: campaign?.runs };
+  });
+}
+
 /** The README's table of bugs, each with the invariant that it breaks. */
 function plantedBugs(): readonly Piece[] {
   const rows = read("test/contracts/README.md").matchAll(/patches\/(\w+)\.patch\) \| (\d+), `(\w+)` \|/g);
@@ -57,10 +64,5 @@ await runPart(import.meta.url, {
   about: `Plays one campaign of ${LONG.runs} runs of ${LONG.depth} calls for each file of invariants and checks all of them after each call. Then
 plants the bugs that test/contracts/README.md lists, each of which has to break the invariant that is named there. Needs a current build.`,
   least: { count: 40, callsEach: LONG.runs * LONG.depth, bugs: 1 },
-  pieces: () => {
-    const campaigns = filesWith("invariant_All", { invariant: LONG }, ([campaign], file) => {
-      return { count: numberedInvariants(read(file)).size, callsEach: campaign?.runs };
-    });
-    return [...campaigns, ...plantedBugs()];
-  },
+  pieces: () => [...campaigns(), ...plantedBugs()],
 });

@@ -83,16 +83,54 @@ export async function judge(
 
 /** Compiles mutants together, or in halves where the compiler runs out of stack; without those that it refuses even alone. */
 function build(
+  contracts: readonly string[],
   plantThem: (mutants: readonly Mutant[]) => solidity.Sources,
   mutants: readonly Mutant[],
 ): readonly [readonly Mutant[], solidity.Artifacts][] {
   try {
-    return [[mutants, solidity.compile(MARKETS, plantThem(mutants), { enabled: true, runs: 200 })]];
+    return [[mutants, solidity.compile(contracts, plantThem(mutants), { enabled: true, runs: 200 })]];
   } catch {
     if (mutants.length === 1) return [];
     const half = mutants.length >> 1;
-    return [mutants.slice(0, half), mutants.slice(half)].flatMap((part) => build(plantThem, part));
+    return [mutants.slice(0, half), mutants.slice(half)].flatMap((part) => build(contracts, plantThem, part));
   }
+}
+
+/** Plants mutants in batches and judges each. `drawn` is the part of `found` to plant. */
+export async function plantAndJudge(plan: {
+  readonly contracts: readonly string[];
+  readonly sources: solidity.Sources;
+  readonly files: readonly string[];
+  readonly found: readonly Mutant[];
+  readonly drawn: readonly Mutant[];
+  readonly artifacts: solidity.Artifacts;
+  readonly mayNotice?: (suite: string, file: string) => boolean;
+}): Promise<readonly Judged[]> {
+  const { contracts, sources, files, found, drawn, artifacts, mayNotice } = plan;
+  const judged: Judged[] = [];
+  for (let at = 0; at < drawn.length; at += BATCH) {
+    // In the order of the source: what is outside is switched outside.
+    const batch = new Set(drawn.slice(at, at + BATCH));
+    const inOrder = found.filter((mutant) => batch.has(mutant));
+    for (const [part, planted] of build(contracts, (some) => plant(sources, files, some), inOrder)) {
+      judged.push(...(await judge(new Map([...artifacts, ...planted]), part, mayNotice)));
+    }
+  }
+  return judged;
+}
+
+/** Counts the mutants that a test noticed. A survivor fails unless `equivalent` names it, and so do too many survivors. */
+export function countKills(
+  judged: readonly Judged[],
+  equivalent: Readonly<Record<string, readonly string[]>>,
+): Figures {
+  const known = new Set(Object.values(equivalent).flat());
+  const survivors = judged.filter(({ killer }) => killer === undefined);
+  const unknown = survivors.filter((mutant) => !known.has(nameOf(mutant)));
+  for (const mutant of unknown)
+    console.error(`${mutant.file}:${mutant.line} survives without a reason: ${nameOf(mutant)}`);
+  const killed = judged.length - survivors.length;
+  return { mutants: judged.length, killed, failed: unknown.length + (killed < 0.95 * judged.length ? 1 : 0) };
 }
 
 const mutatedFiles = (): readonly string[] => globSync("contracts/{,base/,types/}*.sol", { cwd: root }).sort();
@@ -135,24 +173,11 @@ async function run(): Promise<Figures> {
   // Tests of questions notice nothing of jobs, and the other way round.
   const mayNotice = (suite: string, file: string): boolean =>
     (/Query|MortgageDesk/.test(suite) ? queries : jobs)?.has(file) === true;
-  const judged: Judged[] = [];
-  for (let at = 0; at < drawn.length; at += BATCH) {
-    // In the order of the source: what is outside is switched outside.
-    const batch = new Set(drawn.slice(at, at + BATCH));
-    const inOrder = found.filter((mutant) => batch.has(mutant));
-    for (const [part, planted] of build((some) => plant(sources, files, some), inOrder)) {
-      judged.push(...(await judge(new Map([...solidity.loadArtifacts(), ...planted]), part, mayNotice)));
-    }
-  }
-  const known = new Set(Object.values(EQUIVALENT).flat());
-  const survivors = judged.filter(({ killer }) => killer === undefined);
-  const unknown = survivors.filter((mutant) => !known.has(nameOf(mutant)));
-  for (const mutant of unknown)
-    console.error(`${mutant.file}:${mutant.line} survives without a reason: ${nameOf(mutant)}`);
-  const killed = judged.length - survivors.length;
-  const failed = unknown.length + (killed < 0.95 * judged.length ? 1 : 0);
-  if (failed === 0) writeFileSync(join(root, PAGE), renderPage(codeHash(), found.length, judged));
-  return { mutants: judged.length, killed, failed };
+  const artifacts = solidity.loadArtifacts();
+  const judged = await plantAndJudge({ contracts: MARKETS, sources, files, found, drawn, artifacts, mayNotice });
+  const figures = countKills(judged, EQUIVALENT);
+  if (figures.failed === 0) writeFileSync(join(root, PAGE), renderPage(codeHash(), found.length, judged));
+  return figures;
 }
 
 await runPart(import.meta.url, {

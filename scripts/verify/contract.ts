@@ -1,0 +1,79 @@
+// The checks that apply to one contract beside the markets. Coverage isn't measured: a statement that no test runs leaves a mutant alive.
+import { existsSync, globSync } from "node:fs";
+import { basename, join } from "node:path";
+import { root } from "../lib/workspace.ts";
+import { fuzzPieces } from "./fuzz.ts";
+import { campaigns } from "./invariants.ts";
+import { findMutants } from "./mutants.ts";
+import { countKills, plantAndJudge } from "./mutation.ts";
+import { type Figures, type Piece, runPart } from "./part.ts";
+import * as solidity from "./solidity.ts";
+
+/** Mutants that no test can notice, by the reason why they behave like the original. */
+const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
+  "The market reports an outcome only for an accepted job.": [
+    "ResultPayout.onJobSettled: status == JobStatus.Accepted && outcome == OUTCOME_OK → outcome == OUTCOME_OK",
+  ],
+};
+
+const getTestFile = (name: string): string => `test/contracts/${name}.t.sol`;
+
+/** Source files by contract name, for every contract that has its own test file and isn't part of a market. */
+export function listContracts(): ReadonlyMap<string, string> {
+  const markets = solidity.readSources([solidity.JOB_MARKET, solidity.QUERY_MARKET].map(solidity.fileOf));
+  const files = globSync("contracts/**/*.sol", { cwd: root }).sort();
+  const named = files.filter((file) => !markets.has(file)).map((file) => [basename(file, ".sol"), file] as const);
+  return new Map(named.filter(([name]) => existsSync(join(root, getTestFile(name)))));
+}
+
+/** The build without the tests of other contracts. */
+function loadWithTests(name: string): solidity.Artifacts {
+  const isNeeded = (artifact: string): boolean =>
+    !artifact.includes(".t.sol:") || solidity.fileOf(artifact) === getTestFile(name);
+  return new Map([...solidity.loadArtifacts()].filter(([artifact]) => isNeeded(artifact)));
+}
+
+async function runUnitTests(name: string): Promise<Figures> {
+  const outcomes = await solidity.runTests(loadWithTests(name), () => true, "^test_");
+  if (outcomes.length === 0) throw new Error(`${getTestFile(name)} has no compiled tests: build first`);
+  const failed = outcomes.filter(({ failure }) => failure !== undefined);
+  for (const { test, failure } of failed) console.error(`${getTestFile(name)} ${test}: ${failure}`);
+  return { tests: outcomes.length, failed: failed.length };
+}
+
+async function runMutants(name: string, file: string): Promise<Figures> {
+  if (
+    solidity
+      .readSources([getTestFile(name)])
+      .get(getTestFile(name))
+      ?.includes(`new ${name}(`)
+  )
+    throw new Error(`${getTestFile(name)} compiles ${name} into itself, so it sees no mutant: deploy with vm.getCode`);
+  const sources = solidity.readSources([file]);
+  const found = findMutants(sources, [file]);
+  const [contracts, artifacts] = [[`${file}:${name}`], loadWithTests(name)];
+  const judged = await plantAndJudge({ contracts, sources, files: [file], found, drawn: found, artifacts });
+  if (judged.length === 0) throw new Error(`no mutant of ${name} compiles`);
+  return countKills(judged, EQUIVALENT);
+}
+
+function listPieces([name, file]: readonly [string, string]): readonly Piece[] {
+  const sources = [getTestFile(name)];
+  const pick = (kind: string, pieces: readonly Piece[]): readonly Piece[] =>
+    pieces.filter((piece) => piece.name === getTestFile(name)).map((piece) => ({ ...piece, name: `${name}/${kind}` }));
+  const mutator = ["scripts/verify/mutants.ts", "scripts/verify/mutation.ts"];
+  return [
+    { name: `${name}/tests`, sources, run: () => runUnitTests(name) },
+    { name: `${name}/mutants`, sources: [...sources, ...mutator], run: () => runMutants(name, file) },
+    ...pick("fuzz", fuzzPieces()),
+    ...pick("invariants", campaigns()),
+  ];
+}
+
+await runPart(import.meta.url, {
+  about: `For each contract beside the markets, runs test/contracts/<Name>.t.sol: its tests, then the same against every mutant of the contract,
+then its properties and invariants at length. A mutant that no test notices fails, unless EQUIVALENT says why. Pieces are called
+<Name>/tests, <Name>/mutants, <Name>/fuzz and <Name>/invariants. Needs a current build.`,
+  least: { tests: 1, mutants: 1 },
+  pieces: () => [...listContracts()].flatMap(listPieces),
+});
