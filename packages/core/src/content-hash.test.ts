@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { assertCode, buildPackage } from "@quorate/testkit";
-import { keccak256 } from "viem";
+import { type Hex, hexToBytes, keccak256 } from "viem";
 import { concatBytes, utf8 } from "./bytes.ts";
 import { contentHashOf, openParts, programFileOf, programHashOf, type ShownParts, showParts } from "./content-hash.ts";
 import { encodePackage } from "./package.ts";
@@ -46,6 +46,38 @@ test("another program, manifest, name, place or list of hashes is refused", asyn
     { hashes: [], parts: [] },
   ];
   for (const each of forged) await assertCode(() => openParts(contentHash, each), "PACKAGE_MISMATCH");
+});
+
+/** Parts with any names, and the content hash that a requester can choose for them. */
+function forgeParts(names: readonly string[]): [contentHash: Hex, shown: ShownParts] {
+  const [manifest] = shown.parts;
+  assert.ok(manifest !== undefined);
+  const parts = [manifest, ...names.map((name, at) => ({ ...manifest, index: at + 1, name, bytes: utf8(`${at}`) }))];
+  const hashes = parts.map(({ salt, name, bytes }) =>
+    keccak256(concatBytes(hexToBytes(salt), createHash("sha256").update(bytes).digest(), utf8(name))),
+  );
+  const label = new Uint8Array(32);
+  label.set(utf8("quorate/package-parts/v1"));
+  return [keccak256(concatBytes(label, ...hashes.map((hash) => hexToBytes(hash)))), { hashes, parts }];
+}
+
+test("rejects unsafe and repeated names even when the content hash matches", async () => {
+  assert.deepEqual([...openParts(...forgeParts(["main.js", "lib/a.js"])).files.keys()], ["main.js", "lib/a.js"]);
+  const unsafe = [
+    "../outside.txt",
+    "a/../../b",
+    "/etc/profile",
+    "..\\a",
+    "C:a",
+    ".bashrc",
+    "a//b",
+    "",
+    "a\nb",
+    "\u001bc",
+  ];
+  for (const names of [...unsafe.map((name) => [name]), ["main.js"], ["main.js/a"]]) {
+    await assertCode(() => openParts(...forgeParts(["main.js", ...names])), "PACKAGE_MALFORMED");
+  }
 });
 
 test("a package of an earlier engine is hashed whole, and shown whole or not at all", async () => {

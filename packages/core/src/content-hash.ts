@@ -6,7 +6,7 @@ import { bigEndian, concatBytes, hex, KEY_BYTES, key32, utf8 } from "./bytes.ts"
 import { canonicalJson, readJson } from "./canonical-json.ts";
 import { FatalError, isQuorateError } from "./errors.ts";
 import { parseManifest } from "./manifest.ts";
-import { decodePackage, ownFiles, type Package } from "./package.ts";
+import { checkFileNames, decodePackage, ownFiles, type Package } from "./package.ts";
 
 /** Versions of engines whose packages are hashed in one piece: earlier hosts know no other way. */
 const HASHED_WHOLE: readonly string[] = ["1.0.0", "0.32.0+1"];
@@ -98,20 +98,24 @@ export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly 
  * @param contentHash From the request.
  * @param shown From {@link showParts}.
  * @returns The package, with the files that are shown.
- * @throws FatalError `PACKAGE_MISMATCH` when a part is none of this package, or the manifest is missing.
+ * @throws FatalError `PACKAGE_MISMATCH` when a part is none of this package, or the manifest is missing; `PACKAGE_MALFORMED` when
+ * names are unsafe or repeated. A matching hash doesn't rule that out: the requester chose it.
  */
 export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Package {
   const isOurs =
     hashOfHashes(hashes) === contentHash.toLowerCase() &&
     parts.every(({ index, salt, name, bytes }) => hashPart(salt, name, bytes) === hashes[index]?.toLowerCase());
-  const manifest = parts.find(({ index }) => index === 0);
-  if (!isOurs || manifest === undefined) {
+  const first = parts.find(({ index, name }) => index === 0 && name === "");
+  if (!isOurs || first === undefined) {
     throw new FatalError("PACKAGE_MISMATCH", "The package does not match: what is shown isn't part of it.");
   }
-  return {
-    manifest: parseManifest(readJson(manifest.bytes)),
-    files: new Map(parts.filter((part) => part !== manifest).map(({ name, bytes }) => [name, bytes])),
-  };
+  const manifest = parseManifest(readJson(first.bytes));
+  const files = parts.filter((part) => part !== first);
+  checkFileNames(
+    manifest,
+    files.map(({ name }) => name),
+  );
+  return { manifest, files: new Map(files.map(({ name, bytes }) => [name, bytes])) };
 }
 
 function packageIn(plaintext: Uint8Array): Package | undefined {

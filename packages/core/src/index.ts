@@ -33,7 +33,15 @@ export * from "./link-part.ts";
 export * from "./logger.ts";
 export * from "./manifest.ts";
 export * from "./mutex.ts";
-export * from "./package.ts";
+export {
+  decodePackage,
+  encodePackage,
+  MAX_FILES,
+  MAX_MANIFEST_BYTES,
+  MAX_PACKAGE_BYTES,
+  ownFiles,
+  type Package,
+} from "./package.ts";
 export * from "./package-cipher.ts";
 export * from "./program-result.ts";
 export * from "./provider-terms.ts";

@@ -124,17 +124,32 @@ function decodeName(bytes: Uint8Array): string {
   return name;
 }
 
-function checkFiles(manifest: Manifest, own: readonly string[]): void {
+/**
+ * Checks that a package's file names, with those that its manifest shares, are distinct and safe to write below a folder.
+ *
+ * @param own Names of the files that travel in the package, or of some of them.
+ * @returns All the names.
+ * @throws FatalError `PACKAGE_MALFORMED`.
+ */
+export function checkFileNames(manifest: Manifest, own: readonly string[]): ReadonlySet<string> {
   const names = [...own, ...Object.keys(manifest.shared ?? {})];
   if (names.length > MAX_FILES) malformed(`it holds more than ${MAX_FILES} files`);
+  if (new Set(own).size < own.length) malformed("two of its files have the same name");
   const known = new Set(names);
   if (known.size < names.length) malformed("it contains a file that its manifest lists as shared");
   for (const name of names) {
-    if (!isSafeFileName(name)) malformed(`"${name}" isn't a safe relative file name`);
+    if (!isSafeFileName(name)) malformed(`${JSON.stringify(name)} isn't a safe relative file name`);
+  }
+  for (const name of names) {
     for (let slash = name.indexOf("/"); slash !== -1; slash = name.indexOf("/", slash + 1)) {
       if (known.has(name.slice(0, slash))) malformed(`"${name.slice(0, slash)}" is both a file and a folder`);
     }
   }
+  return known;
+}
+
+function checkFiles(manifest: Manifest, own: readonly string[]): void {
+  const known = checkFileNames(manifest, own);
   if (!known.has(manifest.program)) malformed(`the program "${manifest.program}" isn't one of its files`);
   for (const { stdin } of [manifest, ...(manifest.tasks ?? [])]) {
     if (stdin !== undefined && !known.has(stdin)) malformed(`the standard input "${stdin}" isn't one of its files`);
