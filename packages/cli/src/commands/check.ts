@@ -1,5 +1,4 @@
 import { existsSync, rmSync, statSync } from "node:fs";
-import { join } from "node:path";
 import {
   type Address,
   FatalError,
@@ -18,8 +17,7 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { describeProgram } from "../describe-program.ts";
-import { toLocalName } from "../file-names.ts";
-import { type OutOptions, requirePlace, requireRoom, saveResult, withOut } from "../job/save-result.ts";
+import { type OutOptions, requirePlace, requireRoom, saveFiles, saveResult, withOut } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
 import { wordOf } from "../verdict.ts";
 
@@ -110,7 +108,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   if (options.save !== undefined) {
     if (pkg === undefined)
       throw new FatalError("USAGE_CERTIFICATE", "The certificate only shows its result, so there's nothing to --save.");
-    for (const [name, bytes] of shownFiles) writeWhole(join(options.save, toLocalName(name)), bytes, SHARED);
+    saveFiles(options.save, pkg.files);
   }
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");

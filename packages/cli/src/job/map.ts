@@ -6,7 +6,6 @@ import { findStoppers, type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
 import { Interrupted, withCode } from "../exit-codes.ts";
-import { toLocalName } from "../file-names.ts";
 import { warningsOf } from "../job-files.ts";
 import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
@@ -21,6 +20,7 @@ import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, 
 import { MapRounds, type RoundPorts, type RoundsOutcome } from "./map-rounds.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
 import { fundsOf, type RequestOptions, wishesOf } from "./request.ts";
+import { saveFiles } from "./save-result.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
@@ -230,12 +230,11 @@ function writeResults(
   reasons: ReadonlyMap<number, string>,
 ): string {
   const { table, failed, files } = taskTable(rows, results, reasons);
-  const write = (name: string, content: string | Uint8Array): void =>
-    writeWhole(join(folder, toLocalName(name)), content, SHARED);
-  for (const [name, content] of files) write(name, content);
+  const write = (name: string, content: string): void => writeWhole(join(folder, name), content, SHARED);
   write("results.csv", table);
   const isWhole = !results.includes(undefined);
   if (isWhole && failed !== undefined && !existsSync(join(folder, "failed.csv"))) write("failed.csv", failed);
+  saveFiles(folder, files, true);
   const good = results.filter((result) => result?.kind === "ok").length;
   return `${good} of ${numberOf(results.length, "task")} gave a result: ${join(folder, "results.csv")}`;
 }

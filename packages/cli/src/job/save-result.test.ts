@@ -7,7 +7,7 @@ import { utf8 } from "@quorate/core";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 import { packageOfTasks, taskTable } from "@quorate/sdk/tasks";
 import { describeTasks } from "./result.ts";
-import { requireRoom, saveResult } from "./save-result.ts";
+import { requireRoom, saveFiles, saveResult } from "./save-result.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -100,4 +100,17 @@ test("a terminal gets a line for each task of a job, and any other result as it 
   assert.deepEqual(describeTasks(result.output)?.slice(0, 2), ["task 1: a a", "task 2: (failed)"]);
   for (const other of [utf8("42"), utf8(""), await resultWith({ "1": "a file" })])
     assert.equal(describeTasks(other), undefined);
+});
+
+test("saves nothing when a name would leave the folder or go through a link", () => {
+  const out = join(folder, "out");
+  const save = (name: string) => saveFiles(out, new Map(["fine.txt", name].map((each) => [each, utf8("x")])), true);
+  for (const name of ["../outside.txt", "a/../../b", "/etc/profile", "..\\b", ".profile", "a//b", "a\nb"]) {
+    assert.throws(() => save(name), { code: "FILE_UNUSABLE", message: /isn't a safe file name/ });
+  }
+  assert.deepEqual(readdirSync(folder), []);
+  mkdirSync(out);
+  symlinkSync(folder, join(out, "1"));
+  assert.throws(() => save("1/outside.txt"), { code: "FILE_EXISTS" });
+  assert.deepEqual([readdirSync(folder), readdirSync(out)], [["out"], ["1"]]);
 });

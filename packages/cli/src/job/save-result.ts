@@ -49,11 +49,23 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
     writeWhole(out, result, SHARED);
     return;
   }
+  saveFiles(out, files, overwrite);
+}
+
+/**
+ * Writes files whose names come from outside: from a result, a package or a certificate. They stay below the folder, and never go
+ * through a link.
+ *
+ * @param out - Folder; made when missing.
+ * @param overwrite - Whether existing files are replaced.
+ * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
+ */
+export function saveFiles(out: string, files: Files, overwrite = false): void {
   requireFree(out, files, overwrite);
   const known = new Set([...files.keys()].filter((name) => existsSync(join(out, toLocalName(name)))));
   for (const [name, content] of files) {
     const path = join(out, toLocalName(name));
-    // Some systems take names for the same that differ in capitals alone.
+    // On a case-insensitive file system, an earlier file may have taken this name.
     if (!known.has(name) && existsSync(path)) throw inTheWay(path, 1);
     writeWhole(path, content, SHARED);
   }
@@ -75,6 +87,10 @@ function requireFolder(folder: string): void {
 function requireFree(folder: string, files: Files, overwrite: boolean): void {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false) {
     throw new FatalError("FILE_UNUSABLE", `${folder} is a file, and the program wrote several. Name a folder.`);
+  }
+  const unsafe = [...files.keys()].find((name) => name.split("/").some((part) => /^\.|^$|[\\\p{Cc}]/u.test(part)));
+  if (unsafe !== undefined) {
+    throw new FatalError("FILE_UNUSABLE", `${JSON.stringify(unsafe)} isn't a safe file name, so nothing was saved.`);
   }
   const taken = [...files].filter(([name, content]) => isTaken(folder, toLocalName(name), content, overwrite));
   const [first] = taken;
