@@ -117,3 +117,13 @@ test("JSON of the market's values has strings for amounts, hex for bytes, object
     '{"a":"1208925819614629174706176","b":"0x00","c":{"k":"1"},"d":[1]}',
   );
 });
+
+test("a result can't control a terminal, and reaches a pipe byte for byte", () => {
+  const bytes = new TextEncoder().encode("a,b\r\n\u001b[2J\u001b]52;c;eA==\u0007\rAccepted\u202e\u009b\n");
+  const terminal = streams(true);
+  terminal.output.raw(bytes);
+  assert.deepEqual(terminal.out, ["a,b\n\\u001b[2J\\u001b]52;c;eA==\\u0007\\u000dAccepted\\u202e\\u009b\n"]);
+  const pipe = streams(false);
+  pipe.output.raw(bytes);
+  assert.deepEqual(pipe.out, [bytes]);
+});

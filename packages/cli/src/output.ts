@@ -20,7 +20,7 @@ export type Output = {
   warn(text: string): void;
   /** What came out: `value` as one JSON line with `json`, else the lines of `text`. */
   result(value: unknown, text: readonly string[]): void;
-  /** Bytes that came out, as they are. */
+  /** Bytes that came out: exact for a pipe or file, with control characters escaped for a terminal. */
   raw(bytes: Uint8Array): void;
   /** An error with code, cause and what to do. */
   failure(error: unknown): void;
@@ -86,7 +86,8 @@ export function createOutput(options: OutputOptions): Output {
     },
     raw(bytes) {
       clear();
-      stdout.write(bytes);
+      if (stdout.isTTY !== true) stdout.write(bytes);
+      else stdout.write(visibleText(new TextDecoder().decode(bytes).replaceAll("\r\n", "\n")));
     },
     failure(error) {
       clear();

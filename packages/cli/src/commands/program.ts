@@ -1,4 +1,4 @@
-import { engineOf, FatalError, utf8 } from "@quorate/core";
+import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core";
 import { findProgram, type Program, type ProgramDescription, programs } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
 import type { Command } from "commander";
@@ -148,9 +148,7 @@ function facts(program: Program | PublishedProgram): Omit<Program, "source"> {
 }
 
 function describe({ name, version, title, about, columns, options, example, sha256 }: Program): readonly string[] {
-  const set = Object.entries(example.options).map(
-    ([option, value]) => `${option}=${/^[\w.]+$/.test(value) ? value : `"${value}"`}`,
-  );
+  const set = Object.entries(example.options).map(([option, value]) => `${option}=${shellWord(value)}`);
   const settings = set.length === 0 ? "" : ` --set ${set.join(" ")}`;
   return [
     `${title} ${version}`,
@@ -173,7 +171,7 @@ function describe({ name, version, title, about, columns, options, example, sha2
       .map((line) => `  ${line}`),
     "",
     "Try it here, for free:",
-    `  quorate job preview ${name} --data ${example.file}${settings}`,
+    `  quorate job preview ${name} --data ${shellWord(example.file)}${settings}`,
     "",
     `SHA-256 of the program: ${sha256}`,
   ];
