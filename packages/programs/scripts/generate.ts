@@ -37,6 +37,18 @@ function asFunction(text: string): string {
   return `// @ts-nocheck\n${banner}export const run: (quorate: object, console: object) => unknown = (quorate, console) => {\n${body}\nreturn ${name}(quorate);\n};\n`;
 }
 
+/** Parts that TypeScript uses too, with the types of their functions. */
+const SHARED_PARTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "name-rule": { spelling: "(text: string) => string", nameKey: "(text: string) => string" },
+  "is-blt": { isBlt: "(fileName: string, text: string) => boolean" },
+};
+for (const [part, functions] of Object.entries(SHARED_PARTS)) {
+  const type = Object.entries(functions).map(([name, signature]) => `${name}: ${signature}`);
+  const text = readFileSync(new URL(`parts/${part}.js`, programs), "utf8");
+  const exported = `export const part: { ${type.join("; ")} } = { ${Object.keys(functions).join(", ")} };\n`;
+  writeFileSync(new URL(`${part}.ts`, generated), `// @ts-nocheck\n${banner}${text}${exported}`);
+}
+
 const entries: string[] = [];
 for (const file of readdirSync(programs).sort()) {
   const [, name, version] = /^([a-z-]+)-(\d+\.\d+)\.js$/.exec(file) ?? [];

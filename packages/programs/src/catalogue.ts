@@ -1,15 +1,15 @@
-import { chart } from "./descriptions/chart-1.0.ts";
-import { compare } from "./descriptions/compare-1.0.ts";
-import { draw } from "./descriptions/draw-1.0.ts";
-import { priceIndex } from "./descriptions/price-index-1.0.ts";
-import { quadraticFunding } from "./descriptions/quadratic-funding-1.0.ts";
-import { retroFunding } from "./descriptions/retro-funding-1.0.ts";
-import { rewardRoot } from "./descriptions/reward-root-1.0.ts";
-import { settlement } from "./descriptions/settlement-1.0.ts";
-import { statistics } from "./descriptions/statistics-1.0.ts";
-import { stv } from "./descriptions/stv-1.0.ts";
-import { tender } from "./descriptions/tender-1.0.ts";
-import { totals } from "./descriptions/totals-1.0.ts";
+import { chart } from "./descriptions/chart.ts";
+import { compare } from "./descriptions/compare.ts";
+import { draw } from "./descriptions/draw.ts";
+import { priceIndex } from "./descriptions/price-index.ts";
+import { quadraticFunding } from "./descriptions/quadratic-funding.ts";
+import { retroFunding } from "./descriptions/retro-funding.ts";
+import { rewardRoot } from "./descriptions/reward-root.ts";
+import { settlement } from "./descriptions/settlement.ts";
+import { statistics } from "./descriptions/statistics.ts";
+import { stv } from "./descriptions/stv.ts";
+import { tender } from "./descriptions/tender.ts";
+import { totals } from "./descriptions/totals.ts";
 import { files } from "./generated/files.ts";
 import type { Program, ProgramDescription } from "./program.ts";
 

@@ -29,7 +29,15 @@ const descriptionSchema: z.ZodType<ProgramDescription> = z.strictObject({
   title: words(60),
   about: words(2_000),
   columns: z
-    .array(z.strictObject({ name: words(60), about: words(300), isOptional: z.exactOptional(z.literal(true)) }))
+    .array(
+      z.strictObject({
+        name: words(60),
+        about: words(300),
+        isOptional: z.exactOptional(z.literal(true)),
+        holds: z.exactOptional(z.enum(["text", "name", "period", "address", "number", "integer"])),
+        seriesUpTo: z.exactOptional(z.int().min(1).max(1_000)),
+      }),
+    )
     .max(50),
   options: z
     .array(
@@ -38,9 +46,11 @@ const descriptionSchema: z.ZodType<ProgramDescription> = z.strictObject({
         about: words(300),
         otherwise: z.exactOptional(words(300)),
         comesLater: z.exactOptional(z.enum(["number", "source"])),
+        holds: z.exactOptional(z.enum(["number", "columns", "file"])),
       }),
     )
     .max(30),
+  formats: z.exactOptional(z.array(z.literal("blt")).max(1)),
   example: z.strictObject({
     file: words(60),
     text: z.string().max(4_000),

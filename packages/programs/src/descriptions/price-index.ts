@@ -8,10 +8,15 @@ export const priceIndex: ProgramDescription = {
   about:
     "Shows how the price of a basket changes over time, as for rents and contracts that follow an index. The first period is 100. You choose between the methods of Laspeyres, Paasche and Fisher.",
   columns: [
-    { name: "period", about: "Month, year or day. The first one in the table is the base." },
-    { name: "item", about: "The product or service. Each item needs a price in every period." },
-    { name: "price", about: "Its price in that period." },
-    { name: "quantity", about: "How much of it is in the basket. Without this column, one of each.", isOptional: true },
+    { name: "period", holds: "period", about: "Month, year or day. The first one in the table is the base." },
+    { name: "item", holds: "name", about: "The product or service. Each item needs a price in every period." },
+    { name: "price", holds: "number", about: "Its price in that period." },
+    {
+      name: "quantity",
+      holds: "number",
+      about: "How much of it is in the basket. Without this column, one of each.",
+      isOptional: true,
+    },
   ],
   options: [
     {

@@ -6,7 +6,7 @@ export const statistics: ProgramDescription = {
   version: "1.0",
   title: "Statistics of a column",
   about: "Average, median, quartiles, lowest, highest and standard deviation of a column of numbers.",
-  columns: [{ name: "value", about: "The numbers. Empty cells are left out." }],
+  columns: [{ name: "value", holds: "number", about: "The numbers. Empty cells are left out." }],
   options: [decimalOption],
   example: {
     file: "values.csv",

@@ -8,9 +8,10 @@ export const tender: ProgramDescription = {
   about:
     "Ranks bids by price, quality and whatever else you published, with the weights you published. Everybody who made a bid can check the points. The marks for quality are still given by people.",
   columns: [
-    { name: "bidder", about: "Who made the bid." },
+    { name: "bidder", holds: "name", about: "Who made the bid." },
     {
       name: "price",
+      holds: "number",
       about: "And a column for each name in the weights. Columns that have no weight don't count.",
       isOptional: true,
     },
@@ -18,6 +19,7 @@ export const tender: ProgramDescription = {
   options: [
     {
       name: "weights",
+      holds: "columns",
       about:
         "For each criterion, write its column, its points, and what earns full points: lowest, highest, or a scale such as of 100. Put commas between criteria.",
     },

@@ -7,13 +7,20 @@ export const stv: ProgramDescription = {
   about:
     "Elects several people from ranked ballots. If your first choice has more votes than needed, or drops out, your vote moves on to your next choice. It's counted by Meek's method, exactly as the Reference Meek Rule of the Proportional Representation Foundation says, with 9 decimal places.",
   columns: [
-    { name: "1", about: "First choice: a candidate's name, spelled the same on every ballot. One line is one ballot." },
+    {
+      name: "1",
+      holds: "name",
+      seriesUpTo: 50,
+      about: "First choice: a candidate's name, spelled the same on every ballot. One line is one ballot.",
+    },
     {
       name: "2",
+      holds: "name",
+      seriesUpTo: 50,
       about: "Second choice, and so on up to column 50. Empty cells and repeated names are skipped.",
       isOptional: true,
     },
-    { name: "ballots", about: "How many ballots look like this line.", isOptional: true },
+    { name: "ballots", holds: "integer", about: "How many ballots look like this line.", isOptional: true },
   ],
   options: [
     { name: "seats", about: "How many people are elected." },

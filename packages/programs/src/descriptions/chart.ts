@@ -7,8 +7,8 @@ export const chart: ProgramDescription = {
   title: "Bar chart",
   about: "One bar for each name. Lines of the same name are added up. Without amounts, it counts the lines.",
   columns: [
-    { name: "name", about: "The label under the bar." },
-    { name: "amount", about: "How high it is.", isOptional: true },
+    { name: "name", holds: "name", about: "The label under the bar." },
+    { name: "amount", holds: "number", about: "How high it is.", isOptional: true },
   ],
   options: [
     { name: "most", about: "How many bars there are at most. The smallest are added up.", otherwise: "20" },

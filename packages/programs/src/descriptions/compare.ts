@@ -7,8 +7,8 @@ export const compare: ProgramDescription = {
   about:
     "Shows what's on both lists and what's on only one, such as who was invited and who came. Put the lists side by side into one table.",
   columns: [
-    { name: "first", about: "One list." },
-    { name: "second", about: "The other. It may be longer or shorter." },
+    { name: "first", holds: "name", about: "One list." },
+    { name: "second", holds: "name", about: "The other. It may be longer or shorter." },
   ],
   options: [],
   example: {

@@ -8,12 +8,22 @@ export const settlement: ProgramDescription = {
   about:
     "Works out what each meter has to pay, for power, water, heat or anything else that's counted. Give a price per unit, or a total that is shared by use. It trusts the readings: whoever took them can still be wrong.",
   columns: [
-    { name: "meter", about: "Name or number of the meter." },
-    { name: "reading", about: "What it showed. At least two lines for each meter, oldest first." },
+    { name: "meter", holds: "name", about: "Name or number of the meter." },
+    { name: "reading", holds: "number", about: "What it showed. At least two lines for each meter, oldest first." },
   ],
   options: [
-    { name: "price", about: "What one unit costs. Give this or the total.", otherwise: "the total is divided" },
-    { name: "total", about: "What all pay together. Give this or the price.", otherwise: "each pays the price" },
+    {
+      name: "price",
+      holds: "number",
+      about: "What one unit costs. Give this or the total.",
+      otherwise: "the total is divided",
+    },
+    {
+      name: "total",
+      holds: "number",
+      about: "What all pay together. Give this or the price.",
+      otherwise: "each pays the price",
+    },
     ...amountOptions,
   ],
   example: {

@@ -7,10 +7,11 @@ export const rewardRoot: ProgramDescription = {
   about:
     "Turns a list of accounts and amounts into one number, a Merkle root. A contract that knows the root pays everybody on the list what it says, and nobody else. The amounts are all that an account ever earned, so next month's list replaces this one.",
   columns: [
-    { name: "account", about: "The address to pay." },
-    { name: "amount", about: "All that it earned so far." },
+    { name: "account", holds: "address", about: "The address to pay." },
+    { name: "amount", holds: "number", about: "All that it earned so far." },
     {
       name: "beneficiary",
+      holds: "address",
       about: "Address that gets the money in place of the account, with tree=packed.",
       isOptional: true,
     },

@@ -6,7 +6,7 @@ export const draw: ProgramDescription = {
   title: "Fair draw",
   about:
     "Picks winners from a list by a number nobody could choose. First the list is fixed for all to see. Only then does the number come, so nobody can know who wins. Anybody can repeat the draw. You still have to trust that the right names are on the list.",
-  columns: [{ name: "name", about: "Who or what takes part. List each name once." }],
+  columns: [{ name: "name", holds: "name", about: "Who or what takes part. List each name once." }],
   options: [
     {
       name: "seed",

@@ -8,8 +8,8 @@ export const totals: ProgramDescription = {
   about:
     "Adds up one column for each value of another, such as the hours of each person or the sales of each shop. Without amounts, it counts the lines.",
   columns: [
-    { name: "group", about: "What belongs together: a person, a shop, a month." },
-    { name: "amount", about: "What is added up.", isOptional: true },
+    { name: "group", holds: "name", about: "What belongs together: a person, a shop, a month." },
+    { name: "amount", holds: "number", about: "What is added up.", isOptional: true },
   ],
   options: [decimalOption],
   example: {

@@ -8,13 +8,18 @@ export const quadraticFunding: ProgramDescription = {
   about:
     "Divides a pool of money among projects that people gave to. The number of people counts more than the size of their gifts: 100 people with 1 each bring far more from the pool than one person with 100. It can't tell if one person gave under several names, so check the donors first.",
   columns: [
-    { name: "project", about: "Who gets the money." },
-    { name: "donor", about: "Who gave it. Several gifts from one donor to a project count as one." },
-    { name: "amount", about: "How much was given." },
+    { name: "project", holds: "name", about: "Who gets the money." },
+    { name: "donor", holds: "name", about: "Who gave it. Several gifts from one donor to a project count as one." },
+    { name: "amount", holds: "number", about: "How much was given." },
   ],
   options: [
-    { name: "pool", about: "The money to divide. All of it is paid out, unless the cap prevents it." },
-    { name: "cap", about: "The most that one project can get from the pool.", otherwise: "the whole pool" },
+    { name: "pool", holds: "number", about: "The money to divide. All of it is paid out, unless the cap prevents it." },
+    {
+      name: "cap",
+      holds: "number",
+      about: "The most that one project can get from the pool.",
+      otherwise: "the whole pool",
+    },
     ...amountOptions,
   ],
   example: {

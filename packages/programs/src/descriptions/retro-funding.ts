@@ -8,14 +8,18 @@ export const retroFunding: ProgramDescription = {
   about:
     "Rewards work that's already done. Each voter says what a project should get, and the vote in the middle counts, the median. So a few very high or low votes change little. The total is then divided in proportion.",
   columns: [
-    { name: "voter", about: "Who votes. One vote for each project." },
-    { name: "project", about: "What the vote is for." },
-    { name: "amount", about: "What the voter thinks the project should get. Leave the line out to abstain." },
+    { name: "voter", holds: "name", about: "Who votes. One vote for each project." },
+    { name: "project", holds: "name", about: "What the vote is for." },
+    {
+      name: "amount",
+      holds: "number",
+      about: "What the voter thinks the project should get. Leave the line out to abstain.",
+    },
   ],
   options: [
-    { name: "total", about: "The money to divide." },
+    { name: "total", holds: "number", about: "The money to divide." },
     { name: "quorum", about: "Votes that a project needs to get anything.", otherwise: "1" },
-    { name: "least", about: "Projects with a lower median get nothing.", otherwise: "0" },
+    { name: "least", holds: "number", about: "Projects with a lower median get nothing.", otherwise: "0" },
     ...amountOptions,
   ],
   example: {
