@@ -8,6 +8,8 @@ import type { Engine } from "@quorate/core";
  * `wasi-p1` 1.0.0 and `quickjs` 0.32.0+1 get another where theirs was wrong, and count more fuel for calls of the host.
  */
 export const engines: readonly Engine[] = Object.freeze([
+  Object.freeze({ name: "wasi-p1", version: "1.3.0" }),
+  Object.freeze({ name: "quickjs", version: "0.32.0+7" }),
   Object.freeze({ name: "wasi-p1", version: "1.2.0" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+6" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+5" }),
@@ -65,4 +67,16 @@ export function hasLanguages(engine: Engine): boolean {
  */
 export function isLikeNode(engine: Engine): boolean {
   return engine.name === "quickjs" && hasLanguages(engine) && engine.version !== "0.32.0+5";
+}
+
+/** Versions in which `/data` always means the package's root, which hides a file or folder named `data`. */
+const HIDES_DATA: readonly string[] = [...BARE, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
+
+/**
+ * Tells whether `/data` is the package's own file or folder of that name. Otherwise it's an alias for the package's root.
+ *
+ * @param names Of the files that the program can read.
+ */
+export function hasOwnDataPath({ version }: Engine, names: Iterable<string>): boolean {
+  return !HIDES_DATA.includes(version) && [...names].some((name) => name === "data" || name.startsWith("data/"));
 }

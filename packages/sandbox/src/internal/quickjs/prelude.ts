@@ -1,6 +1,6 @@
 import type { Engine } from "@quorate/core";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
-import { hasLanguages, isBare, isEarlier, isLikeNode } from "../engines.ts";
+import { hasLanguages, hasOwnDataPath, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -10,8 +10,11 @@ import { Operation } from "./operations.ts";
  * output. Only what is handed to the host is made here of what the program cannot replace.
  *
  * @param engine Of the package: programs of earlier versions find what they found.
+ * @param names Of the files that the program can read.
  */
-export function preludeOf(engine: Engine): string {
+export function preludeOf(engine: Engine, names: readonly string[]): string {
+  // Every byte of the platform counts toward the fuel of released engines, so the alias is switched off in the built text.
+  if (hasOwnDataPath(engine, names)) return PRELUDE.replace('.startsWith("data/")', '.startsWith("/")');
   if (isBare(engine)) return isEarlier(engine) ? EARLIER_PRELUDE : BARE_PRELUDE;
   if (isLikeNode(engine)) return PRELUDE;
   return hasLanguages(engine) ? LANGUAGES_PRELUDE : PLATFORM_PRELUDE;

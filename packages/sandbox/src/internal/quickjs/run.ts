@@ -145,7 +145,7 @@ class Run {
     runtime.setModuleLoader(() => "");
     this.#interpreter.serve(host);
     const build = context.unwrapResult(
-      context.evalCode(preludeOf(engine), "prelude.js", { type: "global", strict: true }),
+      context.evalCode(preludeOf(engine, host.facts.files), "prelude.js", { type: "global", strict: true }),
     );
     const call = context.newFunction("host", () => undefined);
     const facts = context.newString(JSON.stringify(host.facts));

@@ -1,12 +1,21 @@
 import { DIAGNOSTICS_BYTES, type EngineInput } from "../engine.ts";
-import { isBare, isEarlier } from "../engines.ts";
+import { hasOwnDataPath, isBare, isEarlier } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
 import { ProgramExit, RunEnded } from "../stops.ts";
 import { DescriptorFlag, Errno, FileType, OpenFlag, Right, signatures } from "./abi.ts";
 import { CallFailed, fail } from "./call-failed.ts";
-import { type Directory, type File, type Listing, type Lookup, lookUp, makeFile, type Node } from "./files.ts";
+import {
+  type Directory,
+  type File,
+  type Listing,
+  type Lookup,
+  lookUp,
+  MAX_PATH_BYTES,
+  makeFile,
+  type Node,
+} from "./files.ts";
 import { FileTree, type TreePort } from "./tree.ts";
 
 /** What the host needs of the running instance. */
@@ -24,8 +33,14 @@ const CLOCK_START_NS = 946_684_800_000_000_000n;
 const CLOCK_STEP_NS = 1_000n;
 const CLOCKS = 4;
 
-/** Folders that a program finds open: both show the same files, so that names with and without a folder work. */
+/**
+ * Folders that a program finds open. The C library sends every path that starts with `data` to the first, even a relative one, and
+ * interpreters have this list in their memory snapshots, so it can't change.
+ */
 const PREOPENED = ["/data", "/"].map((name) => new TextEncoder().encode(name));
+const DATA = new TextEncoder().encode("data");
+const DOT = 0x2e;
+const SLASH = 0x2f;
 const FIRST_FREE_DESCRIPTOR = 3;
 const MAX_DESCRIPTORS = 1_024;
 const MAX_IO_VECTORS = 1_024;
@@ -123,6 +138,7 @@ export class WasiHost {
   #port: HostPort | undefined;
   readonly #isEarlier: boolean;
   readonly #canWrite: boolean;
+  readonly #hasOwnDataPath: boolean;
   readonly #tree: FileTree;
   /** What went wrong in the host itself; the run is a report then, whatever the program made of it. */
   failure: unknown;
@@ -144,6 +160,7 @@ export class WasiHost {
     this.output = new OutputBuffer(manifest.limits.outputBytes);
     const data = new Map(files);
     data.delete(manifest.program);
+    this.#hasOwnDataPath = hasOwnDataPath(manifest.engine, data.keys());
     const port: TreePort = {
       charge: (fuel) => this.#charge(fuel),
       hold: (bytes) => this.#port?.hold(bytes) === true,
@@ -162,8 +179,10 @@ export class WasiHost {
     for (const [name, write] of Object.entries(streams)) {
       this.#devices.set(this.#tree.makeDevice(name), { kind: "output", write });
     }
+    const dataNode = this.#hasOwnDataPath ? root.entries.get("data") : undefined;
     for (const [index, preopened] of PREOPENED.entries()) {
-      this.#descriptors.set(FIRST_FREE_DESCRIPTOR + index, { kind: "directory", node: root, preopened });
+      const node = index === 0 && dataNode?.kind === "directory" ? dataNode : root;
+      this.#descriptors.set(FIRST_FREE_DESCRIPTOR + index, { kind: "directory", node, preopened });
     }
   }
 
@@ -603,10 +622,14 @@ export class WasiHost {
   }
 
   #lookUp(fd: number, path: number, length: number): Lookup {
-    const { node } = this.#directory(fd);
+    const { node, preopened } = this.#directory(fd);
     const bytes = this.#bytes(path, length);
     this.#charge(bytes.length * Price.pathByte);
-    return lookUp(node, bytes);
+    if (!this.#hasOwnDataPath || preopened !== PREOPENED[0]) return lookUp(node, bytes);
+    if (bytes.length === 0 || bytes.length > MAX_PATH_BYTES || bytes[0] === SLASH) return lookUp(node, bytes);
+    // From the root, so that `data/../x` works, and `data` itself can be a file or be renamed.
+    const isItself = bytes.length === 1 && bytes[0] === DOT;
+    return lookUp(this.#tree.root, isItself ? DATA : Uint8Array.of(...DATA, SLASH, ...bytes));
   }
 
   #fileStatusAt(fd: number, path: number, length: number, result: number): number {
