@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
+import { interpreterOf, packageFromFiles } from "./job-files.ts";
 import { preview, previewApart, requireResult, tryProgram } from "./preview.ts";
 
+const context = { signal: new AbortController().signal, output: { progress() {} } };
 const engine = newestEngine("quickjs");
 const limits = { fuel: 1_000_000_000, memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
 const pkg: Package = {
@@ -36,17 +41,16 @@ test("requesters can look at their program on a machine where no provider could 
 });
 
 test("nobody pays for a program that fails, never ends or gives nothing", async () => {
-  const signal = new AbortController().signal;
   const program = (text: string): Package => ({
     ...pkg,
     manifest: { ...pkg.manifest, limits: { ...limits, fuel: 20_000_000 } },
     files: new Map([["sum.js", new TextEncoder().encode(text)]]),
   });
-  await requireResult(program("print(42)"), signal);
-  assert.equal((await tryProgram(program("console.log(42)"), signal)).diagnostics, "42\n");
+  await requireResult(program("print(42)"), context);
+  assert.equal((await tryProgram(program("console.log(42)"), context)).diagnostics, "42\n");
   for (const [text, code, message] of [
     ["console.log(42)", "RESULT_EMPTY", /console\.log/],
-    ["for (;;) {}", "JOB_FAILED", /--fuel .* Raise the limit/],
+    ["for (;;) {}", "JOB_FAILED", /--fuel allows.* doesn't finish with .*--fuel \d+ either/],
     ["quorate.exit(3)", "JOB_FAILED", /exit code 3/],
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],
     ['console.log("InternalError: stack overflow"); quorate.exit(1)', "JOB_FAILED", /--memory/],
@@ -68,6 +72,40 @@ test("nobody pays for a program that fails, never ends or gives nothing", async 
       /Download the data first/,
     ],
   ] as const) {
-    await assert.rejects(requireResult(program(text), signal), { code, message }, text);
+    await assert.rejects(requireResult(program(text), context), { code, message }, text);
   }
 });
+
+for (const [name, file, source, options, option] of [
+  ["fuel", "a.js", "let n = 0; for (let i = 0; i < 2e6; i++) n += i; print(n)", { fuel: "20000000" }, "fuel"],
+  ["memory", "a.js", "print(new Uint8Array(100e6).length)", { memory: "64M" }, "memory"],
+  ["output", "a.js", "print('x'.repeat(3e6))", { output: "1M" }, "output"],
+  [
+    "memory for temporary files",
+    "a.lua",
+    "local f = io.open('/tmp/x', 'w') for _ = 1, 100 do assert(f:write(('x'):rep(1e6))) end f:close() print(1)",
+    { memory: "32M" },
+    "memory",
+  ],
+] as const) {
+  test(`a refusal for too little ${name} names options that work`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
+    t.after(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, file), source);
+    const run = async (typed: object) =>
+      tryProgram(
+        packageFromFiles(join(folder, file), typed, undefined, await interpreterOf(join(folder, file), typed)),
+        context,
+      );
+    const { message } = await run(options).then(
+      () => assert.fail("it finished"),
+      (error) => error,
+    );
+    const [, flags = ""] = /It finishes with (.*)$/.exec(message) ?? assert.fail(message);
+    const advised = Object.fromEntries(
+      [...flags.matchAll(/--(\S+) (\S+)/g)].map(([, flag, value]) => [flag?.replace("-time", "Time"), value]),
+    );
+    assert.ok(option in advised, message);
+    assert.equal((await run({ ...options, ...advised })).kind, "ok");
+  });
+}

@@ -15,11 +15,13 @@ import {
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
-import { previewPackage } from "@quorate/sdk";
+import { hitLimit, measureLimits, previewPackage } from "@quorate/sdk";
 import { cacheFolder } from "./cache-folder.ts";
 import { toPackageName } from "./file-names.ts";
 import { isFolder } from "./find-files.ts";
 import { nameInPackage } from "./job-files.ts";
+import { adviseOnLimits } from "./limit-advice.ts";
+import type { Output } from "./output.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
@@ -98,7 +100,7 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
   [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
   [FailureCause.Trap]: () => "it crashed",
   [FailureCause.FuelExhausted]: (_, { fuel, wallTimeMs }) =>
-    `it does more work than ${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}, or never ends`,
+    `it does more work than ${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}`,
   [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
   [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
   [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
@@ -107,38 +109,43 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
 /**
  * Runs a program here to its end.
  *
- * @param pkg - Manifest and files.
- * @param signal - Ends the run.
  * @returns The result that providers would agree on.
  * @throws FatalError `JOB_FAILED` when they would agree on a failure, or could not run it
  */
-export async function tryProgram(pkg: Package, signal: AbortSignal): Promise<GoodResult> {
-  return requireGood(pkg, await preview(pkg, signal));
+export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
+  return await requireGood(pkg, await preview(pkg, context.signal), context);
 }
 
-/** Failures that a higher limit may cure. */
-const LIMITED: readonly FailureCause[] = [
-  FailureCause.FuelExhausted,
-  FailureCause.MemoryExceeded,
-  FailureCause.OutputExceeded,
-];
+/** What a preview needs of its command. */
+export type PreviewContext = { readonly signal: AbortSignal; readonly output: Pick<Output, "progress"> };
 
 type GoodResult = Extract<RunResult, { kind: "ok" }>;
 
-function requireGood({ manifest: { limits } }: Package, result: RunResult): GoodResult {
+async function requireGood(pkg: Package, result: RunResult, context: PreviewContext): Promise<GoodResult> {
   if (result.kind === "ok") return result;
+  const { limits, tasks } = pkg.manifest;
   const [why, said] =
     result.kind === "failed"
       ? [CAUSES[result.cause](result.exitCode, limits), result.diagnostics.trimEnd()]
       : result.code === ReportCode.WallTime
-        ? [`it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here, or never ends`, ""]
+        ? [`it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here`, ""]
         : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
-  const isLimit = result.kind === "failed" ? LIMITED.includes(result.cause) : result.code === ReportCode.WallTime;
-  const todo = isLimit ? "Raise the limit, or change the program" : "Fix it first";
-  throw new FatalError(
-    "JOB_FAILED",
-    `The program doesn't give a result: ${why}. Nothing was requested or paid. ${todo}.${withAdvice(said)}`,
-  );
+  const refusal = `The program doesn't give a result: ${why}. Nothing was requested or paid.`;
+  if (hitLimit(result) && tasks === undefined) {
+    throw new FatalError("JOB_FAILED", `${refusal} ${await findNeededLimits(pkg, context)}`);
+  }
+  const todo = hitLimit(result) ? "Raise the limit, or change the program" : "Fix it first";
+  throw new FatalError("JOB_FAILED", `${refusal} ${todo}.${withAdvice(said)}`);
+}
+
+/**
+ * Runs a program that hit a limit again with higher ones.
+ *
+ * @returns A sentence with the options that would do.
+ */
+export async function findNeededLimits(pkg: Package, { signal, output }: PreviewContext): Promise<string> {
+  output.progress("it hit a limit, so running it with higher ones to see how much it needs (Ctrl-C stops this)");
+  return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => preview(raised, signal) }));
 }
 
 /**
@@ -199,16 +206,14 @@ function missingModule(said: string): string {
 /**
  * Runs a program here before it costs anything, and refuses one whose result nobody wants to pay for.
  *
- * @param pkg - Manifest and files.
- * @param signal - Ends the run.
  * @param seen - What a first look gave, if that was all there is to see.
  * @returns The result.
  * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
  */
-export async function requireResult(pkg: Package, signal: AbortSignal, seen?: RunResult): Promise<Uint8Array> {
-  const result = seen ?? (await preview(pkg, signal));
+export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<Uint8Array> {
+  const result = seen ?? (await preview(pkg, context.signal));
   requireProgram(pkg, result);
-  const { output } = requireGood(pkg, result);
+  const { output } = await requireGood(pkg, result, context);
   if (output.length > 0) return output;
   throw new FatalError(
     "RESULT_EMPTY",

@@ -108,6 +108,7 @@ export { memoryKeyStore, type RequesterKeyStore } from "./requester/keyStore.ts"
 export * from "./requester/listProviders.ts";
 export * from "./requester/makePackage.ts";
 export type { MapOptions, MapParameters, MappedJob } from "./requester/mapTasks.ts";
+export * from "./requester/measureLimits.ts";
 export * from "./requester/openResult.ts";
 export type { OpenedJob, OpenSelectedJobOptions } from "./requester/openSelectedJob.ts";
 export * from "./requester/previewPackage.ts";

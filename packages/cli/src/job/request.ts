@@ -99,7 +99,7 @@ export async function draftJob(
   for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
     if (price !== undefined && options.preview === undefined)
       output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
-  if (runsHere) requireRoom(options, await requireResult(pkg, context.signal, seen));
+  if (runsHere) requireRoom(options, await requireResult(pkg, context, seen));
   if (pkg.isRehearsal !== true) await checkTypedNumber(context, pkg);
   const { manifest, files } = pkg.isRehearsal
     ? withNumber(pkg, await laterNumber(context, pkg, options.label ?? ""))

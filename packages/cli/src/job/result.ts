@@ -18,7 +18,7 @@ export async function previewJob(
   program: string,
   options: ProgramOptions & OutOptions,
 ): Promise<Uint8Array> {
-  const { output: out, signal } = context;
+  const { output: out } = context;
   requireRoom(options);
   const pkg = await packageOf(program, options, context.home, true);
   for (const text of [...warningsOf(pkg), ...unsetValues(pkg)]) out.warn(text);
@@ -29,7 +29,7 @@ export async function previewJob(
   }
   out.progress(`running ${program} here`);
   const cost = costLine(context, pkg);
-  const { output: bytes, ...result } = await tryProgram(pkg, signal);
+  const { output: bytes, ...result } = await tryProgram(pkg, context);
   const { output, files } = readProgramResult(bytes);
   const { elapsedMs, fuel, memoryBytes } = result.usage;
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;

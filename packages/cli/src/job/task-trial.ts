@@ -13,7 +13,7 @@ import {
   trialOf,
 } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
-import { tryProgram, withAdvice } from "../preview.ts";
+import { findNeededLimits, tryProgram, withAdvice } from "../preview.ts";
 import { parseWhole } from "../units.ts";
 
 /** What a process takes before its first task, milliseconds. */
@@ -37,10 +37,10 @@ async function tryTasks(
   pkg: Package,
   { tasks }: Tasks,
   numbers: readonly number[],
-  signal: AbortSignal,
+  context: Context,
 ): Promise<{ readonly tried: readonly TriedTask[]; readonly usage: Usage }> {
   const chosen = numbers.map((number) => tasks[number] as MapTask);
-  const result = await tryProgram(trialOf(pkg, chosen), signal);
+  const result = await tryProgram(trialOf(pkg, chosen), context);
   const elapsedMs = result.usage.elapsedMs - START_MS;
   return { tried: readTried(result, numbers), usage: { ...result.usage, elapsedMs } };
 }
@@ -57,12 +57,13 @@ async function tryTasks(
  * @throws FatalError `JOB_FAILED` when all of them fail, or one and nobody is asked
  */
 export async function planJobs(
-  { output, signal }: Context,
+  context: Context,
   pkg: Package,
   work: Tasks,
   wanted: readonly number[],
   options: { readonly perJob?: string; readonly preview?: boolean; readonly yes?: boolean },
 ): Promise<{ readonly perJob: number; readonly seconds?: number }> {
+  const { output } = context;
   const tasks = wanted.map((number) => work.tasks[number] as MapTask);
   const most = options.perJob === undefined ? undefined : parseWhole(options.perJob, "--per-job", 1, MAX_TASKS);
   const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
@@ -73,23 +74,34 @@ export async function planJobs(
   if (options.preview === false) return { perJob: Math.min(tasks.length, most ?? MOST_PER_JOB) };
   const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${numberOf(numbers.length, "task")} here first`);
-  const { tried, usage } = await tryTasks(pkg, work, numbers, signal);
+  const { tried, usage } = await tryTasks(pkg, work, numbers, context);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.filter(({ result }) => result.kind === "failed");
   for (const { number, result, said } of failed) {
-    const what = `The program fails for ${wordsOf(number)}. ${limitOf(result) ?? ""}`.trim();
+    const limit =
+      limitOf(result) === undefined
+        ? ""
+        : `It hit a limit. ${await findNeededLimits(packageOfTask(pkg, work.tasks[number] as MapTask), context)}\n`;
+    const what = `The program fails for ${wordsOf(number)}. ${limit}`;
     // Whoever is asked before paying can decide about one bad line.
     if (options.yes !== true && failed.length < tried.length)
-      output.warn(`${what} If you continue, you pay for this task too.${withAdvice(said)}`);
+      output.warn(`${what}If you continue, you pay for this task too.${withAdvice(said)}`);
     else
       throw new FatalError(
         "JOB_FAILED",
-        `${what} Nothing was requested or paid.${withAdvice(said)}\nTo run all tasks anyway, add --no-preview.`,
+        `${what}Nothing was requested or paid.${withAdvice(said)}\nTo run all tasks anyway, add --no-preview.`,
       );
   }
   for (const { number, result } of tried)
     if (result.kind === "ok") output.step(`${wordsOf(number)}: ${glance(result.output)}`);
   return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, most);
+}
+
+/** One task as a job of its own. */
+function packageOfTask(pkg: Package, task: MapTask): Package {
+  const { manifest, files } = trialOf(pkg, [task]);
+  const { tasks: [own] = [], ...rest } = manifest;
+  return { manifest: { ...rest, ...own, args: [...rest.args, ...(own?.args ?? [])] }, files };
 }
 
 /** A result in a line. */
@@ -113,7 +125,7 @@ function glance(result: Uint8Array): string {
  * @returns A line for each, by its number.
  */
 export async function reasonsOf(
-  { signal, output }: Context,
+  context: Context,
   pkg: Package,
   work: Tasks,
   results: readonly (TaskResult | undefined)[],
@@ -128,9 +140,9 @@ export async function reasonsOf(
     else if (result?.kind === "failed" && unknown.length < MOST_REASONS) unknown.push(number);
   }
   if (unknown.length === 0) return reasons;
-  output.progress("running what failed here, to see why");
+  context.output.progress("running what failed here, to see why");
   try {
-    for (const { number, result, said } of (await tryTasks(pkg, work, unknown, signal)).tried)
+    for (const { number, result, said } of (await tryTasks(pkg, work, unknown, context)).tried)
       if (result.kind === "failed" && limitOf(result) === undefined) reasons.set(number, reasonIn(said));
   } catch (error) {
     // The results are paid for, and are written without the reasons.

@@ -1,4 +1,5 @@
 import { cautionsOf, runtimeOf } from "@quorate/runtimes";
+import { hitLimit } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
@@ -8,6 +9,7 @@ import { ResultView } from "../../parts/ResultView.tsx";
 import type { Headings } from "../../parts/result.ts";
 import { Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
+import { NeededLimits } from "./NeededLimits.tsx";
 import type { Parts } from "./publish.ts";
 import styles from "./request.module.css";
 import { TriedTasks } from "./tasks/TriedTasks.tsx";
@@ -96,12 +98,19 @@ export function ResultPane({
                   outputLimit={parts.manifest.limits.outputBytes}
                 />
               )}
+              {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (
+                <NeededLimits pkg={parts} />
+              ) : undefined}
             </>
           )}
         </div>
       </Card>
     </aside>
   );
+}
+
+function needsMore(run: TriedRun): boolean {
+  return "usage" in run ? hitLimit(run) : run.kind === "out-of-time";
 }
 
 function Tried({
