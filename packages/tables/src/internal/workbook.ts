@@ -1,71 +1,172 @@
-import type { RawRow } from "./splitCsv.ts";
+import type { CellFlaw, RawRow } from "./splitCsv.ts";
+import { damaged, tooLarge } from "./zip.ts";
 
-/** Cells of a spreadsheet, sheet by sheet. */
-export type Workbook = {
-  readonly format: "xlsx" | "ods";
-  /** Names of the sheets that people see, in their order. */
-  readonly sheets: readonly string[];
-  readonly hiddenSheets: readonly string[];
-  /** Rows of a sheet, in pieces. */
-  rows(sheet: string): Generator<readonly RawRow[], void>;
+/** A spreadsheet file. */
+export type Workbook = { readonly format: "xlsx" | "ods"; readonly sheets: readonly Sheet[] };
+
+/** A sheet. Rows without any text are left out. */
+export type Sheet = {
+  readonly name: string;
+  readonly isHidden: boolean;
+  /** The first {@link HEAD_ROWS} rows. Their flaws may be incomplete. */
+  readonly head: readonly RawRow[];
+  /** All rows, in pieces. */
+  rows(): Generator<readonly RawRow[], void>;
 };
 
-/** A row as it's filled: cells have places, and some are empty. */
-export type Cells = { readonly texts: string[]; readonly typed: boolean[] };
+/** What a cell holds. */
+export type Cell = {
+  readonly text: string;
+  /** It's a number or a date, not text that looks like one. */
+  readonly isTyped?: boolean;
+  readonly flaw?: keyof typeof FLAWS;
+};
 
-/**
- * Puts a text into its place.
- *
- * @param cells Of a row.
- * @param at Place, from 0.
- * @param text What the cell shows.
- * @param isTyped Whether the sheet holds a number or date, and no text that looks like one.
- */
-export function put({ texts, typed }: Cells, at: number, text: string, isTyped: boolean): void {
-  while (texts.length < at) {
-    texts.push("");
-    typed.push(false);
+/** Merged cells, with inclusive bounds. Lines count from 1, columns from 0. */
+export type Merge = { readonly top: number; readonly bottom: number; readonly left: number; readonly right: number };
+
+/** Rows in which the column names are looked for. */
+export const HEAD_ROWS = 200;
+
+const FLAWS = {
+  error: "holds a formula's error; correct the formula, or clear the cell",
+  uncalculated:
+    "has a formula that wasn't calculated; open the file in a spreadsheet, recalculate it and save it again",
+  digits:
+    "holds a number of more than 15 digits, and spreadsheets lose the digits after those; format the column as text and enter its numbers again",
+  date: "is formatted as a date but holds no day of the calendar; correct or clear the cell, or change its format",
+  merged:
+    "is merged with the cell above, whose value may count once or for each row; unmerge them and fill in each row",
+  covered: "has a value that a merged cell covers; unmerge the cells and check it",
+} as const;
+
+const MAX_COLUMNS = 16_384;
+/** Cells that a file implies by gaps, repeats and merges. A few bytes can ask for billions. */
+const MAX_IMPLIED_CELLS = 20_000_000;
+/** Characters of all cells, which may share one long text. */
+const MAX_CHARACTERS = 500_000_000;
+
+/** How much was read so far. Readers that share one share the limits. */
+export type Usage = { impliedCells: number; characters: number };
+
+/** Collects cells into rows, for both formats. */
+export class RowBuilder {
+  readonly #maxRows: number;
+  readonly #usage: Usage;
+  #hiddenColumns: Uint8Array | undefined;
+  readonly #merges: Merge[] = [];
+  #nextMerge = 0;
+  #openMerges: (Merge & { readonly hasValue: boolean })[] = [];
+  #rows: RawRow[] = [];
+  #rowCount = 0;
+  #lastLine = 0;
+  #cells: string[] = [];
+  #typed: boolean[] = [];
+  #flaws: (readonly [number, keyof typeof FLAWS])[] = [];
+
+  /** @param maxRows Further rows are ignored. */
+  constructor(maxRows: number = Number.POSITIVE_INFINITY, usage: Usage = { impliedCells: 0, characters: 0 }) {
+    this.#maxRows = maxRows;
+    this.#usage = usage;
   }
-  texts[at] = text;
-  typed[at] = isTyped;
+
+  get isFull(): boolean {
+    return this.#rowCount >= this.#maxRows;
+  }
+
+  hideColumns(first: number, count: number): void {
+    this.#hiddenColumns ??= new Uint8Array(MAX_COLUMNS);
+    this.#hiddenColumns.fill(1, first, first + count);
+  }
+
+  /** Call it in the order of their top lines, before those end. */
+  merge(merge: Merge): void {
+    this.#merges.push(merge);
+  }
+
+  /** Puts a cell into the current row, `count` times side by side. */
+  put(column: number, { text, isTyped = false, flaw }: Cell, count = 1): void {
+    if (text === "" || this.isFull) return;
+    if (column + count > MAX_COLUMNS) throw damaged(`a row has more than ${MAX_COLUMNS} cells`);
+    this.#use(Math.max(0, column - this.#cells.length) + count - 1, text.length * count);
+    while (this.#cells.length < column) {
+      this.#cells.push("");
+      this.#typed.push(false);
+    }
+    for (let at = column; at < column + count; at += 1) {
+      if (this.#cells[at]) throw damaged("a cell has two values");
+      this.#cells[at] = text;
+      this.#typed[at] = isTyped;
+      if (flaw !== undefined) this.#flaws.push([at, flaw]);
+    }
+  }
+
+  /** Ends the current row, which stands in `count` lines from `firstLine` on. */
+  endRow(firstLine: number, isHidden: boolean, count = 1): void {
+    const [cells, typed, ownFlaws] = [this.#cells, this.#typed, this.#flaws];
+    if (cells.length === 0) return;
+    [this.#cells, this.#typed, this.#flaws] = [[], [], []];
+    if (cells.every((text) => text.trim() === "")) return;
+    if (!(firstLine > this.#lastLine)) throw damaged("its rows are out of order");
+    this.#lastLine = firstLine + count - 1;
+    const copies = Math.min(count, this.#maxRows - this.#rowCount);
+    // A row costs as much memory as several cells.
+    if (copies > 1) this.#use((copies - 1) * (cells.length + 8), (copies - 1) * cells.join("").length);
+    const hidden =
+      isHidden || this.#hiddenColumns !== undefined
+        ? cells.map((_, n) => isHidden || this.#hiddenColumns?.[n] === 1)
+        : [];
+    for (let line = firstLine; line < firstLine + copies; line += 1) {
+      const flaws = [...ownFlaws, ...this.#findMergeFlaws(line, cells)].map(
+        ([column, flaw]): CellFlaw => ({ column, why: `cell ${columnLetters(column)}${line} ${FLAWS[flaw]}` }),
+      );
+      this.#rows.push({
+        line,
+        cells,
+        typed,
+        ...(hidden.includes(true) ? { hidden } : {}),
+        ...(isHidden ? { isHidden } : {}),
+        ...(flaws.length > 0 ? { flaws } : {}),
+      });
+    }
+    this.#rowCount += copies;
+  }
+
+  /** The rows that ended since the last call. */
+  take(): readonly RawRow[] {
+    const rows = this.#rows;
+    this.#rows = [];
+    return rows;
+  }
+
+  /** A value that spans only columns stands once in its row, so it isn't in doubt. */
+  *#findMergeFlaws(line: number, cells: readonly string[]): Generator<readonly [number, "merged" | "covered"], void> {
+    for (let next = this.#merges[this.#nextMerge]; next !== undefined && next.top <= line; ) {
+      this.#openMerges.push({ ...next, hasValue: next.top === line && Boolean(cells[next.left]?.trim()) });
+      this.#nextMerge += 1;
+      next = this.#merges[this.#nextMerge];
+    }
+    if (this.#openMerges.length === 0) return;
+    this.#openMerges = this.#openMerges.filter(({ bottom }) => bottom >= line);
+    for (const { top, left, right, hasValue } of this.#openMerges) {
+      const last = Math.max(left, Math.min(right, cells.length - 1));
+      this.#use(last - left + 1, 0);
+      for (let column = top === line ? left + 1 : left; column <= last; column += 1) {
+        if (column === left && hasValue) yield [column, "merged"];
+        else if (cells[column]?.trim()) yield [column, "covered"];
+      }
+    }
+  }
+
+  #use(impliedCells: number, characters: number): void {
+    this.#usage.impliedCells += impliedCells;
+    this.#usage.characters += characters;
+    if (this.#usage.impliedCells > MAX_IMPLIED_CELLS) throw tooLarge("it has many millions of empty or repeated cells");
+    if (this.#usage.characters > MAX_CHARACTERS) throw tooLarge("its cells hold more text than fits in memory");
+  }
 }
 
-/**
- * Writes a number with what its cell shows beside it.
- *
- * @param text As it's stored.
- * @param unit Currency, or `%`, of which a sheet stores hundredths.
- */
-export function withUnit(text: string, unit = ""): string {
-  return `${plainNumber(unit === "%" ? String(Number(text) * 100) : text)} ${unit}`.trim();
-}
-
-/**
- * Writes a number of a spreadsheet, which has 15 digits, without an exponent.
- *
- * @param text As it's stored.
- */
-export function plainNumber(text: string): string {
-  if (/^-?\d{1,15}$/.test(text)) return text;
-  const value = Number(text);
-  if (!Number.isFinite(value)) return text;
-  const [, sign = "", first = "", rest = "", exponent = "0"] =
-    /^(-?)(\d)(?:\.(\d+))?e([+-]\d+)$/.exec(value.toExponential(14)) ?? [];
-  const digits = `${first}${rest}`.replace(/0+$/, "");
-  const point = Number(exponent) + 1;
-  if (digits === "") return "0";
-  if (point <= 0) return `${sign}0.${"0".repeat(-point)}${digits}`;
-  return digits.length <= point
-    ? `${sign}${digits.padEnd(point, "0")}`
-    : `${sign}${digits.slice(0, point)}.${digits.slice(point)}`;
-}
-
-/**
- * The day and time that a moment has, without those parts that say nothing.
- *
- * @param ms Since 1970.
- */
-export function plainMoment(ms: number): string {
-  const text = new Date(Math.round(ms / 1_000) * 1_000).toISOString().slice(0, 19);
-  return text.endsWith("T00:00:00") ? text.slice(0, 10) : text;
+/** `0` is `A`, `26` is `AA`. */
+function columnLetters(column: number): string {
+  return (column < 26 ? "" : columnLetters(Math.floor(column / 26) - 1)) + String.fromCharCode(65 + (column % 26));
 }

@@ -1,77 +1,143 @@
-import { Unzip, UnzipInflate, UnzipPassThrough } from "fflate";
+import { Inflate } from "fflate";
 import { TableProblem } from "./splitCsv.ts";
 
-/** Bytes that are unpacked at once. */
-const PIECE = 65_536;
-/** XML of a row, characters. */
-const MOST_OF_ROW = 32 * 1_048_576;
-/** Characters of a part that is held as a whole: texts and formats of a workbook. */
-const MOST_HELD = 256 * 1_048_576;
+/** The parts of a ZIP archive. Names are compared without regard to capitals or the kind of slash, as spreadsheets do. */
+export type Archive = {
+  has(name: string): boolean;
+  /**
+   * Unpacks a part piece by piece, so that a sheet may be larger than memory.
+   *
+   * @throws TableProblem if it's missing or damaged. Its checksum is checked after the last piece.
+   */
+  read(name: string): Generator<Uint8Array, void>;
+};
+
+type Entry = {
+  readonly isEncrypted: boolean;
+  readonly method: number;
+  readonly checksum: number;
+  readonly size: number;
+  readonly packedSize: number;
+  readonly offset: number;
+};
+
+const SIGNATURES = { entry: 0x02014b50, end: 0x06054b50, zip64Locator: 0x07064b50 };
+const [STORED, DEFLATED] = [0, 8];
+/** Packed bytes that are unpacked at once. They can grow a thousandfold. */
+const PIECE_BYTES = 16_384;
+/** A part above this size that also shrank by more than the ratio is a ZIP bomb. Real sheets shrink 5 to 70 times. */
+const BOMB = { bytes: 128 * 2 ** 20, ratio: 200 };
+
+/** The refusal of a workbook that breaks the rules of its format. */
+export function damaged(why: string): TableProblem {
+  return new TableProblem(`it's damaged: ${why}; get a new copy, or open it in a spreadsheet and save it again`);
+}
+
+/** The refusal of a workbook that would exhaust memory. */
+export function tooLarge(why: string): TableProblem {
+  return new TableProblem(`it's too large: ${why}; save the table alone as CSV`);
+}
 
 /**
- * Unpacks one part of a workbook, piece by piece, so that a sheet may be larger than memory.
+ * Opens an archive by its central directory. fflate's streaming reader goes by local headers, which may be outdated, and
+ * notices neither a missing end nor a wrong checksum.
  *
- * @param bytes The archive.
- * @param name Of the part.
+ * @throws TableProblem
  */
-export function* textOfPart(bytes: Uint8Array, name: string): Generator<string, void> {
+export function openArchive(bytes: Uint8Array): Archive {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const entries = new Map<string, Entry | "twice">();
+  try {
+    for (const [name, entry] of readDirectory(bytes, view)) entries.set(name, entries.has(name) ? "twice" : entry);
+  } catch (error) {
+    throw error instanceof RangeError ? damaged("its list of parts is unreadable") : error;
+  }
+  return {
+    has: (name) => entries.has(normalizeName(name)),
+    *read(name) {
+      const entry = entries.get(normalizeName(name));
+      if (entry === undefined) throw damaged("a part is missing");
+      if (entry === "twice") throw damaged("it has two parts of the same name");
+      yield* unpack(bytes, view, entry);
+    },
+  };
+}
+
+function normalizeName(name: string): string {
+  return name.replaceAll("\\", "/").replace(/^\//, "").toLowerCase();
+}
+
+function* readDirectory(bytes: Uint8Array, view: DataView): Generator<readonly [string, Entry], void> {
+  const u16 = (at: number): number => view.getUint16(at, true);
+  const u32 = (at: number): number => view.getUint32(at, true);
+  const u64 = (at: number): number => Number(view.getBigUint64(at, true));
+  let end = bytes.length - 22;
+  while (end >= 0 && u32(end) !== SIGNATURES.end) end -= 1;
+  if (end < 0) throw damaged("its end is cut off");
+  const end64 = end >= 20 && u32(end - 20) === SIGNATURES.zip64Locator ? u64(end - 12) : undefined;
+  const count = end64 === undefined ? u16(end + 10) : u64(end64 + 32);
+  let at = end64 === undefined ? u32(end + 16) : u64(end64 + 48);
   const decoder = new TextDecoder();
-  let texts: string[] = [];
-  let isOver = false;
-  const archive = new Unzip((file) => {
-    if (file.name !== name) return;
-    file.ondata = (error, data, isLast) => {
-      if (error !== null) throw new TableProblem("it is damaged: unpacking it failed");
-      texts.push(decoder.decode(data, { stream: !isLast }));
-      isOver = isLast;
-    };
-    file.start();
-  });
-  archive.register(UnzipInflate);
-  archive.register(UnzipPassThrough);
-  for (let at = 0; at < bytes.length && !isOver; at += PIECE) {
+  for (let n = 0; n < count; n += 1) {
+    if (u32(at) !== SIGNATURES.entry) throw new RangeError();
+    const extra = at + 46 + u16(at + 28);
+    const comment = extra + u16(at + 30);
+    // Fields that overflow 32 bits follow each other in the extra field with the ID 1.
+    let wide = extra;
+    while (wide + 4 <= comment && u16(wide) !== 1) wide += 4 + u16(wide + 2);
+    const [size = 0, packedSize = 0, offset = 0] = [24, 20, 42].map((field) => {
+      if (u32(at + field) !== 0xffff_ffff) return u32(at + field);
+      wide += 8;
+      return u64(wide - 4);
+    });
+    yield [
+      normalizeName(decoder.decode(bytes.subarray(at + 46, extra))),
+      { isEncrypted: (u16(at + 8) & 1) === 1, method: u16(at + 10), checksum: u32(at + 16), size, packedSize, offset },
+    ];
+    at = comment + u16(at + 32);
+  }
+}
+
+function* unpack(bytes: Uint8Array, view: DataView, entry: Entry): Generator<Uint8Array, void> {
+  const { method, offset, packedSize } = entry;
+  if (entry.isEncrypted) throw new TableProblem("it has a password; save it without one");
+  if (method !== STORED && method !== DEFLATED) throw damaged("it's packed by an unknown method");
+  if (entry.size > BOMB.bytes && entry.size > packedSize * BOMB.ratio)
+    throw tooLarge(`a part unpacks to ${Math.round(entry.size / 2 ** 20)} MiB`);
+  if (offset + 30 > bytes.length) throw damaged("a part is missing");
+  const start = offset + 30 + view.getUint16(offset + 26, true) + view.getUint16(offset + 28, true);
+  const packed = bytes.subarray(start, start + packedSize);
+  const pieces: Uint8Array[] = [];
+  const inflate = new Inflate((piece) => pieces.push(piece));
+  let [size, checksum] = [0, 0];
+  for (let at = 0; at < packed.length; at += PIECE_BYTES) {
+    const input = packed.subarray(at, at + PIECE_BYTES);
     try {
-      archive.push(bytes.subarray(at, at + PIECE), at + PIECE >= bytes.length);
-    } catch (error) {
-      if (error instanceof TableProblem) throw error;
-      throw new TableProblem("it is damaged: unpacking it failed");
+      if (method === STORED) pieces.push(input);
+      else inflate.push(input, at + PIECE_BYTES >= packed.length);
+    } catch {
+      throw damaged("unpacking it failed");
     }
-    yield* texts;
-    texts = [];
+    for (const piece of pieces.splice(0)) {
+      size += piece.length;
+      if (size > entry.size) throw damaged("a part is larger than it claims");
+      checksum = crc32(piece, checksum);
+      yield piece;
+    }
   }
+  if (size !== entry.size || checksum !== entry.checksum) throw damaged("a part doesn't match its checksum");
 }
 
-/**
- * Unpacks a part in pieces that end behind a tag.
- *
- * @param bytes The archive.
- * @param name Of the part.
- * @param endOf Where the last whole tag of a text ends; 0 if there is none.
- */
-export function* wholeTags(bytes: Uint8Array, name: string, endOf: (text: string) => number): Generator<string, void> {
-  let rest = "";
-  for (const piece of textOfPart(bytes, name)) {
-    rest += piece;
-    const end = endOf(rest);
-    if (end > 0) yield rest.slice(0, end);
-    rest = rest.slice(end);
-    if (rest.length > MOST_OF_ROW) throw new TableProblem("a row of it is too long to be one");
-  }
-}
+const CRC_TABLE = /* @__PURE__ */ Int32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit += 1) crc = crc & 1 ? 0xedb88320 ^ (crc >>> 1) : crc >>> 1;
+  return crc;
+});
 
-/**
- * Text of a small part; empty if there is none.
- *
- * @param bytes The archive.
- * @param name Of the part.
- */
-export function wholePart(bytes: Uint8Array, name: string): string {
-  const texts: string[] = [];
-  let length = 0;
-  for (const text of textOfPart(bytes, name)) {
-    length += text.length;
-    if (length > MOST_HELD) throw new TableProblem("it holds more text than fits here; save the sheet as CSV");
-    texts.push(text);
-  }
-  return texts.join("");
+/** Browsers have no CRC-32, and fflate doesn't export its own. */
+function crc32(bytes: Uint8Array, before: number): number {
+  let crc = ~before;
+  for (let n = 0; n < bytes.length; n += 1)
+    crc = (CRC_TABLE[(crc ^ (bytes[n] as number)) & 0xff] as number) ^ (crc >>> 8);
+  return ~crc >>> 0;
 }
