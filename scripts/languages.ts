@@ -18,7 +18,10 @@ const app = join(root, "packages/web/app");
 /** Texts of the app in the order of its files, each with the first file that has it. */
 function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
   const texts = new Map<string, Text & { readonly file: string }>();
-  for (const path of globSync(["**/*.{ts,tsx}", "../../programs/src/descriptions/*.ts"], { cwd: app }).sort()) {
+  for (const path of globSync(
+    ["**/*.{ts,tsx}", "../../programs/src/descriptions/*.ts", "../../receipt-check/src/verdict.ts"],
+    { cwd: app },
+  ).sort()) {
     if (isTestFile(path) || path.endsWith(".d.ts")) continue;
     for (const text of findTexts(path, readFileSync(join(app, path), "utf8")))
       if (!texts.has(text.words)) texts.set(text.words, { ...text, file: path });

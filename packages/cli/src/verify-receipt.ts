@@ -1,5 +1,5 @@
 import { askNodes } from "@quorate/chain";
-import { type Address, FatalError, type Hex } from "@quorate/core";
+import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core";
 import type { Receipt } from "@quorate/proofs";
 import { numberToHex } from "viem";
 import { isLocal, type Network } from "./config.ts";
@@ -64,18 +64,28 @@ export async function verify(context: Context, file: string, options: VerifyOpti
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },
         );
-  const { ok, answer: value, anchored, words, askerPresent, root } = verified;
+  // Whoever lies for one endpoint may also keep the others from answering.
+  if (verified.anchored && !sure && new Set(network.rpc).size >= agreement) {
+    throw new RetryableError(
+      "NODES_SILENT",
+      `${proofs.judgeReceipt({ chain: "unknown" }).sentence} Too few of your RPC endpoints answered. Try again, or add another one.`,
+    );
+  }
+  const { ok, answer, anchored, askerPresent, root } = verified;
+  const facts = anchored && !sure ? { ...verified.facts, chain: "one-endpoint" as const } : verified.facts;
+  const { verdict, isYes, sentence } = proofs.judgeReceipt(facts);
+  const words = proofs.describeReceipt(receipt, facts, askerPresent);
   const challenge =
     options.as === undefined || options.signature !== undefined
       ? undefined
       : proofs.drawChallenge(options.as, accepted.now);
-  if (anchored && !sure) {
-    output.warn("Only one node says that the chain has this answer. Ask a second one if a lot depends on it.");
-  }
   output.result(
     {
       ok,
-      answer: value,
+      verdict,
+      isYes,
+      sentence,
+      answer,
       anchored,
       confirmed: sure,
       askerPresent,
@@ -85,7 +95,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       challenge,
     },
     [
-      value ? "True" : "False",
+      ...(verdict === "accepted" ? [isYes ? "True" : "False"] : []),
       words,
       ...(askerPresent || challenge !== undefined
         ? []

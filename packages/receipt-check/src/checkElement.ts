@@ -83,6 +83,8 @@ export function makeCheckElement<Options extends object, Checked>(
     static readonly observedAttributes: readonly string[] = ["options", "src", thing];
     checker: (given: unknown, options: Options) => Promise<Checked> = parts.check;
     #options: Options | undefined;
+    /** A copy: pages change their settings in place, and set the same object again. */
+    #optionsChecked: unknown;
     #given: unknown;
     #checked: Checked | undefined;
     /** Only the newest check may show its result. */
@@ -125,8 +127,9 @@ export function makeCheckElement<Options extends object, Checked>(
 
     set options(options: Options | undefined) {
       // A page that is drawn again hands over new objects with the old values.
-      const isSame = isAlike(options, this.#options);
+      const isSame = isAlike(options, this.#optionsChecked);
       this.#options = options;
+      this.#optionsChecked = copy(options);
       if (!isSame) void this.check();
     }
 
@@ -152,6 +155,8 @@ export function makeCheckElement<Options extends object, Checked>(
     attributeChangedCallback(attribute: string, _: string | null, text: string | null): void {
       if (text === null) return;
       if (attribute === "src") {
+        // The verdict on the previous file says nothing about this one.
+        this.#take(undefined);
         void this.#load(text);
         return;
       }
@@ -174,6 +179,7 @@ export function makeCheckElement<Options extends object, Checked>(
         if (text.trimStart().startsWith("<")) throw new Error("a web page");
         if (address === this.getAttribute("src")) this.given = text;
       } catch (cause) {
+        if (address !== this.getAttribute("src")) return;
         this.#tell(new RetryableError("FILE_UNREACHABLE", `${address} can't be loaded.`, { cause }));
       }
     }
@@ -181,6 +187,7 @@ export function makeCheckElement<Options extends object, Checked>(
     /** Says why nothing can be checked. */
     #tell(error: unknown): void {
       this.#run += 1;
+      this.#checked = undefined;
       this.#body.replaceChildren();
       this.#status.textContent = `The ${thing} can't be checked. ${isQuorateError(error) ? error.message : "Try again."}`;
       this.dispatchEvent(new CustomEvent(`quorate-${name}-problem`, { detail: error, bubbles: true, composed: true }));
@@ -228,6 +235,14 @@ export function makeCheckElement<Options extends object, Checked>(
   };
   Object.defineProperty(Class.prototype, thing, Object.getOwnPropertyDescriptor(Class.prototype, "given") ?? {});
   return Class;
+}
+
+/** Copies plain objects and arrays, as far as {@link isAlike} looks into them. */
+function copy(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copy);
+  if (typeof value !== "object" || value === null || "request" in value) return value;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, copy(member)]));
 }
 
 /** Whether two settings or things to check have the same values. Functions do not count, objects with a life are compared as themselves. */

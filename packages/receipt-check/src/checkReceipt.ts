@@ -11,6 +11,13 @@ import {
 } from "./internal/accepts.ts";
 import { readContract } from "./internal/readContract.ts";
 import { challengeMessage, parseReceipt, queryOfReceipt, type Receipt, verifyReceipt } from "./receipt.ts";
+import {
+  type CheckVerdict,
+  judgeReceipt,
+  type ReceiptFacts,
+  type ReceiptJudgment,
+  type ValidFacts,
+} from "./verdict.ts";
 import { type KnownVerifiers, parseVerificationKey, type VerificationKeys } from "./verifiers.ts";
 import { refusalWords, signalWords } from "./words.ts";
 
@@ -79,13 +86,6 @@ export type ExplainedSignal = {
   readonly meaning: string;
 };
 
-/**
- * What a check found: `accepted` by all that was asked for; `untrusted`: good, but of a provider whose word does not count;
- * `unspecified`: good, but nobody said which statement or person is expected; `unanchored`: good as far as it can be told without a
- * chain; `unknown`: the chain did not answer; `refused`.
- */
-export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchored" | "unknown" | "refused";
-
 /** A receipt that was checked. */
 export type CheckedReceipt = {
   readonly verdict: CheckVerdict;
@@ -95,7 +95,7 @@ export type CheckedReceipt = {
   readonly receipt?: Receipt | undefined;
   /** What was asked, in words; undefined when it has none. */
   readonly statement?: string | undefined;
-  /** What it says; worth something only if the verdict is `accepted`. Undefined when it is refused. */
+  /** What it says; worth something only if the verdict is `accepted`. Undefined when it is `refused` or `unknown`. */
   readonly answer?: boolean | undefined;
   /** Whether the asker signed the challenge. */
   readonly askerPresent: boolean;
@@ -105,6 +105,16 @@ export type CheckedReceipt = {
   readonly confirmed?: boolean | undefined;
   readonly steps: readonly CheckStep[];
   readonly signals: readonly ExplainedSignal[];
+};
+
+/** What {@link checkReceipt} returns. */
+export type JudgedReceipt = CheckedReceipt & {
+  /** The first thing to show. It names everything that isn't known. */
+  readonly sentence: string;
+  /** The answer in words: "Yes" or "No" only when accepted, otherwise as a claim. Undefined when `answer` is. */
+  readonly answerSentence: string | undefined;
+  /** For `judgeReceipt`, if you compare the ID details later. */
+  readonly facts: ReceiptFacts;
 };
 
 /** For one answer of a node, and for all that the chain is asked. */
@@ -125,7 +135,7 @@ const LONGEST_MS = 60_000;
  * ```
  * @throws FatalError `ACCEPTS_INVALID` naming the setting that makes no sense; the reason of the signal.
  */
-export async function checkReceipt(given: unknown, options: CheckReceiptOptions): Promise<CheckedReceipt> {
+export async function checkReceipt(given: unknown, options: CheckReceiptOptions): Promise<JudgedReceipt> {
   const { accepts, rpc, now } = checkSettings(options);
   const steps: CheckStep[] = [];
   const add = (step: CheckStep): void => {
@@ -140,7 +150,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   } catch (error) {
     add(refusal("here", error));
     for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not checked, because there's no receipt.");
-    return { verdict: "refused", isYes: false, askerPresent: false, steps, signals: [] };
+    return { ...judge({ refusal: "RECEIPT_INVALID" }), askerPresent: false, steps, signals: [] };
   }
   const signals = signalsOf(receipt);
   const common = {
@@ -162,18 +172,19 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   };
 
   let askerPresent = false;
-  let answer: boolean;
+  let facts: ValidFacts;
   try {
     // Accounts that are contracts can be asked for their signature on chain alone.
     const shown = await verifyReceipt(receipt, client === undefined ? { ...parameters, challenge } : parameters);
-    answer = shown.answer;
+    facts = shown.facts;
     askerPresent = client === undefined && challenge !== undefined;
     add(passed("here", "The proof is valid, the key decrypts the answer, and both belong to exactly this question."));
   } catch (error) {
-    add(refusal("here", error));
+    const step = refusal("here", error);
+    add(step);
     for (const id of ["chain", "verifier", "provider"] as const)
       skip(id, "Not checked, because the receipt was already refused.");
-    return { ...common, verdict: "refused", isYes: false, askerPresent, steps };
+    return { ...common, ...judge({ refusal: step.code ?? "" }), askerPresent, steps };
   }
 
   let root: CheckedReceipt["root"];
@@ -209,7 +220,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
     else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
-  if (isTrusted) add(passed("provider", "You trust the provider that registered the record."));
+  if (isTrusted) add(passed("provider", "You trust the data provider that it names."));
   else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "This isn't a provider you accept.")));
   const missing = [accepts.statement === undefined ? "statement" : "", accepts.person === undefined ? "person" : ""];
   if (missing.some((name) => name !== "")) {
@@ -219,18 +230,19 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
       `You didn't say which ${names} you expect, so any other receipt would do as well. Name it in "accepts".`,
     );
   }
-  const verdict = verdictOf(steps);
-  const isYes = verdict === "accepted" && answer;
-  return {
-    ...common,
-    verdict,
-    isYes,
-    answer: verdict === "refused" ? undefined : answer,
-    askerPresent,
-    root,
-    confirmed,
-    steps,
-  };
+  const found = addChainFacts({ ...facts, isProviderTrusted: isTrusted }, steps, confirmed);
+  return { ...common, ...judge(found, common.statement), askerPresent, root, confirmed, steps };
+}
+
+function judge(facts: ReceiptFacts, statement?: string): ReceiptJudgment & { readonly facts: ReceiptFacts } {
+  return { ...judgeReceipt(facts, statement), facts };
+}
+
+function addChainFacts(facts: ValidFacts, steps: readonly CheckStep[], confirmed: boolean | undefined): ReceiptFacts {
+  const problem = steps.find(({ id, state }) => (id === "chain" || id === "verifier") && state !== "passed");
+  if (problem === undefined) return { ...facts, chain: confirmed === false ? "one-endpoint" : "confirmed" };
+  if (problem.state === "refused") return { refusal: problem.code ?? "" };
+  return problem.state === "unknown" ? { chain: "unknown" } : { ...facts, chain: "not-asked" };
 }
 
 /** Looks at the settings first: a mistake in them is told as what it is. */
@@ -278,16 +290,6 @@ const titles: Readonly<Record<CheckStepId, string>> = {
   provider: "Who vouches for it",
   expected: "What you expect",
 };
-
-function verdictOf(steps: readonly CheckStep[]): CheckVerdict {
-  const states = new Map(steps.map(({ id, state }) => [id, state]));
-  const technical = (["here", "chain", "verifier"] as const).map((id) => states.get(id));
-  if (technical.includes("refused")) return "refused";
-  if (technical.includes("unknown")) return "unknown";
-  if (technical.includes("skipped")) return "unanchored";
-  if (states.get("provider") !== "passed") return "untrusted";
-  return states.has("expected") ? "unspecified" : "accepted";
-}
 
 function passed(id: CheckStepId, words: string): CheckStep {
   return { id, state: "passed", title: titles[id], words };

@@ -1,6 +1,8 @@
 import { FatalError } from "@quorate/core";
 import { type CheckElementProps, element, makeCheckElement } from "./checkElement.ts";
-import { type CheckedReceipt, type CheckReceiptOptions, type CheckVerdict, checkReceipt } from "./checkReceipt.ts";
+import { type CheckedReceipt, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./checkReceipt.ts";
+import { describeSource } from "./receipt.ts";
+import { type CheckVerdict, judgeReceipt, type ReceiptFacts } from "./verdict.ts";
 
 /** Name of the element. */
 export const RECEIPT_ELEMENT = "quorate-receipt";
@@ -43,24 +45,31 @@ export type ReceiptChecker = (given: unknown, options: CheckReceiptOptions) => P
  *
  * @param verdict - Of a check.
  * @param answer - What the receipt says.
+ * @deprecated Show the `sentence` that `checkReceipt` returns: it names everything that isn't known.
  */
 export function verdictSentence(verdict: CheckVerdict, answer?: boolean): string {
-  switch (verdict) {
-    case "accepted":
-      return answer === false ? "The receipt is good, and its answer is no." : "The receipt is good.";
-    case "unspecified":
-      return "The proof is good. Is it what you asked for?";
-    case "untrusted":
-      return "The proof is good, but it comes from a provider you haven't said you trust.";
-    case "unanchored":
-      return "The proof is valid, but the chain was not asked.";
-    case "unknown":
-      return "The check couldn't finish, because the chain didn't answer.";
-    case "refused":
-      return "The receipt is refused.";
-    default:
-      return verdict satisfies never;
-  }
+  return verdict === "refused"
+    ? "The receipt is refused."
+    : judgeReceipt(inferFacts({ verdict, answer, steps: [] })).sentence;
+}
+
+/** What a verdict implies, for custom checkers that return no facts. */
+function inferFacts({
+  verdict,
+  answer = true,
+  steps,
+}: Pick<CheckedReceipt, "verdict" | "answer" | "steps">): ReceiptFacts {
+  if (verdict === "refused") return { refusal: steps.find(({ state }) => state === "refused")?.code ?? "" };
+  if (verdict === "unknown") return { chain: "unknown" };
+  const expected = verdict === "unspecified" ? "open" : "expected";
+  return {
+    answer,
+    chain: verdict === "unanchored" ? "not-asked" : "confirmed",
+    isProviderTrusted: verdict !== "untrusted",
+    question: expected,
+    person: expected,
+    hasIdDetails: true,
+  };
 }
 
 const marks = { passed: "✓", refused: "✗", unknown: "?", skipped: "–" } as const;
@@ -101,17 +110,17 @@ export function defineReceiptElement(registry: CustomElementRegistry | undefined
 }
 
 /** What was found, for a person. */
-function show(checked: CheckedReceipt): readonly Node[] {
-  const verdict = element("div", { className: `verdict ${checked.isYes ? "yes" : checked.verdict}` });
-  verdict.setAttribute("role", checked.verdict === "refused" ? "alert" : "status");
-  verdict.append(element("h2", { textContent: verdictSentence(checked.verdict, checked.answer) }));
-  // A refused receipt says nothing, so nothing of what it says is repeated.
-  if (checked.verdict !== "refused" && checked.statement !== undefined && checked.answer !== undefined) {
-    const sentence = checked.answer ? `Yes: ${checked.statement}.` : `No: it is not true that ${checked.statement}.`;
-    verdict.append(element("p", { textContent: sentence }));
-  }
-  if (checked.receipt !== undefined) {
-    verdict.append(element("p", { className: "soft", textContent: `As registered by ${checked.receipt.provider}.` }));
+function show(checked: CheckedReceipt & Partial<JudgedReceipt>): readonly Node[] {
+  const judged = judgeReceipt(checked.facts ?? inferFacts(checked), checked.statement);
+  const verdict = element("div", { className: `verdict ${judged.isYes ? "yes" : judged.verdict}` });
+  verdict.setAttribute("role", judged.verdict === "refused" ? "alert" : "status");
+  verdict.append(element("h2", { textContent: judged.sentence }));
+  if (judged.answerSentence !== undefined) {
+    verdict.append(element("p", { textContent: judged.answerSentence }));
+    if (checked.receipt !== undefined)
+      verdict.append(element("p", { className: "soft", textContent: describeSource(judged.verdict, checked.receipt) }));
+    if (!checked.askerPresent)
+      verdict.append(element("p", { className: "soft", textContent: "Whoever shows it may have copied it." }));
   }
   const steps = element("ul");
   for (const { state, title, words, code } of checked.steps) {

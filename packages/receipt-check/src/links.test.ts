@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { fromLinkPart } from "@quorate/core";
 import { assertCode } from "@quorate/testkit";
+import { drawChallenge } from "./challenge.ts";
 import { checkReturnAddress, parseReceiptWish, receiptLink, returnedReceipt, returnWithReceipt } from "./links.ts";
-import { drawChallenge } from "./receipt.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
 const statement = { kind: "attribute", attribute: income, relation: "at-least", value: "100000" } as const;
@@ -69,8 +69,8 @@ test("a receipt is wished for by a link, and comes back with its signature", asy
   for (const [wish, words] of [
     [{}, /statement: /],
     [{ statement: { ...statement, value: "much" } }, /statement: The value of "yearly income"/],
-    [{ statement, challenge: "Anything" }, /challenge: its words name nobody/],
-    [{ statement, challenge: drawChallenge("bank.example") }, /name bank\.example, .* returns to harbor\.example/],
+    [{ statement, challenge: "Anything" }, /doesn't say whom it's for/],
+    [{ statement, challenge: drawChallenge("bank.example") }, /for bank\.example, .* returns to harbor\.example/],
   ] as const) {
     const error = await assertCode(() => parseReceiptWish(wish, back), "WISH_INVALID");
     assert.match(error.message, words);

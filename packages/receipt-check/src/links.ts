@@ -2,13 +2,14 @@
 // which no server sees.
 import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core";
 import * as z from "zod/mini";
+import { checkChallengeDestination } from "./challenge.ts";
 import type { ExpectedStatement } from "./internal/accepts.ts";
 import { parseWith } from "./internal/json.ts";
-import { partyOfChallenge } from "./receipt.ts";
+import { checkReturnAddress, MAX_ADDRESS_LENGTH } from "./returnAddress.ts";
 import { parseStatement } from "./statement.ts";
 
-/** Longest return address, characters. */
-const LONGEST_ADDRESS = 2_000;
+export { checkReturnAddress } from "./returnAddress.ts";
+
 const RECEIPT = "#quorate-receipt=";
 
 /** Where a link leads, and where it leads back to. */
@@ -18,41 +19,6 @@ export type LinkParameters = {
   /** Address of your page that the person returns to: https, or http on this machine, without a fragment. */
   readonly back?: string | undefined;
 };
-
-/**
- * Checks an address that a person is sent back to. It is a page and nothing else: https, or http on this machine, without a password
- * or a fragment. Where the asker calls itself by a domain, as `harbor.example`, the address belongs to that domain.
- *
- * @param address From anywhere.
- * @param askerName What the asker calls itself, if it does.
- * @returns The address in its usual spelling: a name in foreign letters shows as `xn--…`.
- * @throws FatalError `RETURN_ADDRESS_INVALID`.
- */
-export function checkReturnAddress(address: string, askerName?: string | undefined): string {
-  const refuse = (why: string): never => {
-    throw new FatalError("RETURN_ADDRESS_INVALID", `This return address can't be used: ${why}.`);
-  };
-  const url = URL.canParse(address) && address.length <= LONGEST_ADDRESS ? new URL(address) : refuse("it isn't one");
-  const isLocal = /^(?:(?:.+\.)?localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(url.hostname);
-  if (url.protocol !== "https:" && !(url.protocol === "http:" && isLocal)) refuse("it doesn't begin with https://");
-  if (url.username !== "" || url.password !== "") refuse("it has a user name in it, which hides where it leads");
-  if (url.href.includes("#")) refuse("it has a fragment, which is where the answer goes");
-  const name = askerName?.trim() ?? "";
-  if (DOMAIN.test(name) && !belongsTo(url, name)) {
-    refuse(`the asker calls itself ${name}, and it leads to ${url.hostname}`);
-  }
-  return url.href;
-}
-
-const DOMAIN = /^[^\s/\\@:?#]+\.\p{L}[^\s/\\@:?#.]*$/u;
-
-/** Whether a page is of the host, or below the domain, that a name is. */
-function belongsTo({ host, hostname }: URL, name: string): boolean {
-  if (name === host || name === hostname) return true;
-  if (!DOMAIN.test(name) || !URL.canParse(`https://${name}`)) return false;
-  const domain = new URL(`https://${name}`).hostname;
-  return hostname === domain || hostname.endsWith(`.${domain}`);
-}
 
 /**
  * The address of a page of the web app, with where it leads back to.
@@ -78,15 +44,15 @@ export type ReceiptWish = {
   /** What it has to say, on any day. */
   readonly statement: ExpectedStatement;
   /**
-   * From `drawChallenge` with the domain of the return address: the person's wallet signs it, so that nobody can show the receipt of
-   * somebody else.
+   * From `drawChallenge` with your domain and the same `back`: the person's wallet signs it, so that nobody can show someone else's
+   * receipt.
    */
   readonly challenge?: string | undefined;
 };
 
 const wishSchema = z.strictObject({
   statement: z.looseObject({ kind: z.string() }),
-  challenge: z.optional(z.string().check(z.minLength(1), z.maxLength(400))),
+  challenge: z.optional(z.string().check(z.minLength(1), z.maxLength(400 + MAX_ADDRESS_LENGTH))),
 });
 
 /**
@@ -108,21 +74,13 @@ export function receiptLink(wish: ReceiptWish, { app, back }: LinkParameters & {
  * Reads what a site wants to be shown.
  *
  * @param json Parsed JSON from anywhere.
- * @param back Where the person returns to. Words to sign have to name that site: others could pass the signature on.
+ * @param back Where the person returns to. The challenge has to name that address: others could pass the signature on.
  * @throws FatalError `WISH_INVALID` naming the field.
  */
 export function parseReceiptWish(json: unknown, back: string): ReceiptWish {
   const what = "The link doesn't say which receipt is wanted";
   const { statement, challenge } = parseWith(wishSchema, json, "WISH_INVALID", what);
-  if (challenge !== undefined) {
-    const party = partyOfChallenge(challenge);
-    const { host } = new URL(back);
-    if (party === undefined || !belongsTo(new URL(back), party)) {
-      const whose = party === undefined ? "name nobody" : `name ${party}`;
-      const why = `challenge: its words ${whose}, and the person returns to ${host}. Draw them with drawChallenge("${host}")`;
-      throw new FatalError("WISH_INVALID", `${what}: ${why}.`);
-    }
-  }
+  if (challenge !== undefined) checkChallengeDestination(challenge, back);
   try {
     const { asOf: _, ...expected } = parseStatement({ ...statement, asOf: 0 });
     return { statement: expected as ExpectedStatement, challenge };

@@ -1,4 +1,11 @@
 /** What questions, answers and receipts say, in words and in numbers: `@quorate/proofs` builds on it, and has it all too. */
+export {
+  type ChallengeOptions,
+  checkChallengeDestination,
+  drawChallenge,
+  getChallengeAddress,
+  partyOfChallenge,
+} from "./challenge.ts";
 export * from "./comparePapers.ts";
 export * from "./dataset.ts";
 export * from "./describe.ts";
@@ -19,6 +26,7 @@ export * from "./receipt.ts";
 export * from "./sealedPapers.ts";
 export * from "./statement.ts";
 export * from "./value.ts";
+export * from "./verdict.ts";
 export * from "./verifiers.ts";
 export {
   type ProofWords,

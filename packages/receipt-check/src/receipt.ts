@@ -2,11 +2,12 @@ import { FatalError, isQuorateError, QuestionStatus } from "@quorate/core";
 import { type Address, type Client, type Hex, isAddressEqual, keccak256 } from "viem";
 import { getChainId, getCode } from "viem/actions";
 import * as z from "zod/mini";
+import { parseChallenge } from "./challenge.ts";
 import { describeStatement } from "./describe.ts";
 import { assertField } from "./field.ts";
 import { answersAbi } from "./internal/abi.ts";
 import { type CheckedAccepts, checkAccepts, type VerifyReceiptParameters } from "./internal/accepts.ts";
-import { address, decimalBelow, fieldElement, hash32, isUnixTime, parseWith, toJson, word } from "./internal/json.ts";
+import { address, decimalBelow, fieldElement, hash32, parseWith, toJson, word } from "./internal/json.ts";
 import { readContract } from "./internal/readContract.ts";
 import { isSignedBy } from "./internal/signature.ts";
 import { contextOf, keyHashOf, NONCE_BITS, openCipher, queryOf, SECRET_BITS } from "./query.ts";
@@ -19,6 +20,7 @@ import {
   type Statement,
   statementSchema,
 } from "./statement.ts";
+import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment, type ValidFacts } from "./verdict.ts";
 import { verificationKeyFor } from "./verifiers.ts";
 import { type ProofWords, type Signals, verifyProof } from "./verify.ts";
 
@@ -128,7 +130,7 @@ export function queryOfReceipt(receipt: Receipt): bigint {
  * What an asker signs (EIP-191) to show that a receipt is its own, and was not copied from somebody it was shown to.
  *
  * @param receipt As `checkReceipt` takes it: its text, or JSON.
- * @param text From {@link drawChallenge}.
+ * @param text From `drawChallenge`.
  * @throws FatalError `RECEIPT_INVALID`.
  */
 export function challengeMessage(receipt: unknown, text: string): string {
@@ -138,36 +140,6 @@ export function challengeMessage(receipt: unknown, text: string): string {
 
 /** How long an asker may take to sign, seconds. */
 const CHALLENGE_AGE_S = 86_400;
-const DRAWN = /^For (.+), (\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z), [0-9a-f]{32}$/u;
-
-/**
- * Draws the words that an asker signs to show that a receipt is its own. They name you, so that nobody can have them signed and pass
- * them on to you, and nobody can know them before. Keep them until the signature comes, and take it once.
- *
- * @param party Your name, as askers know it: best the domain of your site.
- * @param now Unix s; the machine's clock unless given.
- * @throws FatalError `CHALLENGE_INVALID` for an empty name, or one that cannot be shown on a line; for a time in other units.
- */
-export function drawChallenge(party: string, now: number = Math.floor(Date.now() / 1_000)): string {
-  if (typeof party !== "string" || party.trim() === "" || party.length > 200 || /\p{C}/u.test(party)) {
-    throw new FatalError("CHALLENGE_INVALID", "A challenge names who asks for it: 1 to 200 characters on one line.");
-  }
-  if (!isUnixTime(now))
-    throw new FatalError("CHALLENGE_INVALID", "A challenge needs the current time, in seconds since 1970.");
-  const random = crypto.getRandomValues(new Uint8Array(16));
-  const digits = Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  return `For ${party}, ${new Date(now * 1_000).toISOString().slice(0, 19)}Z, ${digits}`;
-}
-
-/**
- * Whom the words of {@link drawChallenge} are for.
- *
- * @param text Words that somebody wants to have signed.
- * @returns Undefined for other words.
- */
-export function partyOfChallenge(text: string): string | undefined {
-  return DRAWN.exec(text)?.[1];
-}
 
 /** What a receipt shows. */
 export type VerifiedReceipt = {
@@ -175,8 +147,9 @@ export type VerifiedReceipt = {
   readonly ok: boolean;
   /** Whether the chain confirmed it. If not, words say so. */
   readonly anchored: boolean;
+  /** What the receipt claims. Act on `isYes`. */
   readonly answer: boolean;
-  /** In plain words, with what is not known. */
+  /** In plain words. The first sentence says what isn't known. */
   readonly words: string;
   readonly statement: Statement;
   /** 0 for a record of nobody's papers. */
@@ -201,13 +174,16 @@ const CLOCK_TOLERANCE_S = 86_400;
  *   `_ANSWER`, `_PROOF`, `_CHALLENGE`, and from the chain `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`,
  *   `_CODE`: each says what does not fit. `NODE_OF_OTHER_CHAIN`; errors of the client come as they are.
  */
-export async function verifyReceipt(receipt: Receipt, parameters: VerifyReceiptParameters): Promise<VerifiedReceipt> {
+export async function verifyReceipt(
+  receipt: Receipt,
+  parameters: VerifyReceiptParameters,
+): Promise<VerifiedReceipt & Pick<ReceiptJudgment, "verdict" | "isYes"> & { readonly facts: ValidFacts }> {
   const accepts = checkAccepts(parameters);
   checkAccepted(receipt, accepts, parameters.now);
   const query = queryOfReceipt(receipt);
   const answer = openOrRefuse(receipt, query);
   if (accepts.statement !== undefined && !tells(receipt.statement, answer, accepts.statement)) {
-    throw refused("STATEMENT", `it says something else: ${describeStatement(receipt.statement)}`);
+    throw refused("STATEMENT", `its question is whether ${describeStatement(receipt.statement)}`);
   }
   const signals: Signals = [receipt.cipher, receipt.nullifier, receipt.root, query];
   const key = verificationKeyFor(receipt.circuit, receipt.verifierCodeHash, parameters.verificationKeys);
@@ -218,16 +194,35 @@ export async function verifyReceipt(receipt: Receipt, parameters: VerifyReceiptP
   const root =
     parameters.client === undefined ? undefined : await checkChain(receipt, query, parameters.client, parameters);
   const askerPresent = parameters.challenge !== undefined;
+  const facts = listFacts(receipt, accepts, { answer, chain: root === undefined ? "not-asked" : "confirmed" });
+  const { verdict, isYes } = judgeReceipt(facts);
   return {
     ok: accepts.missing.length === 0,
+    verdict,
+    isYes,
+    facts,
     anchored: root !== undefined,
     answer,
-    words: wordsOf(receipt, { answer, anchored: root !== undefined, askerPresent, missing: accepts.missing }),
+    words: describeReceipt(receipt, facts, askerPresent),
     statement: receipt.statement,
     person: receipt.person,
     query,
     askerPresent,
     root,
+  };
+}
+
+function listFacts(
+  receipt: Receipt,
+  { statement, person, missing }: CheckedAccepts,
+  found: { readonly answer: boolean; readonly chain: "confirmed" | "not-asked" },
+): ValidFacts {
+  return {
+    ...found,
+    isProviderTrusted: true,
+    question: statement !== undefined ? "expected" : missing.includes("statement") ? "open" : "any",
+    person: person !== undefined ? "expected" : missing.includes("person") ? "open" : "any",
+    hasIdDetails: receipt.person !== 0n,
   };
 }
 
@@ -289,9 +284,12 @@ function openOrRefuse({ cipher, k }: Receipt, query: bigint): boolean {
 
 async function checkChallenge(receipt: Receipt, { challenge, client, now }: VerifyReceiptParameters): Promise<void> {
   if (challenge === undefined) return;
-  const [, party, drawnAt] = DRAWN.exec(challenge.text) ?? [];
+  const { party, back, drawnAt } = parseChallenge(challenge.text) ?? {};
   if (challenge.party !== undefined && challenge.party !== party) {
     throw refused("CHALLENGE", `the signed phrase isn't for ${challenge.party}`);
+  }
+  if (challenge.back !== undefined && new URL(challenge.back).href !== back) {
+    throw refused("CHALLENGE", `the signed phrase isn't for the return address ${challenge.back}`);
   }
   if (drawnAt !== undefined && Math.abs(now - Date.parse(drawnAt) / 1_000) > CHALLENGE_AGE_S) {
     throw refused("CHALLENGE", `the signed phrase is from ${drawnAt}, so make a new one`);
@@ -339,27 +337,24 @@ async function checkChain(
   return { publishedAt, supersededAt };
 }
 
-function wordsOf(
-  receipt: Receipt,
-  {
-    answer,
-    anchored,
-    askerPresent,
-    missing,
-  }: Pick<VerifiedReceipt, "answer" | "anchored" | "askerPresent"> & Pick<CheckedAccepts, "missing">,
-): string {
-  const parts = [
-    `As registered by ${receipt.provider}, it is ${answer ? "true" : "false"} that ${describeStatement(receipt.statement)}.`,
-    receipt.person === 0n ? "It isn't tied to anyone's ID details." : "",
-    anchored
-      ? ""
-      : "Unanchored: the chain was not asked whether the provider published this data and gave this answer.",
-    askerPresent ? "" : "Whoever shows it may have copied it.",
-    missing.length === 0
-      ? ""
-      : `You didn't say which ${missing.join(" and ")} you expect, so any other receipt would do as well.`,
-  ];
-  return parts.filter((part) => part !== "").join(" ");
+/**
+ * The verdict on a receipt as one paragraph.
+ *
+ * @param facts From {@link verifyReceipt}.
+ * @param askerPresent Whether the asker signed a challenge.
+ */
+export function describeReceipt(receipt: Receipt, facts: ReceiptFacts, askerPresent: boolean): string {
+  const { verdict, sentence, answerSentence } = judgeReceipt(facts, describeStatement(receipt.statement));
+  if (answerSentence === undefined) return sentence;
+  const copied = askerPresent ? [] : ["Whoever shows it may have copied it."];
+  return [sentence, answerSentence, describeSource(verdict, receipt), ...copied].join(" ");
+}
+
+/** Whose record a receipt with an answer is from. Only the chain confirms that. */
+export function describeSource(verdict: ReceiptJudgment["verdict"], { provider }: Pick<Receipt, "provider">): string {
+  return verdict === "unanchored"
+    ? `Unanchored: it names ${provider} as its data provider.`
+    : `As registered by ${provider}.`;
 }
 
 function refused(code: string, why: string, cause?: unknown): FatalError {

@@ -12,7 +12,7 @@ import {
 } from "./dataset.ts";
 import { hash } from "./field.ts";
 import { ceilDivide } from "./internal/divide.ts";
-import { parseWith, unixTime } from "./internal/json.ts";
+import { parseWith, quoteName, unixTime } from "./internal/json.ts";
 import { encodeValue, parseDecimal, SIGN_SHIFT, VALUE_LIMIT } from "./value.ts";
 
 /** Circuits by name, as in `circuits/circuits.json`. */
@@ -242,7 +242,7 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
 function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: number): EncodedClause {
   const label = `Clause ${number}`;
   const unknown = Object.keys(clause.coefficients).find((key) => !fields.some((field) => field.name === key));
-  if (unknown !== undefined) return invalid(`names "${unknown}", which isn't a field of the scorecard`, label);
+  if (unknown !== undefined) return invalid(`names ${quoteName(unknown)}, which isn't a field of the scorecard`, label);
   const parts = fields.map((field) => {
     const text = Object.hasOwn(clause.coefficients, field.name) ? clause.coefficients[field.name] : "0";
     const coefficient = parseDecimal(text ?? "");

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { AttributeDefinition } from "./dataset.ts";
+import { quoteName } from "./internal/json.ts";
 
 /** Values are below it. */
 export const VALUE_LIMIT: bigint = 1n << 64n;
@@ -46,7 +47,9 @@ export function encodeValue(decimal: string, definition: AttributeDefinition): b
     });
   };
   if (rest.length > 0 && unit !== definition.unit) {
-    return refuse(`is given in "${unit}", the attribute is in ${definition.unit === "" ? "no unit" : definition.unit}`);
+    return refuse(
+      `is given in ${quoteName(unit)}, the attribute is in ${definition.unit === "" ? "no unit" : definition.unit}`,
+    );
   }
   const parsed = parseDecimal(number);
   if (parsed === undefined) return refuse("isn't a plain decimal. Use digits and at most one point, as in 52000.50");

@@ -27,8 +27,8 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     meaning: "It's true for everyone or for no one, so the answer says nothing about this person.",
   },
   RECEIPT_PERSON: {
-    title: "It's about someone else",
-    meaning: "The record has other ID details than the ones you saw.",
+    title: "It doesn't match the ID details",
+    meaning: "It's about someone else, its record has no ID details, or there's a typo.",
   },
   RECEIPT_STALE: {
     title: "It's about the wrong day",
@@ -47,8 +47,9 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     meaning: "The math doesn't work out. Someone changed the receipt, or it never was one.",
   },
   RECEIPT_CHALLENGE: {
-    title: "Whoever shows it isn't the one who asked",
-    meaning: "The account that asked hasn't signed your phrase. This may be a copy of someone else's receipt.",
+    title: "It has no valid signature from the one who asked",
+    meaning:
+      "The signature is wrong, or the phrase is old or isn't yours. This may be a copy of someone else's receipt.",
   },
   RECEIPT_UNANSWERED: {
     title: "The chain has no such answer",

@@ -8,6 +8,8 @@ import { rewriteTexts } from "./texts.ts";
 const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
 const PROGRAMS = /\/programs\/src\/(index|catalogue|descriptions\/.+)\.ts$/;
+/** The verdict on a receipt is worded once, for every checker. */
+const VERDICT = /\/receipt-check\/src\/verdict\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 
@@ -24,7 +26,8 @@ const catalogues: Readonly<Record<string, ReadonlyMap<string, string>>> = Object
     }),
 );
 
-const isTranslated = (id: string): boolean => (id.startsWith(app) || PROGRAMS.test(id)) && /\.tsx?$/.test(id);
+const isTranslated = (id: string): boolean =>
+  (id.startsWith(app) || PROGRAMS.test(id) || VERDICT.test(id)) && /\.tsx?$/.test(id);
 
 /** The ids of a module of the app, one for each language. */
 export function inEveryLanguage(file: string): readonly string[] {

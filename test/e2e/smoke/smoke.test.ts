@@ -58,7 +58,7 @@ describe("the README's examples", { concurrency: true }, () => {
   test("an income question is answered with a proof, and its receipt verifies", async () => {
     assert.match(
       await run(readExample("question")),
-      /^(True|False): annual income is at least 100.*^\1\nAs registered by/ms,
+      /^(True|False): annual income is at least 100.*^\1\nThe receipt is good/ms,
     );
   });
 });

@@ -104,7 +104,9 @@ test("a question is asked with its subject's consent and answered with a proof, 
   const stranger = await visit();
   await stranger.open("#/check");
   await chooseFile(stranger.page, file);
-  await expect(stranger.page.getByText("The proof is good. Do you trust the data provider?")).toBeVisible();
+  await expect(
+    stranger.page.getByText(/^The proof is valid, but .*you haven't said that you trust its data provider/),
+  ).toBeVisible();
   await stranger.page.getByRole("button", { name: "How it was checked" }).click();
   for (const part of ["Computed here", "Compared with the chain", "Checked by the verifier on chain"]) {
     const item = stranger.page
@@ -118,11 +120,15 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await stranger.page.getByRole("checkbox", { name: /^I trust/ }).click({ force: true });
 
   // It says about whom once the papers are compared.
-  await expect(stranger.page.getByText("The proof is good. Is it theirs?")).toBeVisible();
+  await expect(stranger.page.getByText(/^The proof is valid, but (?!.*trust).*you haven't compared/)).toBeVisible();
+  await expect(stranger.page.getByText(new RegExp(`^It claims that ${WORDS.source}\\.$`))).toBeVisible();
+  await expect(stranger.page.getByRole("img", { name: "signed profile" })).toHaveCount(0);
   await fillPapers(stranger.page, { ...papers, documentNumber: "P0" });
-  await expect(stranger.page.getByText("This receipt isn't theirs")).toBeVisible();
+  await expect(stranger.page.getByText("Don't rely on this receipt: it doesn't match the ID details.")).toBeVisible();
+  await expect(stranger.page.getByText(/annual income|haven't compared/)).toHaveCount(0);
   await fillPapers(stranger.page, papers);
-  await expect(stranger.page.getByText(`Yes, it's about ${papers.name}.`)).toBeVisible();
+  await expect(stranger.page.getByText(`The ID details of ${papers.name} match this receipt.`)).toBeVisible();
+  await expect(stranger.page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await expect(stranger.page.getByText("The receipt is good")).toBeVisible();
 
   // One that was changed is refused, with what that means.
@@ -196,7 +202,7 @@ async function checkEmbedded(
     { text: receipt, given: options },
   );
   expect(verdict).toBe("accepted");
-  await expect(page.getByRole("heading", { name: "The receipt is good." })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^The receipt is good/ })).toBeVisible();
   await expect(page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await assertAccessible(page, "the embedded check of a receipt");
 }

@@ -53,7 +53,7 @@ const withQuestions: Record<string, (questions: SampleQuestions) => View> = {
   consent: ({ subject, consentLink }) => ({ address: consentLink, user: subject, shows: "Show me" }),
   prove: ({ subject, proveLink }) => ({ address: proveLink, user: subject, shows: "Unlock my records" }),
   records: ({ subject }) => ({ address: "#/records", user: subject, shows: "Unlock my records" }),
-  receipt: ({ receiptLink }) => ({ address: receiptLink, shows: "The proof is good" }),
+  receipt: ({ receiptLink }) => ({ address: receiptLink, shows: "The proof is valid" }),
 };
 
 async function check(visit: Visit, name: string, { address, user, shows }: View): Promise<void> {

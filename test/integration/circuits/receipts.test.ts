@@ -152,7 +152,7 @@ describe("a receipt", () => {
       [true, true, true, false, PERSON, 0],
     );
     assert.ok((publishedAt ?? 0) > 0 && (publishedAt ?? 0) <= (await chain.now()));
-    assert.match(shown.words, /^As registered by 0x\w+, it is true that income is at least 100\u202f000 EUR on \d{4}-/);
+    assert.match(shown.words, / Yes: income is at least 100\u202f000 EUR on \d{4}-.* As registered by 0x/);
     assert.match(shown.words, /may have copied it/);
     assert.doesNotMatch(shown.words, /[Uu]nanchored/);
   });
@@ -200,9 +200,9 @@ describe("a receipt", () => {
     const { statement: _, person: __, ...unsaid } = accepted;
     const named = { statement: { ...statement, value: "100000" }, person: PERSON };
     const cases: readonly (readonly [Partial<VerifyReceiptParameters>, boolean, RegExp])[] = [
-      [{}, false, /which statement and person you expect, so any other receipt would do/],
-      [{ statement: named.statement }, false, /which person you expect/],
-      [{ person: PERSON }, false, /which statement you expect/],
+      [{}, false, /^[^.]*haven't compared the person's ID details, and you haven't said which question/],
+      [{ statement: named.statement }, false, /^[^.]*haven't compared the person's ID details\./],
+      [{ person: PERSON }, false, /^[^.]*which question you expect/],
       [named, true, /copied it\.$/],
       [{ statement: "anything", person: "anybody" }, true, /copied it\.$/],
     ];

@@ -147,6 +147,21 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     assert.deepEqual((await lifeOf()).events, ["problem FILE_UNREACHABLE"]);
   });
 
+  test("shows no answer that the chain didn't confirm, and checks again when settings change in place", async () => {
+    await findingOf("unknown", true);
+    const checks = await page.evaluate(async (given) => {
+      const { element, life } = window as unknown as Scope;
+      const options = { accepts: given };
+      Object.assign(element, { options, receipt: "{}" });
+      options.accepts.person = "7";
+      Object.assign(element, { options });
+      return life.checks.length;
+    }, accepts);
+    assert.equal(checks, 2);
+    await page.getByRole("heading", { name: "The receipt couldn't be confirmed" }).waitFor();
+    assert.equal(await page.getByText("income is at least").count(), 0);
+  });
+
   test("is green for a yes alone", async () => {
     const colourOf = async (verdict: CheckVerdict, answer: boolean, title: string): Promise<string> => {
       await findingOf(verdict, answer);
@@ -161,8 +176,8 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     const yes = await colourOf("accepted", true, "The receipt is good.");
     const others = [
       await colourOf("accepted", false, "The receipt is good, and its answer is no."),
-      await colourOf("unspecified", true, "The proof is good. Is it what you asked for?"),
-      await colourOf("refused", true, "The receipt is refused."),
+      await colourOf("unspecified", true, "The proof is valid, but you haven't compared"),
+      await colourOf("refused", true, "Don't rely on this receipt"),
     ];
     assert.equal(new Set([yes, ...others]).size, 4);
   });

@@ -103,6 +103,7 @@ export function queryCommand(command: Command): void {
       action(async (context, query: string, options: { out?: string; challenge?: string }) => {
         const queryId = findQueryId(context, query);
         const { proofs } = await loadQueries();
+        if (options.challenge !== undefined) proofs.checkChallengeDestination(options.challenge);
         const asker = await askerOf(context, { signs: options.challenge !== undefined });
         const receipt = await asker.receipt(queryId);
         const signature =

@@ -18,6 +18,8 @@ export type SignedChallenge = {
    * site may have had them signed for you.
    */
   readonly party?: string | undefined;
+  /** The return address that you drew it with: a phrase for any other address, or for none, is refused. */
+  readonly back?: string | undefined;
 };
 
 /** What a relying party accepts. */
@@ -76,6 +78,7 @@ const acceptsSchema = z.object({
       text,
       signature: z.string().check(z.regex(/^0x(?:[0-9a-fA-F]{2})*$/, "isn't hex")),
       party: z.optional(text),
+      back: z.optional(z.string().check(z.refine((url) => URL.canParse(url), "isn't a URL"))),
     }),
   ),
   verificationKeys: z.optional(z.record(z.string(), points)),

@@ -64,13 +64,23 @@ const { localeError } = en();
 export function parseWith<T>(schema: z.core.$ZodType<T>, value: unknown, code: string, what: string): T {
   const result = z.safeParse(schema, value, { error: localeError });
   if (result.success) return result.data;
-  const issues = result.error.issues.map(({ path, message }) => {
-    return path.length === 0 ? message : `${path.map(String).join(".")}: ${message}`;
+  const issues = result.error.issues.map((issue) => {
+    const message =
+      issue.code === "unrecognized_keys" ? `Unrecognized key: ${quoteName(issue.keys[0] ?? "")}` : issue.message;
+    const path = issue.path.map((name) => (isPlainName(String(name)) ? String(name) : "…"));
+    return path.length === 0 ? message : `${path.join(".")}: ${message}`;
   });
   throw new FatalError(code, `${what}: ${issues.slice(0, 5).join("; ")}.`, {
     cause: result.error,
     docsPath: "protocol/queries.md",
   });
+}
+
+const isPlainName = (name: string): boolean => /^[\p{L}\p{N}_%$€£/ -]{0,30}$/u.test(name);
+
+/** A name from outside, for a message. Anything longer or with punctuation is left out: it could read like a verdict. */
+export function quoteName(name: string): string {
+  return isPlainName(name) ? `"${name}"` : '"…"';
 }
 
 /**

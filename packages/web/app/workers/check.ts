@@ -1,10 +1,10 @@
 import { FatalError } from "@quorate/core";
-import type { CheckedReceipt, CheckReceiptOptions, CheckStep } from "../../src/receipt-check/index.ts";
+import type { CheckReceiptOptions, CheckStep, JudgedReceipt } from "@quorate/receipt-check";
 
 /** What the worker says. */
 export type CheckMessage =
   | { readonly kind: "step"; readonly step: CheckStep }
-  | { readonly kind: "done"; readonly checked: CheckedReceipt }
+  | { readonly kind: "done"; readonly checked: JudgedReceipt }
   | { readonly kind: "failed"; readonly message: string };
 
 /**
@@ -19,13 +19,13 @@ export async function checkInWorker(
   given: unknown,
   { onStep, ...options }: CheckReceiptOptions,
   signal?: AbortSignal,
-): Promise<CheckedReceipt> {
+): Promise<JudgedReceipt> {
   signal?.throwIfAborted();
   const worker = new Worker(new URL("./check.worker.ts", import.meta.url), { type: "module" });
   const failed = (why: string): FatalError =>
     new FatalError("WORKER_FAILED", `This browser ended the check: ${why}. Try again, with other tabs closed.`);
   try {
-    return await new Promise<CheckedReceipt>((resolve, reject) => {
+    return await new Promise<JudgedReceipt>((resolve, reject) => {
       signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
       worker.addEventListener("error", ({ message }) => reject(failed(message || "its worker did not start")));
       worker.addEventListener("message", ({ data }: MessageEvent<CheckMessage>) => {

@@ -195,7 +195,7 @@ function OnNetwork({
     verificationKeys: knownKeys(network),
     // The page shows the statement, and whoever reads it decides.
     statement: "anything",
-    // The page compares it by itself, as the reader types.
+    // `headlineOf` adds the comparison as the reader types, without verifying the proof again.
     person: "anybody",
     maxAgeS: Number(terms.days) * 86_400,
     challenge:

@@ -1,10 +1,10 @@
 import { dateOf, type Receipt } from "@quorate/proofs";
+import type { CheckedReceipt, CheckStep, JudgedReceipt } from "@quorate/receipt-check";
 import { CircleAlert, CircleCheck, CircleDashed, CircleHelp } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
 import type { NetworkConfig } from "../../../src/config.ts";
-import type { CheckedReceipt, CheckStep } from "../../../src/receipt-check/index.ts";
-import { AddressName } from "../../connection/index.ts";
+import { useNames } from "../../connection/index.ts";
 import { formatMoment } from "../../lib/format.ts";
 import { Button, Card, CopyButton, Disclosure, Facts, Hash, Note, Wait } from "../../ui/index.ts";
 import styles from "./check.module.css";
@@ -23,7 +23,7 @@ export function Checked({
   name,
   children,
 }: {
-  readonly checked: CheckedReceipt;
+  readonly checked: JudgedReceipt;
   readonly network: NetworkConfig;
   readonly trusted: readonly Address[];
   readonly onTrust: (providers: readonly Address[]) => void;
@@ -45,17 +45,20 @@ export function Checked({
             <Wait>Checking it again</Wait>
           ) : (
             <Note tone={headline.tone}>
-              <p className={styles.headline}>{headline.title}</p>
-              <p>{headline.words}</p>
-              {verdict === "unknown" ? (
+              <p className={styles.headline}>{headline.sentence}</p>
+              <p>{headline.advice}</p>
+              {headline.verdict === "unknown" ? (
                 <Button isSmall onPress={onRetry}>
                   Check again
                 </Button>
               ) : undefined}
             </Note>
           )}
-          {receipt === undefined || checked.statement === undefined ? undefined : (
-            <Said checked={checked} receipt={receipt} about={whose === "theirs" ? name : undefined} />
+          {isChecking || receipt === undefined || headline.answerSentence === undefined ? undefined : (
+            <>
+              <p className={headline.verdict === "accepted" ? styles.answer : undefined}>{headline.answerSentence}</p>
+              <Details checked={checked} receipt={receipt} about={whose === "theirs" ? name : undefined} />
+            </>
           )}
         </div>
       </Card>
@@ -70,7 +73,7 @@ export function Checked({
           <div className="stack-wide">
             <Steps steps={checked.steps} />
             <p className="soft small">
-              This browser checked the proof and compared it with {network.name} at {network.rpc[0]}.
+              The check runs in this browser, against {network.name} at {network.rpc.join(", ")}.
             </p>
             {checked.signals.length === 0 ? undefined : <Signals checked={checked} />}
           </div>
@@ -80,8 +83,8 @@ export function Checked({
   );
 }
 
-/** What a receipt says, whatever that is worth. */
-function Said({
+/** Who and what a confirmed receipt is about. */
+function Details({
   checked,
   receipt,
   about,
@@ -91,51 +94,58 @@ function Said({
   /** Name of the person, once it's known to be theirs. */
   readonly about: string | undefined;
 }): ReactNode {
-  const { statement, answer, verdict, root, askerPresent } = checked;
-  const isRefused = verdict === "refused";
+  const { root, askerPresent } = checked;
   return (
-    <>
-      {isRefused || answer === undefined ? undefined : (
-        <p className={styles.answer}>{answer ? `Yes: ${statement}.` : `No: it is not true that ${statement}.`}</p>
+    <Facts
+      rows={[
+        ["According to", <Account key="p" address={receipt.provider} />],
+        [
+          "Asked by",
+          <span key="a">
+            <Account address={receipt.asker} />{" "}
+            <span className="soft small">
+              {askerPresent
+                ? "They signed your phrase."
+                : "Anyone can copy a receipt, so this may not be the person showing it to you."}
+            </span>
+          </span>,
+        ],
+        ["On", dateOf(receipt.statement.asOf)],
+        [
+          "About",
+          receipt.person === 0n
+            ? "a record without ID details"
+            : (about ?? "one person, whose ID details you haven't compared"),
+        ],
+        ...(root === undefined
+          ? []
+          : [
+              [
+                "Data published",
+                root.supersededAt === 0
+                  ? `${formatMoment(root.publishedAt)}, current`
+                  : `${formatMoment(root.publishedAt)}, replaced on ${formatMoment(root.supersededAt)}`,
+              ] as const,
+            ]),
+      ]}
+    />
+  );
+}
+
+/** The address comes first: anyone can give themselves any name. */
+function Account({ address }: { readonly address: Address }): ReactNode {
+  const { name, proof } = useNames()(address);
+  return (
+    <span>
+      <Hash value={address} label="address" />{" "}
+      {name === undefined ? undefined : proof === "signed" || proof === "claimed" ? (
+        <span>
+          They call themselves “<bdi>{name}</bdi>”.
+        </span>
+      ) : (
+        name
       )}
-      <Facts
-        rows={[
-          ...(isRefused || answer === undefined ? [["It claims", statement] as const] : []),
-          ["According to", <AddressName key="p" address={receipt.provider} />],
-          [
-            "Asked by",
-            <span key="a">
-              <AddressName address={receipt.asker} />{" "}
-              <span className="soft small">
-                {askerPresent
-                  ? "They signed your phrase."
-                  : "Anyone can copy a receipt, so this may not be the person showing it to you."}
-              </span>
-            </span>,
-          ],
-          ["On", dateOf(receipt.statement.asOf)],
-          [
-            "About",
-            receipt.person === 0n
-              ? "a record without ID details"
-              : (about ?? "one person, whose ID details you haven't compared"),
-          ],
-          ...(root === undefined
-            ? []
-            : [
-                [
-                  "Data published",
-                  root.supersededAt === 0
-                    ? `${formatMoment(root.publishedAt)}, current`
-                    : `${formatMoment(root.publishedAt)}, replaced on ${formatMoment(root.supersededAt)}`,
-                ] as const,
-              ]),
-          ...(receipt.transaction === undefined
-            ? []
-            : [["Answer transaction", <Hash key="t" value={receipt.transaction} label="transaction" />] as const]),
-        ]}
-      />
-    </>
+    </span>
   );
 }
 

@@ -44,7 +44,7 @@ export function Trust({
   readonly trusted: readonly Address[];
   readonly onChange: (providers: readonly Address[]) => void;
 }): ReactNode {
-  const nameOf = useNames();
+  const { name } = useNames()(provider);
   const others = trusted.filter((other) => !isAddressEqual(other, provider));
   return (
     <div className="stack">
@@ -53,9 +53,14 @@ export function Trust({
         isSelected={others.length < trusted.length}
         onChange={(isOn) => onChange(isOn ? [...others, provider] : others)}
       >
-        I trust <strong>{nameOf(provider).name ?? "this data provider"}</strong>{" "}
-        <code className="soft small">{provider}</code>
+        I trust the data provider <code className="small">{provider}</code>
       </Checkbox>
+      {name === undefined ? undefined : (
+        <p className="soft small">
+          They call themselves “<bdi>{name}</bdi>”. Anyone can take any name, so compare the address with one that you
+          got from them.
+        </p>
+      )}
     </div>
   );
 }

@@ -36,8 +36,8 @@ export function WhoseReceipt({
         <PapersFields papers={papers} onChange={onChange} />
         {problem === undefined ? undefined : <p className="soft small">{problem}</p>}
         {whose === "theirs" ? (
-          <Note tone="good">
-            <p>Yes, it's about {papers.name.trim()}.</p>
+          <Note tone="info">
+            <p>The ID details of {papers.name.trim()} match this receipt.</p>
           </Note>
         ) : whose === "another" ? (
           <Note tone="bad">

@@ -1,25 +1,38 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { CheckedReceipt, CheckVerdict } from "../../../src/receipt-check/index.ts";
-import { headlineOf } from "./words.ts";
+import type { ReceiptFacts } from "@quorate/receipt-check/verdict";
+import { headlineOf, type Whose } from "./words.ts";
 
-const checked = (verdict: CheckVerdict): CheckedReceipt => ({
-  verdict,
-  isYes: verdict === "accepted",
-  askerPresent: false,
-  signals: [],
-  steps: [{ id: "here", state: verdict === "refused" ? "refused" : "passed", title: "It was changed", words: "" }],
+const good = {
+  answer: true,
+  chain: "confirmed",
+  isProviderTrusted: true,
+  question: "any",
+  person: "any",
+  hasIdDetails: true,
+} as const;
+
+function show(facts: ReceiptFacts, whose: Whose): readonly (string | undefined)[] {
+  const { tone, answerSentence } = headlineOf({ facts, statement: "X" }, whose);
+  return [tone, answerSentence];
+}
+
+test("says yes or no only once the ID details match and the data provider is trusted", () => {
+  assert.deepEqual(show(good, "theirs"), ["good", "Yes: X."]);
+  assert.deepEqual(show({ ...good, answer: false }, "theirs"), ["info", "No: it is not true that X."]);
+  assert.deepEqual(show(good, "open"), ["warn", "It claims that X."]);
+  assert.deepEqual(show({ ...good, hasIdDetails: false }, "nobody"), ["warn", "It claims that X."]);
+  assert.deepEqual(show({ ...good, isProviderTrusted: false }, "theirs"), ["warn", "It claims that X."]);
 });
 
-test("only an accepted receipt about the right person is called good without a doubt, and a refused one by its reason", () => {
-  const tones = (["accepted", "untrusted", "unspecified", "unanchored", "unknown", "refused"] as const).map(
-    (verdict) => headlineOf(checked(verdict), "theirs").tone,
-  );
-  assert.deepEqual(tones, ["good", "warn", "warn", "warn", "warn", "bad"]);
-  assert.deepEqual(
-    (["open", "nobody", "another"] as const).map((whose) => headlineOf(checked("accepted"), whose).tone),
-    ["warn", "warn", "bad"],
-  );
-  assert.equal(headlineOf({ ...checked("accepted"), isYes: false, answer: false }, "theirs").tone, "info");
-  assert.equal(headlineOf(checked("refused"), "another").title, "Don't rely on this receipt: it was changed");
+test("shows no answer for someone else's receipt, a refused one, or one that the chain didn't confirm", () => {
+  assert.deepEqual(show(good, "another"), ["bad", undefined]);
+  assert.deepEqual(show({ chain: "unknown" }, "another"), ["bad", undefined]);
+  assert.deepEqual(show({ chain: "unknown" }, "theirs"), ["warn", undefined]);
+  assert.deepEqual(show({ refusal: "RECEIPT_ANSWER" }, "theirs"), ["bad", undefined]);
+});
+
+test("never says that ID details weren't compared after they were", () => {
+  for (const whose of ["theirs", "another"] as const)
+    assert.doesNotMatch(headlineOf({ facts: { ...good, isProviderTrusted: false } }, whose).sentence, /compared/);
 });

@@ -1,11 +1,11 @@
 import { FatalError, fromLinkPart } from "@quorate/core";
-import { describeStatement } from "@quorate/proofs";
+import { describeStatement, getChallengeAddress } from "@quorate/proofs";
 import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
 import { type ReactNode, useMemo } from "react";
 import { useParams } from "wouter";
 import { useSession } from "../../connection/index.ts";
 import { routes } from "../../routes.ts";
-import { ButtonLink, Card, ErrorNote, Facts, Page } from "../../ui/index.ts";
+import { ButtonLink, Card, ErrorNote, Facts, Note, Page } from "../../ui/index.ts";
 import { NoQueryMarket } from "./parts.tsx";
 import { AboutMyself } from "./prove/AboutMyself.tsx";
 import styles from "./questions.module.css";
@@ -75,6 +75,14 @@ function Wished({ wish, back }: { readonly wish: ReceiptWish; readonly back: str
               ["Takes you back to", <code key="b">{back}</code>],
             ]}
           />
+          {wish.challenge === undefined || getChallengeAddress(wish.challenge) !== undefined ? undefined : (
+            <Note tone="warn">
+              <p>
+                This site doesn't confirm the page that you return to. Continue only if you came here from{" "}
+                {new URL(back).host} yourself, and not by a link that someone sent you.
+              </p>
+            </Note>
+          )}
         </div>
       </Card>
       <AboutMyself statement={statement} returning={{ back, challenge: wish.challenge }} />

@@ -1,4 +1,9 @@
-import { challengeMessage, type Receipt as ReceiptData, receiptToJson } from "@quorate/proofs";
+import {
+  challengeMessage,
+  checkChallengeDestination,
+  type Receipt as ReceiptData,
+  receiptToJson,
+} from "@quorate/proofs";
 import type { Asker, QueryRecord } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
@@ -83,6 +88,7 @@ function SignWords({ record, receipt }: { readonly record: QueryRecord; readonly
   const [text, setText] = useState("");
   const signing = useMutation({
     mutationFn: async (words: string) => {
+      checkChallengeDestination(words);
       const wallet = questions?.wallet;
       if (wallet?.account === undefined) return;
       return wallet.signMessage({ account: wallet.account, message: challengeMessage(receipt, words) });

@@ -1,4 +1,4 @@
-import { challengeMessage, type Receipt, receiptToJson } from "@quorate/proofs";
+import { challengeMessage, checkChallengeDestination, type Receipt, receiptToJson } from "@quorate/proofs";
 import { type QueryRecord, returnWithReceipt } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
@@ -22,6 +22,8 @@ export function TakeBack({
   const { host } = new URL(back);
   const going = useMutation({
     mutationFn: async () => {
+      // An earlier version may have stored this address.
+      if (challenge !== undefined) checkChallengeDestination(challenge, back);
       const wallet = questions?.wallet;
       const signature =
         challenge === undefined || wallet?.account === undefined
