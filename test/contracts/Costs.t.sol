@@ -199,6 +199,37 @@ contract CostsTest is AttackTest {
         same(wealth(provider(2)), FUNDS, "its work is not paid");
     }
 
+    /// @dev That's why agents sign a set as shadows only after their commitment is on chain.
+    function test_LateSetBurnsTheBondOfAShadowThatSignedWithoutCommitting() public {
+        Case memory job = openedForSets(2, 2, 0, 1);
+        bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
+        SetSignature[] memory signatures = setSignatures(job, set);
+        skip(WINDOW / 4);
+        commit(job, 0, 1, ANSWER);
+        commit(job, 1, 1, ANSWER);
+        skip(REVEAL - 1);
+        bytes32[] memory closed = new bytes32[](3);
+        closed[2] = set[2];
+        market.revealSet(job.id, job.terms, placed[job.id], closed, openingsOf(job, list(0, 1)), signatures);
+        skip(1);
+        settle(job);
+        same(wealth(provider(2)), FUNDS - BOND, "it had one second to reveal");
+    }
+
+    function test_NoSetComesAfterAShadowThatCommittedHasRevealed() public {
+        Case memory job = openedForSets(2, 2, 0, 1);
+        bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
+        SetSignature[] memory signatures = setSignatures(job, set);
+        for (uint8 place; place < 3; ++place) commit(job, place, 1, ANSWER);
+        skip(REVEAL / 2);
+        reveal(job, list(2));
+        Opening[] memory none;
+        vm.expectRevert(abi.encodeWithSelector(IJobMarket.SetAfterOpening.selector, job.id));
+        market.revealSet(job.id, job.terms, placed[job.id], set, none, signatures);
+        reveal(job, list(0, 1));
+        same(wealth(provider(2)), FUNDS + job.terms.places[2].price, "it is paid");
+    }
+
     function test_CommitmentInFrontOfASetCostsOneMoreCall() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);

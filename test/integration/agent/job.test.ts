@@ -64,7 +64,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     assert.deepEqual(withoutJob, [], "every line about a job names it");
   });
 
-  it("vote by a set where the request allows it: open, and one transaction with everything, shadow included", async () => {
+  it("vote by a set where the request allows it: open, the shadow's commitment, and one transaction with the rest", async () => {
     const providers = await Promise.all([0, 1, 2, 3].map((index) => market.provider({ hotKey: index < 2 })));
     await using stack = new AsyncDisposableStack();
     const agents = providers.map((provider) =>
@@ -77,9 +77,13 @@ describe("agents on a chain", { concurrency: true }, () => {
       settled.results.map(({ verdict, paid }) => [verdict, paid]),
       providers.map(() => [Verdict.Aligned, 900_000n]),
     );
-    assert.equal(commitments.length, 4);
+    assert.deepEqual(
+      commitments.map(({ place }) => place),
+      [3, 0, 1, 2, 3],
+    );
     assert.deepEqual(await market.transactions(job.jobId), [
       ["JobOpened"],
+      ["CommitmentPlaced"],
       ["CommitmentSetPlaced", ...providers.map(() => "CommitmentOpened"), "JobSettled"],
     ]);
     for (const { account } of providers) {

@@ -13,7 +13,7 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import type { Effect } from "./effect.ts";
-import { holdsSet, restraintUntil, votesBySet } from "./set-voting.ts";
+import { holdsSet, mayHaveSignedSet, restraintUntil, votesBySet } from "./set-voting.ts";
 import { everybodyWilling, isTurn, shadowPatience, transact, type View } from "./view.ts";
 
 /** The vote of the own place while there is none. */
@@ -40,7 +40,7 @@ export function answering(view: View): Effect[] {
       : [recall, { type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
   }
   const window = activeWindow(confirmed.facts, own);
-  const current = activeWindow(facts, own);
+  const current = commitWindowOf(facts, own);
   if (window === undefined || current === undefined || status.status !== JobStatus.Committing) return [];
   if (now >= current.deadline) return [];
   if (now >= reportTime(current.startedAt, facts.terms.commitWindow))
@@ -72,10 +72,12 @@ function ownCommitments({ facts, job, own }: View): Hex[] {
 }
 
 /** Whether the panel is one to decline, and nothing was promised to it yet. */
-export function canDecline({ job, facts, own }: View): boolean {
+export function canDecline(view: View): boolean {
+  const { job, facts, own } = view;
   if (job.panel?.stays !== false || facts.declined.includes(own) || facts.committed.includes(own)) return false;
   // A vote is no promise to this panel before it is given out: after a reorganisation it may be older than the panel.
   if (job.commitmentPublishedAt !== undefined || job.setCommitmentPublishedAt !== undefined) return false;
+  if (mayHaveSignedSet(view)) return false;
   return activeWindow(facts, own) !== undefined || roleOfPlace(facts.terms, own) === "spare";
 }
 
@@ -104,21 +106,20 @@ export function ownCommitment(view: View): Effect[] {
 }
 
 /**
- * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow waits for a set only, because
+ * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow doesn't wait, because
  * nobody waits for it; nor does a vote that came late.
  */
 function ownCommitTime(
-  { terms, own, facts }: View,
+  { terms, own }: View,
   votedAt: number,
   { startedAt, deadline }: { readonly startedAt: number; readonly deadline: number },
 ): number {
   const since = Math.max(votedAt, startedAt);
-  if (roleOfPlace(terms, own) === "shadow" ? !votesBySet(facts) : since >= reportTime(startedAt, terms.commitWindow))
-    return since;
+  if (roleOfPlace(terms, own) === "shadow" || since >= reportTime(startedAt, terms.commitWindow)) return since;
   return since + Math.floor((deadline - since) / 2);
 }
 
-/** The time that a place has to commit on chain: a shadow that hopes for a set has less than to answer. */
+/** The time that a place has to commit on chain: where a set may come, a shadow has only the first quarter. */
 function commitWindowOf(facts: JobFacts, place: number): ReturnType<typeof activeWindow> {
   const window = activeWindow(facts, place);
   const isShort = roleOfPlace(facts.terms, place) === "shadow" && votesBySet(facts);

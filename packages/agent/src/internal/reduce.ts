@@ -1,4 +1,4 @@
-import type { CarriedCommitment, Hex, Opening, PlacedCommitment } from "@quorate/core";
+import { type CarriedCommitment, type Hex, hashTerms, type Opening, type PlacedCommitment } from "@quorate/core";
 import type { Effect } from "./effect.ts";
 import { wantedEffects } from "./effects.ts";
 import type { ChainFact, JournalEntry } from "./journal-entry.ts";
@@ -6,6 +6,7 @@ import { isSameSet } from "./set-voting.ts";
 import {
   type AgentState,
   emptyJob,
+  factsOf,
   type Horizons,
   type JobState,
   noPeers,
@@ -187,8 +188,11 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
       return { ...job, commitmentPublishedAt: at };
     case "set-commitment-published":
       return { ...job, setCommitmentPublishedAt: at };
-    case "set-fixed":
-      return job.set === undefined ? { ...job, set: { commitments: entry.commitments, at } } : job;
+    case "set-fixed": {
+      if (job.set !== undefined) return job;
+      const terms = factsOf(job)?.terms;
+      return { ...job, set: { commitments: entry.commitments, ...(terms && { termsHash: hashTerms(terms) }), at } };
+    }
     case "set-signature-published":
       return { ...job, setSignaturePublishedAt: at };
     case "transaction-handed-over": {

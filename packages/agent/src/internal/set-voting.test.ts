@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { Flag, type Hex, JobStatus, type Opening, Outcome } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { FINALITY, type Subject, seated } from "../testing/subject.ts";
+import { CONFIRMATIONS, FINALITY, Subject, seated } from "../testing/subject.ts";
 import { World, type WorldOptions } from "../testing/world.ts";
 import { dutyOrder } from "./rotation.ts";
 
@@ -172,14 +172,11 @@ describe("a set", () => {
     ] as const) {
       const shadow = seated(worldOf({ own: 4, spares: 1, shadows: 1 }));
       shadow.vote();
+      shadow.mine([shadow.world.committed(4)]);
+      shadow.bury(CONFIRMATIONS);
       shares(shadow, 0, 1, 2);
       signs(shadow, 0, shadow.world.setOf(members));
       assert.equal(shadow.find("fix-set") !== undefined, isSigned);
-      assert.equal(shadow.transaction("commit"), undefined, "the set comes first");
-      shadow.mine([], openedAt(shadow) + WINDOW / 4 - 1);
-      assert.ok(shadow.transaction("commit"), "in time, whatever the seats do");
-      shadow.mine([], openedAt(shadow) + WINDOW / 4);
-      assert.equal(shadow.transaction("commit"), undefined, "the market would refuse it");
     }
     const spare = informed(worldOf({ own: 3, spares: 1 }));
     signs(spare, 0);
@@ -586,6 +583,135 @@ describe("a commitment, where votes may come by a set", () => {
   });
 });
 
+describe("a set that others place late", () => {
+  /** A shadow with a vote, to which the seats propose a set with it. */
+  function invited(): Subject {
+    const shadow = seated(worldOf({ own: 3, shadows: 1, revealWindow: 100 }));
+    shadow.vote();
+    shares(shadow, 0, 1, 2);
+    signs(shadow, 0, shadow.world.setOf([0, 1, 2, 3]));
+    return shadow;
+  }
+
+  /** Replaces the block that opened the job by one that opens it with these terms, and judges the panel again. */
+  function reopen(subject: Subject, stays: boolean, places = subject.world.places): void {
+    const { world } = subject;
+    subject.record(world.rollBack(world.blocks.length));
+    const opened = world.opened();
+    subject.mine([{ ...opened, args: { ...opened.args, places } }]);
+    subject.bury(CONFIRMATIONS);
+    subject.record({ kind: "panel-judged", jobId: world.jobId, at: world.now, stays, reasons: [] });
+  }
+
+  it("has a shadow's signature only once its commitment is confirmed on chain", () => {
+    const shadow = invited();
+    assert.deepEqual(shadow.types(), ["follow-messages", "transact/commit"]);
+    shadow.mine([shadow.world.committed(3)]);
+    shadow.bury(CONFIRMATIONS - 1);
+    assert.deepEqual(shadow.types(), ["follow-messages"]);
+    shadow.mine();
+    assert.deepEqual(shadow.types(), ["fix-set", "follow-messages"]);
+    const { jobId, now } = shadow.world;
+    shadow.record({ kind: "set-fixed", jobId, at: now, commitments: shadow.world.setOf([0, 1, 2, 3]) });
+    assert.deepEqual(shadow.types(), ["follow-messages", "publish-set-signature"]);
+    shadow.record(shadow.world.rollBack(CONFIRMATIONS + 1));
+    shadow.send({ type: "chain", horizons: shadow.horizons() });
+    assert.deepEqual(shadow.types(), ["follow-messages", "transact/commit"], "a reorg took the commitment");
+  });
+
+  it("gets nothing from a shadow that missed the first quarter", () => {
+    const shadow = invited();
+    shadow.mine([], openedAt(shadow) + WINDOW / 4 - 1);
+    assert.ok(shadow.transaction("commit"));
+    shadow.mine([], openedAt(shadow) + WINDOW / 4);
+    assert.deepEqual(shadow.types(), ["follow-messages"]);
+  });
+
+  it("is no reason for a shadow to keep computing after the first quarter", () => {
+    const shadow = seated(worldOf({ own: 3, shadows: 1 }));
+    shadow.mine([], openedAt(shadow) + WINDOW / 4 - 1);
+    assert.ok(shadow.find("answer"));
+    shadow.mine([], openedAt(shadow) + WINDOW / 4);
+    assert.deepEqual(shadow.types(), ["follow-messages"]);
+  });
+
+  it("never has the signature of a seat whose decline a reorg could still bring", () => {
+    const world = worldOf({ own: 0 });
+    const subject = new Subject(world);
+    subject.record(world.offerFixed());
+    subject.mine([world.opened()]);
+    subject.bury(CONFIRMATIONS);
+    const base = { jobId: world.jobId, at: world.now };
+    subject.record({ ...base, kind: "panel-judged", stays: false, reasons: [] });
+    subject.record({ ...base, kind: "transaction-handed-over", duty: "decline", attempt: 1, key: "k" });
+    subject.mine([], openedAt(subject) + WINDOW / 4);
+    subject.vote();
+    shares(subject, 1, 2);
+    signs(subject, 1);
+    assert.deepEqual(subject.types(), ["follow-messages", "watch-transaction"]);
+    subject.mine([], openedAt(subject) + (3 * WINDOW) / 4);
+    assert.ok(subject.transaction("commit"), "it votes on chain");
+  });
+
+  it("never meets a decline: a signature outlives a reorg that brings the same panel back", () => {
+    const subject = complete(worldOf({ own: 0 }));
+    reopen(subject, false);
+    assert.equal(subject.transaction("decline"), undefined);
+    subject.restart();
+    assert.equal(subject.transaction("decline"), undefined);
+    assert.ok(subject.find("publish-set-signature"));
+
+    const restored = seated(worldOf({ own: 0 }));
+    reopen(restored, false);
+    assert.ok(restored.transaction("decline"));
+    signs(restored, 0);
+    assert.equal(restored.transaction("decline"), undefined, "relays show a signature that the journal has lost");
+  });
+
+  it("is signed for one panel only, so another one can be declined", () => {
+    const subject = complete(worldOf({ own: 0 }));
+    const others = subject.world.places.map((place) => ({ ...place, price: place.price - 1n }));
+    reopen(subject, false, others);
+    assert.ok(subject.transaction("decline"));
+    reopen(subject, true, others);
+    assert.equal(subject.find("publish-set-signature"), undefined);
+  });
+
+  for (const [role, own] of [
+    ["seat", 0],
+    ["spare", 3],
+    ["shadow", 4],
+  ] as const) {
+    it(`in front of a ${role}'s reveal costs one more call, with the commitments of the set`, () => {
+      const world = worldOf({ own, spares: 1, shadows: 1, revealWindow: 200 });
+      const subject = seated(world);
+      subject.vote();
+      const [decliner, spare] = [world.places[2]?.provider, world.places[3]?.provider];
+      subject.mine([
+        { eventName: "SeatDeclined", args: { provider: decliner, place: 2 } },
+        { eventName: "SparePromoted", args: { provider: spare, spare: 3, seat: 2, deadline: 0 } },
+        ...[4, 0, 1, 3].map((place) => world.committed(place)),
+      ]);
+      const deadline = world.now + 200;
+      subject.bury();
+      subject.mine([], deadline - 100);
+      assert.ok(subject.transaction("reveal"));
+      const base = { jobId: world.jobId, duty: "reveal" as const, attempt: 1 };
+      subject.record({ ...base, kind: "transaction-handed-over", at: world.now, key: "k" });
+      subject.mine([world.setPlaced(world.setOf([0, 1, 4]), 0b100)]);
+      subject.record({ ...base, kind: "transaction-ended", at: world.now, result: "reverted" });
+      subject.mine();
+      const { call, validUntil } = subject.transaction("reveal") ?? assert.fail("no second call");
+      assert(call.name === "reveal");
+      assert.deepEqual([call.ownPlace, validUntil], [own, deadline]);
+      assert.deepEqual(
+        call.commitments.map(({ place }) => place),
+        [4, 0, 1, 3, 0, 1, 4],
+      );
+    });
+  }
+});
+
 /** What other members do in a random history. */
 type Step =
   | { readonly do: "mine"; readonly seconds: number }
@@ -680,12 +806,14 @@ describe("every history with sets", () => {
             const { effects, state } = subject;
             const job = state.jobs.get(world.jobId);
             const facts = world.factsAt();
-            const { head, final } = state.horizons ?? {};
+            const { head, confirmed, final } = state.horizons ?? {};
             if (job?.set !== undefined) sets.add(JSON.stringify(job.set.commitments));
             assert.ok(sets.size <= 1, "two sets");
             assert.equal(new Set(effects.map(({ key }) => key)).size, effects.length, "keys are distinct");
             for (const effect of effects) {
               if (effect.type === "fix-set") assert.equal(job?.set, undefined);
+              if (own === 3 && (effect.type === "fix-set" || effect.type === "publish-set-signature"))
+                assert.ok(world.factsAt(confirmed?.number ?? 0)?.committed.includes(own), "a shadow signs too early");
               const isRevealed = final !== undefined && world.statusAt(final.number) >= JobStatus.Revealing;
               if (effect.type === "publish-opening" && !isRevealed) {
                 const members = (job?.set?.commitments ?? []).flatMap((found, place) =>

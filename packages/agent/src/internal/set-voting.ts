@@ -4,6 +4,7 @@ import {
   Flag,
   firstQuarter,
   type Hex,
+  hashTerms,
   type JobFacts,
   JobStatus,
   type Opening,
@@ -103,6 +104,26 @@ export function holdsSet(view: View): boolean {
 }
 
 /**
+ * Whether a signature of this agent over a set for the present panel may be in others' hands. They can place that set after the agent
+ * has declined, which burns its bond.
+ */
+export function mayHaveSignedSet({ job, own, terms }: View): boolean {
+  return job.peers.sets[own] !== undefined || (job.set !== undefined && job.set.termsHash === hashTerms(terms));
+}
+
+/**
+ * Whether signing a set is safe, whenever the others place it. A set doesn't restart the reveal window, so it must not be able to give
+ * this place a commitment after revealing has begun. Revealing waits for a seat, but not for a shadow.
+ */
+function mayJoinSet({ job, facts, confirmed, own, terms }: View, commitment: Hex): boolean {
+  // A reorg can still bring a decline that seemed too late, and a member that declined loses its bond.
+  if (confirmed === undefined || job.transactions.decline !== undefined) return false;
+  const role = roleOfPlace(terms, own);
+  if (role !== "shadow") return role === "seat";
+  return commitmentAt(confirmed.facts, own) === commitment && commitmentAt(facts, own) === commitment;
+}
+
+/**
  * Sign a set, show the opening once everybody signed, bring both to the chain.
  *
  * @param view The job.
@@ -111,10 +132,12 @@ export function setVoting(view: View): Effect[] {
   const { job, facts, own, confirmed } = view;
   const { jobId, vote, set } = job;
   if (vote === undefined || !votesBySet(facts) || confirmed === undefined) return [];
-  if (placeOf(confirmed.facts, view.settings.provider) !== own || roleOfPlace(view.terms, own) === "spare") return [];
+  if (placeOf(confirmed.facts, view.settings.provider) !== own || !mayJoinSet(view, vote.commitment)) return [];
   const validUntil = setTime(facts);
   const effects: Effect[] = [];
-  if (job.setCommitmentPublishedAt === undefined && mayAgreeOnSet(view) && !facts.declined.includes(own))
+  // The seats read a shadow's commitment from the chain.
+  const isSeat = roleOfPlace(view.terms, own) === "seat";
+  if (isSeat && job.setCommitmentPublishedAt === undefined && mayAgreeOnSet(view) && !facts.declined.includes(own))
     effects.push({
       type: "publish-set-commitment",
       jobId,
@@ -128,6 +151,7 @@ export function setVoting(view: View): Effect[] {
     return effects;
   }
   // The job may have been opened again with another panel; then this set is nobody's.
+  if (set.termsHash !== hashTerms(view.terms)) return effects;
   if (!isShaped(view.terms, set.commitments) || set.commitments[own] !== vote.commitment) return effects;
   if (job.setSignaturePublishedAt === undefined && mayAgreeOnSet(view))
     effects.push({

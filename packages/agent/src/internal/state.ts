@@ -57,6 +57,8 @@ export type TransactionRecord = {
 export type SetRecord = {
   /** By place, zero for places that are no members. */
   readonly commitments: readonly Hex[];
+  /** Hash of the terms that it is signed for: those on chain when it was fixed. Absent if a reorg had just removed the job. */
+  readonly termsHash?: Hex;
   readonly at: number;
 };
 
