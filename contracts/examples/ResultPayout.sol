@@ -32,6 +32,8 @@ contract ResultPayout is IJobCallback {
     mapping(bytes32 jobId => mapping(address sponsor => Prize prize)) public prizeOf;
     /// @notice Whether the market has said that the job will never have a result.
     mapping(bytes32 jobId => bool) public isWithoutResult;
+    /// @notice All prizes in a token together, base units.
+    mapping(IERC20 token => uint256 amount) public held;
 
     /// @notice A sponsor has put up a prize.
     /// @param jobId the job that names the winner
@@ -107,6 +109,7 @@ contract ResultPayout is IJobCallback {
         if (prizeOf[jobId][msg.sender].amount != 0) revert PrizeExists(jobId, msg.sender);
         // Effect:
         prizeOf[jobId][msg.sender] = Prize({token: token, amount: amount, refundableAt: refundableAt});
+        held[token] += amount;
         emit PrizePutUp(jobId, msg.sender, address(token), amount, refundableAt);
         // Interaction:
         (uint256 sponsorBefore, uint256 before) = (token.balanceOf(msg.sender), token.balanceOf(address(this)));
@@ -162,12 +165,15 @@ contract ResultPayout is IJobCallback {
         emit ResultMissing({jobId: jobId});
     }
 
-    /// @dev Sends tokens out. What the token charges beside the amount would be another sponsor's prize.
+    /// @dev Sends a prize out. If the token has begun to charge the sender, the fee must not come out of another prize: somebody has to
+    /// send it to this contract first.
     function _send(IERC20 token, address to, uint256 amount) private {
+        held[token] -= amount;
         uint256 before = token.balanceOf(address(this));
         token.safeTransfer(to, amount);
-        uint256 sent = before - token.balanceOf(address(this));
-        if (sent > amount) revert UnexpectedTransfer(address(token), amount, sent);
+        uint256 left = token.balanceOf(address(this));
+        uint256 sent = before - left;
+        if (sent > amount && left < held[token]) revert UnexpectedTransfer(address(token), amount, sent);
     }
 
     function _prize(bytes32 jobId, address sponsor) private view returns (Prize memory prize) {

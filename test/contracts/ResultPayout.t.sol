@@ -189,6 +189,43 @@ contract ResultPayoutTest is MarketTest {
         same(weird.balanceOf(address(payout)), PRIZE, "the other prize is there");
     }
 
+    function test_AFeeThatIsSentFirstUnlocksAPrize() public {
+        WeirdToken weird = new WeirdToken();
+        weird.mint(sponsor, 2 * uint256(PRIZE));
+        vm.prank(sponsor);
+        weird.approve(address(payout), 2 * uint256(PRIZE));
+        vm.prank(sponsor);
+        payout.putUp(bytes32("job of another"), IERC20(address(weird)), PRIZE, refundableAt);
+        Case memory job = prizedIn(weird);
+        settledWith(job, 1, abi.encode(WINNER));
+        weird.setTop(1);
+        weird.mint(address(payout), 1);
+        payout.pay(job.id, sponsor, KEY, abi.encode(WINNER));
+        same(weird.balanceOf(WINNER), PRIZE, "the winner is paid");
+        same(payout.held(IERC20(address(weird))), PRIZE, "the other prize is held");
+        same(weird.balanceOf(address(payout)), PRIZE, "and is there");
+        vm.warp(refundableAt);
+        weird.mint(address(payout), 2);
+        vm.prank(sponsor);
+        payout.takeBack(bytes32("job of another"));
+        same(weird.balanceOf(sponsor), PRIZE, "the sponsor has it back");
+    }
+
+    function test_AShrunkenBalanceStillPaysWhatItCovers() public {
+        WeirdToken weird = new WeirdToken();
+        weird.mint(sponsor, 2 * uint256(PRIZE));
+        vm.prank(sponsor);
+        weird.approve(address(payout), 2 * uint256(PRIZE));
+        vm.prank(sponsor);
+        payout.putUp(bytes32("job of another"), IERC20(address(weird)), PRIZE, refundableAt);
+        Case memory job = prizedIn(weird);
+        address highest = address(type(uint160).max);
+        settledWith(job, 1, abi.encode(highest));
+        weird.shrink(address(payout), 1);
+        payout.pay(job.id, sponsor, KEY, abi.encode(highest));
+        same(weird.balanceOf(highest), PRIZE, "paid");
+    }
+
     function test_ATokenThatReentersTakesNothingTwice() public {
         WeirdToken weird = new WeirdToken();
         weird.mint(sponsor, 2 * uint256(PRIZE));
