@@ -19,7 +19,8 @@ import {ResultKeys} from "./ResultKeys.sol";
 /// The tree is that of OpenZeppelin's `StandardMerkleTree` with leaves `["address", "uint256"]`: account, and all it ever earned. A result
 /// has 64 bytes: root, and the sum of all amounts.
 ///
-/// Warning: tokens that charge the sender on top of a transfer, or whose balances shrink, leave the last ones to claim without their money.
+/// Warning: a token's transfer fees come out of the surplus, the balance beyond rewards and bonds. Without a surplus such a transfer fails
+/// until somebody sends this contract the fee. If balances shrink, the last accounts to claim bear the loss.
 contract RewardDistributor {
     using SafeERC20 for IERC20;
 
@@ -88,6 +89,8 @@ contract RewardDistributor {
     uint32 public immutable claimTime;
     /// @notice Bond of an objection, base units.
     uint96 public immutable bond;
+    /// @notice Most seats and spares that a job may have together. The other providers have to be able to answer an objection.
+    uint256 public immutable maxVoters;
 
     /// @notice Place of a provider in the list of the constructor, from 1; zero for everybody else.
     mapping(address provider => uint256 number) public numberOf;
@@ -171,6 +174,11 @@ contract RewardDistributor {
     /// @param found quorum of the job
     /// @param required by the rules
     error QuorumTooSmall(bytes32 jobId, uint8 found, uint8 required);
+    /// @notice The job leaves too few providers for a second job, so nobody could answer an objection to it.
+    /// @param jobId the job
+    /// @param found its seats and spares
+    /// @param allowed {maxVoters}
+    error PanelTooLarge(bytes32 jobId, uint256 found, uint256 allowed);
     /// @notice The job isn't about the program and data that count, or was not registered while it was open.
     /// @param jobId the job
     /// @param found `contentHash` of the job, zero if it was not registered
@@ -212,17 +220,18 @@ contract RewardDistributor {
     /// @param account that was named
     /// @param amount that was named, base units
     error NotInTheList(address account, uint256 amount);
-    /// @notice The list promises more than its total. Whoever claims last is not paid.
+    /// @notice The list's total is paid out, because others claimed more than it gives them. A list with a higher total pays the rest.
     /// @param found base units that are left
     /// @param required base units
     error TotalExceeded(uint256 found, uint256 required);
-    /// @notice The token moved another amount than it was told to.
+    /// @notice The token moved another amount than it was told to, and the surplus doesn't cover the difference.
     /// @param found base units
     /// @param required base units
     error UnexpectedTransfer(uint256 found, uint256 required);
 
     /// @param rules that hold for good
-    /// @param providers whose answers count, independent of each other: at least twice the quorum, so that others can decide
+    /// @param providers whose answers count, independent of each other: the seats and spares of a job, plus the quorum, plus one. Twice the
+    /// quorum is the minimum, and then a single absent provider leaves an objection unanswered
     constructor(Rules memory rules, address[] memory providers) {
         // Check:
         bool enough = rules.quorum >= 2 && providers.length >= 2 * uint256(rules.quorum);
@@ -235,6 +244,8 @@ contract RewardDistributor {
         (market, token, sponsor, quorum) = (rules.market, rules.token, rules.sponsor, rules.quorum);
         (objectionTime, decisionTime, claimTime) = (rules.objectionTime, rules.decisionTime, rules.claimTime);
         bond = rules.bond;
+        // One more than a quorum stays out, or whoever picks the panel could leave a quorum of which one is absent.
+        maxVoters = Math.max(rules.quorum, providers.length - rules.quorum - 1);
     }
 
     // The root
@@ -253,7 +264,8 @@ contract RewardDistributor {
     }
 
     /// @notice Notes who votes in a job. Anybody may call, and has to while the job is open: a settled one has forgotten its panel.
-    /// @dev Requirements: the job is open, with these terms; only named providers can vote; the quorum is that of the rules, or more.
+    /// @dev Requirements: the job is open, with these terms; only named providers can vote; the quorum is that of the rules, or more; it has
+    /// at most {maxVoters} seats and spares.
     /// @param request of the job
     /// @param terms of the job, from `JobOpened`
     function register(Request calldata request, Terms calldata terms) external {
@@ -262,8 +274,10 @@ contract RewardDistributor {
         (JobStatus status, , ) = market.statusOf(jobId, terms); // fails for terms that are not those of an open job
         if (status == JobStatus.None || status > JobStatus.Settleable) revert JobNotOpen(jobId, status);
         if (terms.quorum < quorum) revert QuorumTooSmall(jobId, terms.quorum, quorum);
+        uint256 count = uint256(terms.seats) + terms.spares;
+        if (count > maxVoters) revert PanelTooLarge(jobId, count, maxVoters);
         uint96 voters;
-        for (uint256 i; i < uint256(terms.seats) + terms.spares; ++i) {
+        for (uint256 i; i < count; ++i) {
             uint256 number = numberOf[terms.places[i].provider];
             if (number == 0) revert StrangerOnPanel(jobId, terms.places[i].provider);
             voters |= uint96(1 << (number - 1)); // fits: at most 96 providers
@@ -307,9 +321,11 @@ contract RewardDistributor {
         });
     }
 
-    /// @notice Objects to the result that waits. A second job has to confirm it, or it never counts. The bond has to be approved for this
-    /// contract, and is lost to whoever pays for a job that confirms the result.
-    /// @dev Requirements: this result waits, its time for objections isn't over, nobody has objected, and all of the bond arrives.
+    /// @notice Objects to the result that waits. A second job has to confirm it, or it never counts. That catches wrong computing, not a
+    /// wrong or withheld list: the second job computes from the same list. The bond has to be approved for this contract, and is lost to
+    /// whoever pays for a job that confirms the result.
+    /// @dev Requirements: this result waits, its time for objections isn't over, nobody has objected, and all of the bond arrives, or the
+    /// surplus covers the token's fee.
     /// @param jobId the job that the result is from
     function object(bytes32 jobId) external {
         // Check:
@@ -327,7 +343,7 @@ contract RewardDistributor {
         uint256 before = token.balanceOf(address(this));
         token.safeTransferFrom(msg.sender, address(this), bond);
         uint256 received = token.balanceOf(address(this)) - before;
-        if (received != bond) revert UnexpectedTransfer(received, bond);
+        if (received != bond && !_isSolvent()) revert UnexpectedTransfer(received, bond);
     }
 
     /// @notice Answers an objection by the result of a second job. Equal results: the bond goes to who paid for the second job. Else the
@@ -373,7 +389,8 @@ contract RewardDistributor {
 
     // Money
 
-    /// @notice Pays what an account has earned and not claimed. Anybody may call.
+    /// @notice Pays what an account has earned and not claimed, as far as the list's total reaches. The rest stays claimable under a later
+    /// list. Anybody may call.
     /// @dev Requirements: the list says so; something is left to claim.
     /// @param account who is paid
     /// @param amount all that it ever earned, as the list says, base units
@@ -385,10 +402,11 @@ contract RewardDistributor {
         // Hashed twice, so that no inner node of the tree passes for a leaf.
         bytes32 leaf = keccak256(bytes.concat(keccak256(abi.encode(account, amount))));
         if (!MerkleProof.verifyCalldata(proof, root, leaf)) revert NotInTheList(account, amount);
-        uint256 due = amount - claimed;
-        if (due > total - paid) revert TotalExceeded(total - paid, due);
+        // The total runs out early if this list gives somebody less than they claimed by an earlier one.
+        uint256 due = Math.min(amount - claimed, total - paid);
+        if (due == 0) revert TotalExceeded(0, amount - claimed);
         // Effect:
-        claimedBy[account] = amount;
+        claimedBy[account] = claimed + due;
         paid += due;
         emit Claimed({account: account, amount: due});
         // Interaction:
@@ -399,16 +417,23 @@ contract RewardDistributor {
     /// later list names with what they earned before may still claim it then.
     /// @dev Requirements: the caller is the sponsor.
     function takeBack() external {
+        takeBackUpTo(type(uint256).max);
+    }
+
+    /// @notice As {takeBack}, but at most `limit`. For a token that charges the sender: what stays here pays the fee.
+    /// @dev Requirements: the caller is the sponsor.
+    /// @param limit base units
+    function takeBackUpTo(uint256 limit) public {
         // Check:
         _requireSponsor();
         // Effect:
         if (block.timestamp >= claimableUntil) (root, total) = (0, paid);
-        uint256 owed = Math.max(total, proposal.total) - paid;
-        uint256 funds = _funds();
+        (uint256 funds, uint256 owed) = (_funds(), _owed());
         if (funds < owed) revert NotFunded(funds, owed);
-        emit TakenBack({amount: funds - owed});
+        uint256 amount = Math.min(funds - owed, limit);
+        emit TakenBack({amount: amount});
         // Interaction:
-        _send(sponsor, funds - owed);
+        _send(sponsor, amount);
     }
 
     /// @notice Pays the caller the bonds that it got back or won.
@@ -429,12 +454,25 @@ contract RewardDistributor {
         delete proposal;
     }
 
-    /// @dev Sends tokens out. What the token takes beside the amount would be somebody else's.
+    /// @dev Sends tokens out. A fee on top may come out of the surplus, never out of somebody's reward or bond.
     function _send(address to, uint256 amount) private {
+        // Or anybody could spend the surplus on fees for empty transfers.
+        if (amount == 0) return;
         uint256 before = token.balanceOf(address(this));
         token.safeTransfer(to, amount);
         uint256 sent = before - token.balanceOf(address(this));
-        if (sent != amount) revert UnexpectedTransfer(sent, amount);
+        if (sent == amount) return;
+        if (sent < amount || !_isSolvent()) revert UnexpectedTransfer(sent, amount);
+    }
+
+    /// @dev Whether every reward and every bond can be paid.
+    function _isSolvent() private view returns (bool) {
+        return token.balanceOf(address(this)) >= bonds + _owed();
+    }
+
+    /// @dev Rewards that may still be claimed, by the root or by the result that waits.
+    function _owed() private view returns (uint256) {
+        return Math.max(total, proposal.total) - paid;
     }
 
     function _requireSponsor() private view {
@@ -443,8 +481,7 @@ contract RewardDistributor {
 
     /// @dev What is here for rewards. Whoever adds money just sends it.
     function _funds() private view returns (uint256) {
-        uint256 balance = token.balanceOf(address(this));
-        return balance < bonds ? 0 : balance - bonds;
+        return Math.saturatingSub(token.balanceOf(address(this)), bonds);
     }
 
     /// @dev Root and total that a registered job found from some content.

@@ -11,6 +11,7 @@ import * as solidity from "./solidity.ts";
 
 /** Mutants that no test can notice, by the reason why they behave like the original. */
 const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
+  "Equal amounts have returned one line earlier.": ["RewardDistributor._send: sent < amount → sent <= amount"],
   "The market reports an outcome only for an accepted job.": [
     "ResultPayout.onJobSettled: status == JobStatus.Accepted && outcome == OUTCOME_OK → outcome == OUTCOME_OK",
   ],

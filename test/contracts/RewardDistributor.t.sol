@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {MarketTest} from "./support/MarketTest.sol";
+import {VmLogs} from "./support/VmStorage.sol";
 import {OldToken, WeirdToken} from "./support/WeirdTokens.sol";
 import {ResultKeys} from "../../contracts/examples/ResultKeys.sol";
 import {RewardDistributor} from "../../contracts/examples/RewardDistributor.sol";
@@ -37,9 +38,22 @@ contract RewardDistributorTest is MarketTest {
 
     /// @dev The first providers of the market count, two equal answers are enough.
     function distributorOf(address token_, uint256 count) private returns (RewardDistributor) {
-        address[] memory providers = new address[](count);
+        return distributorOf(token_, firstProviders(count), 2);
+    }
+
+    function firstProviders(uint256 count) private pure returns (address[] memory providers) {
+        providers = new address[](count);
         for (uint256 i; i < count; ++i) providers[i] = provider(i);
-        return distributorOf(token_, providers, 2);
+    }
+
+    /// @dev A distributor that holds 1000 of a token that misbehaves on demand. The objector has a bond and 10 more.
+    function useWeirdToken() private returns (WeirdToken weird) {
+        weird = new WeirdToken();
+        rewards = distributorOf(address(weird), 6);
+        weird.mint(address(rewards), 1000);
+        weird.mint(OBJECTOR, STAKE + 10);
+        vm.prank(OBJECTOR);
+        weird.approve(address(rewards), STAKE);
     }
 
     function distributorOf(
@@ -88,15 +102,18 @@ contract RewardDistributorTest is MarketTest {
 
     function settle(Case memory job, uint8 outcome, bytes memory result) private {
         bytes32 hash = keccak256(bytes.concat(ResultKeys.resultKeyOf(KEY, job.id), result));
-        commit(job, 0, outcome, hash);
-        commit(job, 1, outcome, hash);
+        for (uint8 seat; seat < job.terms.seats; ++seat) commit(job, seat, outcome, hash);
         revealAll(job);
         sameStatus(status(job), JobStatus.Accepted, "settled");
     }
 
     /// @dev A registered job of two providers that found this.
     function found(uint256 first, bytes memory result) private returns (Case memory job) {
-        job = openedBy(first);
+        return found(first, requestFor(2, 2, 0, 0), result);
+    }
+
+    function found(uint256 first, Request memory request, bytes memory result) private returns (Case memory job) {
+        job = openedBy(first, request);
         rewards.register(job.request, job.terms);
         settle(job, 1, result);
     }
@@ -165,6 +182,7 @@ contract RewardDistributorTest is MarketTest {
         same(token.balanceOf(ANNA), 300, "Anna");
         same(token.balanceOf(BELA), 700, "Bela");
         same(rewards.paid(), 1000, "all of it");
+        same(rewards.claimableUntil(), countsFrom + CLAIM_TIME, "claimable");
         vm.expectRevert(abi.encodeWithSelector(RewardDistributor.NothingToDecide.selector, bytes32(0)));
         rewards.conclude();
     }
@@ -197,6 +215,15 @@ contract RewardDistributorTest is MarketTest {
         this.deployWith(new address[](97), 2);
         twice[3] = provider(3);
         this.deployWith(twice, 2);
+        address[] memory most = new address[](96);
+        for (uint160 i; i < 96; ++i) most[i] = address(i + 1);
+        this.deployWith(most, 2);
+        address[] memory tooMany = new address[](97);
+        for (uint160 i; i < 97; ++i) tooMany[i] = address(i + 1);
+        vm.expectRevert(abi.encodeWithSelector(selector, 97, 2));
+        this.deployWith(tooMany, 2);
+        vm.expectRevert(abi.encodeWithSelector(selector, 4, 1));
+        this.deployWith(twice, 1);
     }
 
     function deployWith(address[] calldata providers, uint8 quorum) external {
@@ -216,6 +243,8 @@ contract RewardDistributorTest is MarketTest {
         rewards.register(job.request, job.terms);
         // A shadow has no vote.
         job = openedBy(4, requestFor(2, 2, 0, 1));
+        vm.expectEmit(true, true, true, true, address(rewards));
+        emit RewardDistributor.JobRegistered(job.id, CONTENT);
         rewards.register(job.request, job.terms);
         (bytes32 content, address payer, uint96 voters) = rewards.panelOf(job.id);
         same(content, CONTENT, "content");
@@ -241,12 +270,62 @@ contract RewardDistributorTest is MarketTest {
     }
 
     function test_ASmallQuorumIsRefused() public {
-        address[] memory providers = new address[](6);
-        for (uint256 i; i < 6; ++i) providers[i] = provider(i);
-        rewards = distributorOf(address(token), providers, 3);
+        rewards = distributorOf(address(token), firstProviders(6), 3);
         Case memory job = openedBy(0, requestFor(3, 2, 0, 0));
         vm.expectRevert(abi.encodeWithSelector(RewardDistributor.QuorumTooSmall.selector, job.id, 2, 3));
         rewards.register(job.request, job.terms);
+    }
+
+    function test_AnOrdinaryJobThatLeavesNoSecondPanelIsRefused() public {
+        rewards = distributorOf(address(token), firstProviders(6), 3);
+        Case memory job = openedBy(0, requestFor(3, 3, 1, 0));
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.PanelTooLarge.selector, job.id, 4, 3));
+        rewards.register(job.request, job.terms);
+        // Without the spare three are left, and they answer an objection.
+        token.mint(address(rewards), 1000);
+        agree(CONTENT);
+        bytes memory result = listOf(300, 700);
+        job = found(0, requestFor(3, 3, 0, 0), result);
+        rewards.propose(job.id, KEY, result);
+        vm.prank(OBJECTOR);
+        token.approve(address(rewards), STAKE);
+        vm.prank(OBJECTOR);
+        rewards.object(job.id);
+        rewards.decide(found(3, requestFor(3, 3, 0, 0), result).id, KEY, result);
+        skip(OBJECTION_TIME);
+        rewards.conclude();
+        claimBoth(300, 700);
+    }
+
+    function test_AStrangerCannotHoldTheProposalWithAWidePanel() public {
+        rewards = distributorOf(address(token), 8);
+        token.mint(address(rewards), 1000);
+        agree(CONTENT);
+        for (uint8 spares = 4; spares <= 6; ++spares) {
+            Case memory wide = openedBy(0, requestFor(2, 2, spares, 0));
+            vm.expectRevert(abi.encodeWithSelector(RewardDistributor.PanelTooLarge.selector, wide.id, 2 + spares, 5));
+            rewards.register(wide.request, wide.terms);
+        }
+        // The widest panel leaves three. Two of them answer, and the stranger loses the bond.
+        bytes memory result = listOf(300, 700);
+        Case memory job = found(0, requestFor(2, 2, 3, 0), result);
+        rewards.propose(job.id, KEY, result);
+        vm.prank(OBJECTOR);
+        token.approve(address(rewards), STAKE);
+        vm.prank(OBJECTOR);
+        rewards.object(job.id);
+        rewards.decide(found(6, result).id, KEY, result);
+        skip(OBJECTION_TIME);
+        rewards.conclude();
+        claimBoth(300, 700);
+        same(rewards.bondOf(OBJECTOR), 0, "the bond is lost");
+    }
+
+    function test_EveryPanelLeavesMoreThanAQuorumIfThereAreEnoughProviders() public {
+        uint8[5] memory allowed = [2, 2, 3, 4, 5];
+        for (uint256 i; i < allowed.length; ++i) {
+            same(distributorOf(address(token), 4 + i).maxVoters(), allowed[i], "seats and spares at quorum 2");
+        }
     }
 
     // What it is about
@@ -302,10 +381,15 @@ contract RewardDistributorTest is MarketTest {
         Case memory job = disputed(listOf(300, 700));
         vm.expectEmit(true, true, true, true, address(rewards));
         emit RewardDistributor.RootDropped(job.id);
+        vm.expectEmit(true, true, true, true, address(rewards));
+        emit RewardDistributor.ContentAgreed(OTHER);
         agree(OTHER);
         check(!waits(), "dropped");
         same(rewards.agreedContent(), OTHER, "the new one");
         same(rewards.bondOf(OBJECTOR), STAKE, "the bond is returned");
+        VmLogs(address(vm)).recordLogs();
+        agree(CONTENT);
+        same(VmLogs(address(vm)).getRecordedLogs().length, 1, "nothing waits, so nothing is dropped");
     }
 
     function test_APromiseNeedsItsMoney() public {
@@ -401,6 +485,37 @@ contract RewardDistributorTest is MarketTest {
         rewards.decide(job.id, KEY, listOf(0, 1000));
     }
 
+    /// @dev The guide warns of this: an objection catches wrong computing, not a wrong list.
+    function test_ObjectingToACorrectlyComputedListLosesTheBond() public {
+        bytes memory result = abi.encode(leafOf(SPONSOR, 1000), 1000);
+        disputed(result);
+        rewards.decide(found(2, result).id, KEY, result);
+        skip(OBJECTION_TIME);
+        rewards.conclude();
+        rewards.claim(SPONSOR, 1000, new bytes32[](0));
+        same(rewards.bondOf(OBJECTOR), 0, "the bond is lost");
+        same(rewards.bondOf(requester), STAKE, "to whoever paid for the second job");
+    }
+
+    function test_BondsAddUp() public {
+        bytes memory result = listOf(300, 700);
+        token.mint(OBJECTOR, 3 * STAKE);
+        vm.prank(OBJECTOR);
+        token.approve(address(rewards), 4 * STAKE);
+        for (uint256 round; round < 4; ++round) {
+            disputed(result);
+            if (round < 2) rewards.decide(found(2, result).id, KEY, result);
+            agree(CONTENT);
+        }
+        same(rewards.bonds(), 4 * STAKE, "all");
+        same(rewards.bondOf(requester), 2 * STAKE, "won");
+        same(rewards.bondOf(OBJECTOR), 2 * STAKE, "returned");
+        same(rewards.bondOf(address(0)), 0, "nobody else's");
+        vm.prank(OBJECTOR);
+        rewards.withdrawBond();
+        same(rewards.bonds(), 2 * STAKE, "the rest");
+    }
+
     function test_AnObjectionThatNobodyAnswersStands() public {
         disputed(listOf(300, 700));
         skip(DECISION_TIME);
@@ -462,13 +577,44 @@ contract RewardDistributorTest is MarketTest {
         rewards.propose(job.id, KEY, less);
     }
 
-    function test_AListPaysNoMoreThanItsTotal() public {
-        // Who was paid by the first list has less in the second one: the last to claim has to wait.
-        publish(500, 0);
-        rewards.claim(ANNA, 500, proofBy(BELA, 0));
-        publish(100, 600);
-        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.TotalExceeded.selector, 200, 600));
-        rewards.claim(BELA, 600, proofBy(ANNA, 100));
+    function test_ACorrectedListPaysAsFarAsItsTotalReaches() public {
+        token.mint(address(rewards), 1_000_000);
+        publish(700, 300);
+        // The amounts were swapped, and Anna claims hers while the correction waits.
+        agree(CONTENT);
+        rewards.propose(found(0, listOf(300, 700)).id, KEY, listOf(300, 700));
+        rewards.claim(ANNA, 700, proofBy(BELA, 300));
+        skip(OBJECTION_TIME);
+        rewards.conclude();
+        vm.expectEmit(true, true, true, true, address(rewards));
+        emit RewardDistributor.Claimed(BELA, 300);
+        rewards.claim(BELA, 700, proofBy(ANNA, 300));
+        same(token.balanceOf(BELA), 300, "what is left of the total");
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.TotalExceeded.selector, 0, 400));
+        rewards.claim(BELA, 700, proofBy(ANNA, 300));
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.NothingToClaim.selector, ANNA, 700));
+        rewards.claim(ANNA, 300, proofBy(BELA, 700));
+        // A list that names what Anna got pays the rest.
+        publish(700, 700);
+        rewards.claim(BELA, 700, proofBy(ANNA, 700));
+        same(token.balanceOf(BELA), 700, "all of it");
+        same(rewards.paid(), 1400, "and no more");
+    }
+
+    /// @dev However two lists differ, a claim pays all that it can, and all claims together never exceed the total.
+    function testFuzz_ClaimsPayUpToTheTotal(uint96 before, uint96 annas, uint96 belas) public {
+        // Anna has claimed the whole first list, and the second one has at least its total.
+        uint256 claimed = uint256(before) + 1;
+        uint256 listed = annas + uint256(belas) > claimed ? belas : claimed + 1 - annas;
+        token.mint(address(rewards), 1 << 100);
+        publish(claimed, 0);
+        rewards.claim(ANNA, claimed, proofBy(BELA, 0));
+        publish(annas, listed);
+        if (listed != 0) rewards.claim(BELA, listed, proofBy(ANNA, annas));
+        uint256 overpaid = claimed > annas ? claimed - annas : 0;
+        same(token.balanceOf(BELA), listed - overpaid, "Bela lacks only what Anna got too much");
+        same(rewards.claimedBy(BELA), listed - overpaid, "and can claim that later");
+        check(rewards.paid() <= rewards.total(), "within the total");
     }
 
     function test_TheSponsorTakesBackWhatNobodyIsOwed() public {
@@ -505,19 +651,52 @@ contract RewardDistributorTest is MarketTest {
         same(token.balanceOf(address(rewards)), 800 + STAKE, "the rest is here");
     }
 
+    function test_TheSurplusPaysWhatATokenChargesTheSender() public {
+        WeirdToken weird = useWeirdToken();
+        weird.setTop(1);
+        publish(300, 200);
+        rewards.claim(ANNA, 300, proofBy(BELA, 200));
+        same(weird.balanceOf(ANNA), 300, "Anna");
+        // An empty withdrawal transfers nothing, so it costs no fee.
+        rewards.withdrawBond();
+        // Taking the whole surplus would leave the fee to Bela.
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.UnexpectedTransfer.selector, 500, 499));
+        vm.prank(SPONSOR);
+        rewards.takeBack();
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.NotSponsor.selector, address(this)));
+        rewards.takeBackUpTo(498);
+        vm.expectEmit(true, true, true, true, address(rewards));
+        emit RewardDistributor.TakenBack(498);
+        vm.prank(SPONSOR);
+        rewards.takeBackUpTo(498);
+        same(weird.balanceOf(address(rewards)), 200, "Bela's reward stays");
+        skip(CLAIM_TIME);
+        vm.prank(SPONSOR);
+        rewards.takeBackUpTo(199);
+        same(weird.balanceOf(SPONSOR), 697, "all but Anna's reward and three fees");
+        same(weird.balanceOf(address(rewards)), 0, "nothing is locked");
+    }
+
     function test_ATokenThatChargesTheSenderPaysNobodyAtOthersExpense() public {
-        WeirdToken weird = new WeirdToken();
-        rewards = distributorOf(address(weird), 6);
-        weird.mint(address(rewards), 1000);
-        weird.mint(OBJECTOR, STAKE);
-        vm.prank(OBJECTOR);
-        weird.approve(address(rewards), STAKE);
+        WeirdToken weird = useWeirdToken();
         publish(300, 200);
         weird.setTop(1);
+        agree(CONTENT);
+        disputed(listOf(300, 700));
+        // The 1000 are promised by the result that waits, and the rest is a bond.
         vm.expectRevert(abi.encodeWithSelector(RewardDistributor.UnexpectedTransfer.selector, 301, 300));
         rewards.claim(ANNA, 300, proofBy(BELA, 200));
-        weird.setTop(0);
-        // A fee on what arrives is its receiver's, but a bond has to be whole.
+        weird.mint(address(rewards), 1);
+        rewards.claim(ANNA, 300, proofBy(BELA, 200));
+        agree(0);
+        vm.prank(OBJECTOR);
+        rewards.withdrawBond();
+        same(weird.balanceOf(OBJECTOR), STAKE + 9, "the bond comes back, too");
+    }
+
+    function test_AFeeOnWhatArrivesIsTheReceiversButABondIsWhole() public {
+        WeirdToken weird = useWeirdToken();
+        publish(300, 200);
         weird.setFee(1);
         rewards.claim(ANNA, 300, proofBy(BELA, 200));
         same(weird.balanceOf(ANNA), 299, "less the fee");
@@ -528,11 +707,35 @@ contract RewardDistributorTest is MarketTest {
         vm.expectRevert(abi.encodeWithSelector(RewardDistributor.UnexpectedTransfer.selector, STAKE - 1, STAKE));
         vm.prank(OBJECTOR);
         rewards.object(job.id);
-        // A balance that shrank leaves no promise to take back from.
+        // A fee must not make objections impossible.
+        weird.mint(address(rewards), 1);
+        vm.prank(OBJECTOR);
+        rewards.object(job.id);
+        same(weird.balanceOf(address(rewards)), 700 + STAKE, "rewards and bond");
+    }
+
+    function test_AShrunkenBalanceStillPaysWhatItCovers() public {
+        WeirdToken weird = useWeirdToken();
+        publish(300, 700);
+        agree(CONTENT);
+        Case memory job = found(0, listOf(300, 700));
+        rewards.propose(job.id, KEY, listOf(300, 700));
         weird.shrink(address(rewards), 100);
+        vm.prank(OBJECTOR);
+        rewards.object(job.id);
+        rewards.claim(ANNA, 300, proofBy(BELA, 700));
         vm.expectRevert(abi.encodeWithSelector(RewardDistributor.NotFunded.selector, 600, 700));
         vm.prank(SPONSOR);
         rewards.takeBack();
+    }
+
+    function test_AClaimThatMovesNothingIsRefused() public {
+        bytes memory result = abi.encode(leafOf(address(rewards), 500), 500);
+        rewards.propose(found(0, result).id, KEY, result);
+        skip(OBJECTION_TIME);
+        rewards.conclude();
+        vm.expectRevert(abi.encodeWithSelector(RewardDistributor.UnexpectedTransfer.selector, 0, 500));
+        rewards.claim(address(rewards), 500, new bytes32[](0));
     }
 
     function test_ATokenThatReturnsNothingIsPaid() public {
