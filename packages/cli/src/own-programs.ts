@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
-import { findProgram, type Program } from "@quorate/programs";
+import { findProgram, type Program, programs } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
+import { isAddressEqual } from "viem";
 import { writeWhole } from "./write-whole.ts";
 
 const idOf = ({ name, version }: Pick<Program, "name" | "version">): string => `${name}@${version}`;
@@ -35,36 +36,63 @@ export async function ownPrograms(home: string): Promise<readonly PublishedProgr
  *
  * @param home - State folder.
  * @param text - `draw` for the newest version, `draw@1.0` for that one.
+ * @throws FatalError `USAGE_PROGRAM` for a name that has programs of several authors, as earlier releases allowed.
  */
 export async function findAnyProgram(home: string, text: string): Promise<Program | PublishedProgram | undefined> {
   const ready = findProgram(text);
   if (ready !== undefined || !/^[a-z][a-z0-9-]*(@[\d.]+)?$/.test(text)) return ready;
-  return (await ownPrograms(home)).findLast((program) => text === program.name || text === idOf(program));
+  const found = (await ownPrograms(home)).filter((program) => text === program.name || text === idOf(program));
+  const newest = found.at(-1);
+  if (newest === undefined || found.every(({ author }) => isAddressEqual(author, newest.author))) return newest;
+  const choices = found.map((program) => `${idOf(program)} by ${program.author}`).join(", ");
+  throw new FatalError(
+    "USAGE_PROGRAM",
+    `You have programs of several authors named ${text}: ${choices}. Name the version you mean, or remove the others with quorate program remove ${text}@VERSION`,
+  );
 }
 
 /**
- * Keeps a program of others, so that its name means this very one from now on.
+ * Stores a published program. Its name belongs to its author from now on.
  *
  * @param home - State folder.
  * @param program - From its file, or from relays.
- * @throws FatalError `USAGE_PROGRAM` when the name means another program here.
+ * @throws FatalError `USAGE_PROGRAM` when the name, or one that looks like it, means another program here.
  */
 export async function keepProgram(home: string, program: PublishedProgram): Promise<void> {
+  const problem = findConflict(program, await ownPrograms(home));
+  if (problem !== undefined) throw new FatalError("USAGE_PROGRAM", problem);
+  writeWhole(join(folderOf(home), `${idOf(program)}.json`), program.file);
+}
+
+function findConflict(program: PublishedProgram, own: readonly PublishedProgram[]): string | undefined {
+  const { name, author, sha256 } = program;
   const id = idOf(program);
-  if (findProgram(program.name) !== undefined) {
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `${program.name} is a ready program, and names are unique. The author has to choose another one.`,
-    );
+  const known = own.find((other) => idOf(other) === id);
+  if (known !== undefined) {
+    if (known.sha256 === sha256 && isAddressEqual(known.author, author)) return undefined;
+    return `You have another ${id}, by ${known.author}. Remove it first: quorate program remove ${id}`;
   }
-  const known = (await ownPrograms(home)).find((other) => idOf(other) === id);
-  if (known !== undefined && (known.sha256 !== program.sha256 || known.author !== program.author)) {
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `You have another ${id}, by ${known.author}. Remove it first: quorate program remove ${id}`,
-    );
+  const isAlike = (other: Program): boolean => toSkeleton(other.name) === toSkeleton(name);
+  const ready = programs.find(isAlike);
+  if (ready !== undefined) {
+    const what = ready.name === name ? "is a ready program" : `looks like the ready program ${ready.name}`;
+    return `${name} ${what}, and names are unique. The author has to choose another one.`;
   }
-  writeWhole(join(folderOf(home), `${id}.json`), program.file);
+  const rival = own.find((other) => isAlike(other) && !isAddressEqual(other.author, author));
+  if (rival === undefined) return undefined;
+  return `${id} is by ${author}, but you have ${idOf(rival)} by ${rival.author}. A name has one author, and so do names that look alike. To change authors, first run: quorate program remove ${idOf(rival)}`;
+}
+
+/** What names that look alike have in common. Names are lowercase ASCII, so few characters can be confused. */
+function toSkeleton(name: string): string {
+  return name
+    .replaceAll("-", "")
+    .replaceAll("0", "o")
+    .replaceAll("5", "s")
+    .replace(/[1i]/g, "l")
+    .replaceAll("m", "rn")
+    .replaceAll("w", "vv")
+    .replaceAll("d", "cl");
 }
 
 /**

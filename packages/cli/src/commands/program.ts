@@ -2,6 +2,7 @@ import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core";
 import { findProgram, type Program, type ProgramDescription, programs } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
 import type { Command } from "commander";
+import { isAddressEqual } from "viem";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { findAnyProgram, keepProgram, ownPrograms, removeProgram } from "../own-programs.ts";
@@ -81,7 +82,7 @@ export function programCommand(command: Command): void {
   command
     .command("add <program>")
     .description("add a program that someone published, by name or file")
-    .option("--author <address>", "who wrote it, if there are several with that name")
+    .option("--author <address>", "add it only if this account signed it")
     .action(
       action(async (context, text: string, options: { readonly author?: string }) => {
         const program = await findPublished(context, text, options.author);
@@ -107,16 +108,19 @@ export function programCommand(command: Command): void {
 /** The one program that a person means: a file, or what relays have under a name. */
 async function findPublished(context: Context, text: string, author: string | undefined): Promise<PublishedProgram> {
   const { findPrograms, PROGRAM_NAME, readProgram } = await import("../published-programs.ts");
-  const [name = "", version] = text.split("@");
-  if (!PROGRAM_NAME.test(name)) {
-    const { readTextFile } = await import("../json-file.ts");
-    return readProgram(readTextFile(text, "program"));
-  }
   const { parseAddress } = await import("../units.ts");
   const wanted = author === undefined ? undefined : parseAddress(author, "--author");
+  const isWanted = (program: PublishedProgram): boolean =>
+    wanted === undefined || isAddressEqual(program.author, wanted);
+  const [, name = "", version] = /^([^@]*)(?:@([\d.]*))?$/.exec(text) ?? [];
+  if (!PROGRAM_NAME.test(name)) {
+    const { readTextFile } = await import("../json-file.ts");
+    const program = await readProgram(readTextFile(text, "program"));
+    if (isWanted(program)) return program;
+    throw new FatalError("USAGE_PROGRAM", `${text} is by ${program.author}, not by ${wanted}. It wasn't added.`);
+  }
   const found = (await findPrograms(relaysOf(context), name, { signal: context.signal })).filter(
-    (program) =>
-      (version === undefined || program.version === version) && (wanted === undefined || program.author === wanted),
+    (program) => (version === undefined || program.version === version) && isWanted(program),
   );
   const [newest] = found;
   if (newest === undefined) {
@@ -147,11 +151,13 @@ function facts(program: Program | PublishedProgram): Omit<Program, "source"> {
   return rest;
 }
 
-function describe({ name, version, title, about, columns, options, example, sha256 }: Program): readonly string[] {
+function describe(program: Program | PublishedProgram): readonly string[] {
+  const { name, version, title, about, columns, options, example, sha256 } = program;
   const set = Object.entries(example.options).map(([option, value]) => `${option}=${shellWord(value)}`);
   const settings = set.length === 0 ? "" : ` --set ${set.join(" ")}`;
   return [
-    `${title} ${version}`,
+    // Anyone can use the title of a ready program.
+    "author" in program ? `${title} ${version}, by ${program.author}` : `${title} ${version}`,
     "",
     about,
     "",
