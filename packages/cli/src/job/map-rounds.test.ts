@@ -109,3 +109,10 @@ test("a job that holds everything up is named after two minutes without a result
   assert.equal(seen.said.length, 1);
   assert.match(seen.said.join(), /^still waiting for job 2\..*quorate job watch 0x00000000$/);
 });
+
+test("a settled job whose results haven't arrived is counted, and isn't stored as lost", async () => {
+  const error = new RetryableError("RESULT_NOT_DELIVERED", "Nobody delivered it.");
+  const { run, stored } = market((number) => (number === 1 ? { cost: 200n, error } : { cost: 200n }));
+  assert.equal((await run()).cost, 600n);
+  assert.deepEqual([stored()?.lost, stored()?.jobs.has(1)], [undefined, true]);
+});

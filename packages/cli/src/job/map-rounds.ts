@@ -46,7 +46,7 @@ export class MapRounds {
   readonly #ended = new Set<number>();
   readonly #problems = new Set<string>();
   #done = 0;
-  /** Of the jobs with results. */
+  /** Of the settled jobs that the next run finds again. */
   #cost = 0n;
   #isCollected = true;
 
@@ -122,7 +122,10 @@ export class MapRounds {
     if (isOver(error)) {
       const others = new Map([...jobs].filter(([each]) => each !== number));
       this.#save({ leftOut, jobs: others, lost: String(BigInt(lost) + cost) });
-    } else if (!isQuorateError(error, "SELECTION_INCOMPLETE")) this.#isCollected = false;
+    } else if (!isQuorateError(error, "SELECTION_INCOMPLETE")) {
+      this.#isCollected = false;
+      this.#cost += cost;
+    }
     const own = work.tasks.slice(first, first + perJob);
     return stoppers.size > 0 && own.some((_, at) => leftOut?.[first + at] === undefined);
   }

@@ -177,13 +177,14 @@ async function runJob(
     const jobId = await ensureOpen(context, parameters, options, place, taken);
     let cost = 0n;
     try {
-      for await (const { money } of watchJob(context, jobId, call)) cost = money.escrow - (money.refunded ?? 0n);
+      for await (const { money } of watchJob(context, jobId, call))
+        cost = money.refunded === undefined ? 0n : money.escrow - money.refunded;
       signal?.throwIfAborted();
       const results = readTaskResults((await fetchResult(context, jobId, call)).bytes);
       for (const [at, task] of own.entries()) if (task === undefined) results.splice(at, 0, LEFT_OUT);
       return { jobId, cost, results };
     } catch (error) {
-      if (isOver(error)) return { jobId, cost, error };
+      if (isOver(error) || cost > 0n) return { jobId, cost, error };
       throw error;
     }
   } finally {
