@@ -21,6 +21,8 @@ import { writeWhole } from "../write-whole.ts";
 export type MapState = MarketDomain & {
   /** Hash of program, data and tasks. */
   readonly work: string;
+  /** With the version that its bare name means in this batch. */
+  readonly programId?: string | undefined;
   /** That its jobs are paid in. */
   readonly token?: Address | undefined;
   readonly perJob: number;
@@ -40,6 +42,7 @@ const stateSchema = z.strictObject({
   type: z.literal("quorate-map"),
   version: z.literal(1),
   work: z.string(),
+  programId: z.string().optional(),
   chainId: z.int().positive(),
   market: addressSetting,
   token: addressSetting.optional(),
@@ -52,6 +55,24 @@ const stateSchema = z.strictObject({
 });
 
 const fileIn = (folder: string): string => join(folder, "map.json");
+
+function parseState(file: string): z.infer<typeof stateSchema> {
+  try {
+    return stateSchema.parse(parseFile(file));
+  } catch (cause) {
+    const message = `${file} can't be read, so nothing was paid. Restore it, or name another folder with --out.`;
+    throw new FatalError("FILE_UNUSABLE", message, { cause });
+  }
+}
+
+/**
+ * Which program the batch in a folder began with; undefined if none began there.
+ *
+ * @throws FatalError `FILE_UNUSABLE`
+ */
+export function readProgramId(folder: string): Pick<MapState, "programId"> | undefined {
+  return existsSync(fileIn(folder)) ? { programId: parseState(fileIn(folder)).programId } : undefined;
+}
 
 /**
  * The jobs of an earlier run with the same program, data and tasks.
@@ -71,13 +92,7 @@ export function readMap(
     if (!isRetry) return undefined;
     throw new FatalError("USAGE_TASKS", `${folder} has no earlier run to retry. Name that run's folder with --out.`);
   }
-  let state: z.infer<typeof stateSchema>;
-  try {
-    state = stateSchema.parse(parseFile(file));
-  } catch (cause) {
-    const message = `${file} can't be read, so nothing was paid. Restore it, or name another folder with --out.`;
-    throw new FatalError("FILE_UNUSABLE", message, { cause });
-  }
+  const state = parseState(file);
   const { work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
   if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
     if (isCollected !== true && Object.keys(jobs).length > 0)

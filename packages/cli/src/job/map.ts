@@ -16,9 +16,19 @@ import { parseDuration } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { forecast } from "./forecast.ts";
 import { keepLatest, readLatest } from "./latest-map.ts";
-import { forgetResults, hashWork, keepResult, type MapState, readKept, readMap, writeMap } from "./map-folder.ts";
+import {
+  forgetResults,
+  hashWork,
+  keepResult,
+  type MapState,
+  readKept,
+  readMap,
+  readProgramId,
+  writeMap,
+} from "./map-folder.ts";
 import { MapRounds, type RoundPorts, type RoundsOutcome } from "./map-rounds.ts";
 import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
+import { pinProgram } from "./pin-program.ts";
 import { fundsOf, type RequestOptions, wishesOf } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
@@ -57,7 +67,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const longest = Math.min(LONGEST_S, Math.floor(parseDuration(options.commitWindow, "--commit-window") / 2));
   const timed = { ...others, wallTime: options.wallTime ?? project?.wallTime ?? `${longest}s` };
   const isAlone = work.args.length === 0 && project === undefined;
-  const pkg = await packageOf(program, isAlone ? timed : { ...timed, arg: work.args }, home);
+  const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
+  const pkg = await packageOf(pinned, isAlone ? timed : { ...timed, arg: work.args }, home);
   for (const text of warningsOf(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
   const wishes = wishesOf(options, token);
@@ -72,6 +83,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       chainId,
       market,
       token: token.address,
+      programId,
       work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : ""),
     };
     let state = readMap(folder, own, isRetry);

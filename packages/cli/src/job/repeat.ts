@@ -16,7 +16,9 @@ import { SHARED, writeWhole } from "../write-whole.ts";
 import { watch } from "./follow.ts";
 import { type OpenOptions, open } from "./panel.ts";
 import { filesOf, PERIOD, requireFolder } from "./period-files.ts";
+import { type PeriodPorts, runPeriod } from "./period-run.ts";
 import { type Every, periodOf, periodsBetween } from "./periods.ts";
+import { pinProgram } from "./pin-program.ts";
 import { draftJob, type RequestOptions, request, requireFunds } from "./request.ts";
 import { type CertifyOptions, howToCheck, parseShows } from "./result.ts";
 import { beginningOf, type Run, readSeries, type Series, writeSeries } from "./series.ts";
@@ -43,7 +45,6 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const { home, output } = context;
   const every = parseEvery(options.every);
   parseShows(options.show);
-  await refuseKnownNumber(program, options, home);
   const names = [...(options.data ?? []), ...(options.stdin === undefined ? [] : [options.stdin])];
   names.forEach(requireFolder);
   const folder = resolve(options.publish);
@@ -58,7 +59,10 @@ export async function repeat(context: Context, program: string, options: RepeatO
       token: token.address,
       market: { chainId: network.chainId, market: network.market },
     };
-    let series = { ...own, ...(readSeries(folder) ?? newSeries(program, options, every, now)) };
+    const earlier = readSeries(folder);
+    const { program: pinned, programId } = await pinProgram(context, program, earlier);
+    await refuseKnownNumber(pinned, options, home);
+    let series = { ...own, ...(earlier ?? newSeries(program, options, every, now)), programId };
     const other = otherThan(series, { every, ...own });
     if (other !== undefined) {
       throw new FatalError(
@@ -72,8 +76,11 @@ export async function repeat(context: Context, program: string, options: RepeatO
       writeSeries(folder, series, now, check);
     };
     writeSeries(folder, series, now, check);
-    // Without a name for each period, today's data say nothing of earlier ones.
-    const periods = names.some((name) => name.includes(PERIOD)) ? periodsBetween(every, series.from, now) : [now];
+    // Without a name for each period, today's data say nothing of earlier ones: those only get what was paid for.
+    const hasData = (period: string): boolean => period === now || names.some((name) => name.includes(PERIOD));
+    const periods = names.some((name) => name.includes(PERIOD))
+      ? periodsBetween(every, series.from, now)
+      : [...periodsBetween(every, series.from, now).filter((period) => period < now && period in series.runs), now];
     let problem: Error | undefined;
     const done: string[] = [];
     const missing: Record<string, string> = {};
@@ -81,12 +88,19 @@ export async function repeat(context: Context, program: string, options: RepeatO
       if (series.runs[period]?.certificate !== undefined) continue;
       try {
         const { title, runs } = series;
-        const work = { period, program, options, folder, title, token, budget, run: runs[period] };
-        const file = await runPeriod(context, work, (run) => save(period, run));
-        if (file === undefined) done.push(period);
-        else {
-          missing[period] = file;
-          output.step(`${period}: no data yet. There's no ${file}`);
+        const work = { period, program: pinned, options, folder, title, token, budget };
+        const outcome = await runPeriod(runs[period], {
+          request: hasData(period) ? (spent) => requestPeriod(context, work, spent) : undefined,
+          isUnpaid: (jobId) => isUnpaid(context, jobId),
+          settle: (jobId) => settle(context, work, jobId),
+          publish: async (jobId) =>
+            publish(context, await requesterOf(context, { signs: true, judges: true }), work, jobId),
+          save: (run) => save(period, run),
+        });
+        if (outcome === "done") done.push(period);
+        else if (outcome !== "given up") {
+          missing[period] = outcome.missing;
+          output.step(`${period}: no data yet. There's no ${outcome.missing}`);
         }
       } catch (error) {
         if (context.signal.aborted) throw error;
@@ -123,44 +137,30 @@ type Work = {
   readonly title: string;
   readonly token: Token;
   readonly budget: bigint;
-  readonly run: Run | undefined;
 };
 
-/** @returns The file that it waits for; undefined once it's done. */
-async function runPeriod(context: Context, work: Work, save: (run: Run) => void): Promise<string | undefined> {
-  const { options, token, period } = work;
-  let { run } = work;
-  if (run === undefined || run.state === "no result" || (run.state === "begun" && (await isUnpaid(context, run)))) {
-    const requested = await requestPeriod(context, work, BigInt(run?.cost ?? 0));
-    if (typeof requested === "string") return requested;
-    run = requested;
-    save(run);
-  }
-  const { jobId } = run;
+async function settle(
+  context: Context,
+  { options, token, period }: Work,
+  jobId: Run["jobId"],
+): ReturnType<PeriodPorts["settle"]> {
   const requester = await requesterOf(context, { signs: true, judges: true });
-  if (run.state === "begun") {
-    await open(context, requester, jobId, options);
-    const { money, statusName } = await watch(context, requester, jobId);
-    const cost = String(BigInt(run.cost) + money.escrow - (money.refunded ?? 0n));
-    run = { jobId, cost, state: statusName === "accepted" ? "accepted" : "no result" };
-    save(run);
-    context.output.step(`${period}: ${token.format(BigInt(cost))} spent`);
-  }
-  if (run.state === "no result")
-    throw new FatalError("JOB_INCONCLUSIVE", "Too few providers agreed. The next run tries again.");
-  try {
-    save({ ...run, certificate: await publish(context, requester, work, jobId) });
-  } catch (error) {
-    if (isQuorateError(error, "JOB_FAILED")) save({ ...run, state: "no result" });
-    throw error;
-  }
-  return undefined;
+  await open(context, requester, jobId, options);
+  const { money, statusName } = await watch(context, requester, jobId);
+  const cost = money.escrow - (money.refunded ?? 0n);
+  context.output.step(`${period}: ${token.format(cost)} spent on job ${jobId.slice(0, 10)}`);
+  return { cost, isAccepted: statusName === "accepted" };
 }
 
-/** Whether nothing was sent to open a job: another request has the data, settings and price of now. */
-async function isUnpaid(context: Context, { jobId }: Run): Promise<boolean> {
+/** An endpoint may be this far behind the one that told the time, seconds. */
+const LAG_S = 600;
+
+/** Whether nothing that was sent can still open a job: another request has the data, settings and price of now. */
+async function isUnpaid(context: Context, jobId: Run["jobId"]): Promise<boolean> {
   const requester = await requesterOf(context, { signs: true });
-  const { stage } = await requester.resume(jobId, { signal: context.signal });
+  const { timestamp } = await (await context.publicClient()).getBlock();
+  const { stage, record } = await requester.resume(jobId, { signal: context.signal });
+  if (stage === "opening") return Number(timestamp) > record.request.expiry + LAG_S;
   return stage === "drafted" || stage === "published";
 }
 
@@ -226,7 +226,9 @@ function otherThan(
   { every, program, market, token }: Omit<Series, "title" | "from" | "runs">,
 ): string | undefined {
   if (series.every !== every) return `one of each ${series.every}, not ${every}`;
-  if (series.program !== program) return `of the program ${series.program}, not ${program}`;
+  const withoutVersion = (name = ""): string => name.replace(/@[\d.]+$/, "");
+  if (withoutVersion(series.program) !== withoutVersion(program))
+    return `of the program ${series.program}, not ${program}`;
   const { chainId, market: address } = series.market ?? {};
   if (chainId !== market?.chainId || address?.toLowerCase() !== market?.market.toLowerCase())
     return `of another market, ${address} on chain ${chainId}`;

@@ -45,6 +45,8 @@ export type Series = {
   readonly from: string;
   /** File name of the program, or name of a ready one. */
   readonly program?: string | undefined;
+  /** With the version that its bare name means in this series. */
+  readonly programId?: string | undefined;
   /** Where all its jobs are. */
   readonly market?: MarketDomain | undefined;
   /** That its costs are in. */
@@ -59,6 +61,7 @@ const seriesSchema = z.strictObject({
   every: z.enum(["month", "week", "day"]),
   from: z.string().regex(/^\d{4}-\d\d(-\d\d)?$/),
   program: z.string().optional(),
+  programId: z.string().optional(),
   market: z.strictObject({ chainId: z.int().positive(), market: addressSetting }).optional(),
   token: addressSetting.optional(),
   runs: z.record(
@@ -152,7 +155,7 @@ function pageOf({ title, every, from, runs }: Series, now: string, check: readon
       const cells =
         certificate === undefined
           ? [period === now ? "Not computed yet." : "Missing.", ""]
-          : [describe(certificate), `<a href="${escapeHtml(certificate.file)}">Certificate</a>`];
+          : [describe(certificate), `<a href="${period}.json">Certificate</a>`];
       return `<tr><th scope="row">${period}</th>${cells.map((cell) => `<td>${cell}</td>`).join("")}</tr>`;
     });
   return `<!doctype html>
@@ -180,5 +183,5 @@ function describe({ sentence, result, program }: NonNullable<Run["certificate"]>
 }
 
 function escapeHtml(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+  return visibleText(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }
