@@ -1,5 +1,6 @@
 import type { Hex, Manifest, TaskResult } from "@quorate/core";
 import type { JobWishes, MapTask } from "@quorate/sdk";
+import { privateKeyToAddress } from "viem/accounts";
 import { exclusively } from "./db.ts";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
 
@@ -22,6 +23,8 @@ export type TaskRun = {
   readonly wishes: JobWishes;
   /** Jobs by their number; each is here before anything is paid for it. */
   readonly jobs: Readonly<Record<number, Hex>>;
+  /** Every job that was requested, including those that were replaced. Absent where an earlier release began the batch. */
+  readonly requested?: readonly Hex[] | undefined;
   /** Numbers of those that are open: they go on without this browser. */
   readonly opened: readonly number[];
   /** What each job took whose results are here, base units. */
@@ -50,6 +53,11 @@ export type TaskWork = {
  */
 export function jobsOf({ count, perJob, opened, costs }: TaskRun): { readonly all: number; readonly paid: number } {
   return { all: Math.ceil(count / perJob), paid: new Set([...opened, ...Object.keys(costs).map(Number)]).size };
+}
+
+/** The account that pays for a batch's jobs on chain. */
+export function getPayer({ purse, owner }: Pick<TaskRun, "purse" | "owner">): Hex {
+  return purse === undefined ? owner : privateKeyToAddress(purse);
 }
 
 const listOf = (network: string): string => `tasks/${network}`;

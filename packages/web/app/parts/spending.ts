@@ -19,14 +19,17 @@ export type Expense = {
  *
  * @param model - The market.
  * @param account - Who paid.
+ * @param purses - Accounts that paid for its batches, with its money.
  */
 export function expensesOf(
   { jobs, questions }: Pick<MarketModel, "jobs" | "questions">,
   account: Address,
+  purses: readonly Address[] = [],
 ): readonly Expense[] {
   const own = account.toLowerCase();
+  const payers = new Set([account, ...purses].map((address) => address.toLowerCase()));
   const forJobs = [...jobs.values()].flatMap(({ facts }): Expense[] =>
-    facts.settled === undefined || facts.request.requester.toLowerCase() !== own
+    facts.settled === undefined || !payers.has(facts.request.requester.toLowerCase())
       ? []
       : [
           {

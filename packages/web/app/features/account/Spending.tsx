@@ -1,7 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo } from "react";
 import type { Address, Hex } from "viem";
-import { Amount } from "../../connection/index.ts";
+import { Amount, useSession } from "../../connection/index.ts";
+import { getPayer, useTaskRuns } from "../../data/taskRuns.ts";
 import { count, shortHex } from "../../lib/format.ts";
 import { useMarket } from "../../market/index.ts";
 import { Age, JobLink } from "../../parts/JobTable.tsx";
@@ -32,7 +33,12 @@ function QuestionLink({ id }: { readonly id: Hex }): ReactNode {
 /** What each job and question cost somebody. */
 export function Spending({ account }: { readonly account: Address }): ReactNode {
   const { model } = useMarket("model");
-  const expenses = useMemo(() => expensesOf(model, account), [model, account]);
+  const { value: runs } = useTaskRuns(useSession().networkKey);
+  const purses = useMemo(
+    () => (runs ?? []).filter(({ owner }) => owner.toLowerCase() === account.toLowerCase()).map(getPayer),
+    [runs, account],
+  );
+  const expenses = useMemo(() => expensesOf(model, account, purses), [model, account, purses]);
   const totals = [...Map.groupBy(expenses, ({ token }) => token)].map(
     ([token, list]) => [token, list.reduce((sum, { amount }) => sum + amount, 0n)] as const,
   );

@@ -58,6 +58,7 @@ export function StartButton({
         perJob,
         wishes,
         jobs: {},
+        requested: [],
         opened: [],
         costs: {},
         again,

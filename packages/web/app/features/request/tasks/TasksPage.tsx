@@ -23,6 +23,7 @@ import {
 import { RunAgain } from "../job/RunAgain.tsx";
 import { ResultsCard } from "./ResultsCard.tsx";
 import type { RunStep } from "./runTasks.ts";
+import { useBatchCost } from "./useBatchCost.ts";
 import { useResults } from "./useResults.ts";
 import { type Running, useRunning } from "./useRunning.ts";
 
@@ -83,7 +84,9 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     [ended, perJob, run.count],
   );
   const isDone = ended.length === jobs;
-  const paid = Object.values(costs).reduce((sum, cost) => sum + cost, 0n);
+  const { total, withoutResults, isComplete } = useBatchCost(run);
+  const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
+  const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
   const hasMoney = run.purse !== undefined && run.purseState !== "empty";
   const forget = (): void => void forgetRun(networkKey, run).then(() => navigate(routes.jobs.slice(1)));
   const { step, problems, error } = running;
@@ -122,14 +125,25 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         ) : (
           <p className="soft">Connect the account that started it to continue.</p>
         )}
-        {ended.length === 0 ? undefined : (
-          <p>
-            {isDone ? "You paid" : "Paid so far:"} <Amount value={paid} token={wishes.token} />
-            {isDone && run.purseState === "empty" ? ". What was left is back in your wallet." : "."}
-          </p>
+        {ended.length === 0 && total === 0n ? undefined : (
+          <div className="stack-tight">
+            <p>
+              {isDone ? "You paid" : "Paid so far:"} <Amount value={total} token={wishes.token} />
+              {isDone && run.purseState === "empty" ? ". What was left is back in your wallet." : "."}
+            </p>
+            {lost === 0n ? undefined : (
+              <p className="soft">
+                That includes <Amount value={lost} token={wishes.token} /> for jobs that gave no results.
+              </p>
+            )}
+            {isComplete ? undefined : (
+              <p className="soft">This browser is still reading the chain, so it may be more.</p>
+            )}
+            {run.again === undefined ? undefined : <p className="soft">The first try isn't included.</p>}
+          </div>
         )}
-        {Object.keys(run.jobs).length === 0 ? undefined : (
-          <Disclosure title={`Its ${count(jobs, "job")}`}>
+        {Object.keys(run.jobs).length + replaced.length === 0 ? undefined : (
+          <Disclosure title={`Its ${count(jobs + replaced.length, "job")}`}>
             <div className="stack">
               <ul className="stack-tight">
                 {Object.entries(run.jobs).map(([number, jobId]) => (
@@ -138,6 +152,12 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
                     <span className="soft small">
                       {Number(number) in costs ? "done" : run.opened.includes(Number(number)) ? "open" : "requested"}
                     </span>
+                  </li>
+                ))}
+                {replaced.map((jobId) => (
+                  <li key={jobId} className="row">
+                    <JobLink jobId={jobId} />
+                    <span className="soft small">no results</span>
                   </li>
                 ))}
               </ul>

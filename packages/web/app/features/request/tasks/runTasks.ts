@@ -61,7 +61,11 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
   };
   for await (const job of requester.map(parameters, {
     signal,
-    onJob: (number, jobId) => changeRun(network, id, (now) => ({ jobs: { ...now.jobs, [number]: jobId } })),
+    onJob: (number, jobId) =>
+      changeRun(network, id, (now) => ({
+        jobs: { ...now.jobs, [number]: jobId },
+        requested: now.requested?.concat(jobId),
+      })),
     onOpened: (number) => void changeRun(network, id, (now) => ({ opened: [...now.opened, number] })),
   })) {
     if (job.results !== undefined) {
