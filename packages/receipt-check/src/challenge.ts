@@ -45,12 +45,20 @@ export function parseChallenge(text: string): Challenge | undefined {
   return party === undefined || drawnAt === undefined ? undefined : { party, back, drawnAt };
 }
 
-/** Whom a phrase of {@link drawChallenge} is for; undefined for any other text. */
+/**
+ * Whom a phrase of {@link drawChallenge} is for; undefined for any other text.
+ *
+ * @param text From anyone who wants it signed.
+ */
 export function partyOfChallenge(text: string): string | undefined {
   return parseChallenge(text)?.party;
 }
 
-/** The return address that a phrase of {@link drawChallenge} is bound to; undefined if it names none. */
+/**
+ * The return address that a phrase of {@link drawChallenge} is bound to; undefined if it names none.
+ *
+ * @param text From anyone who wants it signed.
+ */
 export function getChallengeAddress(text: string): string | undefined {
   return parseChallenge(text)?.back;
 }
@@ -61,6 +69,7 @@ const PLAIN_PAGE = /^(?:\/[\w-]+)*(?:\/|\.(?:html?|php|aspx?|jsp))?(?:\?[\w-]+=[
 /**
  * Checks where the signature of a challenge may go. Whoever receives it can pass the receipt off as their own.
  *
+ * @param text From anyone who wants it signed.
  * @param back The address that gets the signature. Undefined when the asker hands it over in person.
  * @throws FatalError `WISH_INVALID` for a link, `CHALLENGE_INVALID` otherwise.
  */

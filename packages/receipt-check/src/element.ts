@@ -118,7 +118,9 @@ function show(checked: CheckedReceipt & Partial<JudgedReceipt>): readonly Node[]
   if (judged.answerSentence !== undefined) {
     verdict.append(element("p", { textContent: judged.answerSentence }));
     if (checked.receipt !== undefined)
-      verdict.append(element("p", { className: "soft", textContent: describeSource(judged.verdict, checked.receipt) }));
+      verdict.append(
+        element("p", { className: "soft", textContent: describeSource(judged.verdict, checked.receipt.provider) }),
+      );
     if (!checked.askerPresent)
       verdict.append(element("p", { className: "soft", textContent: "Whoever shows it may have copied it." }));
   }

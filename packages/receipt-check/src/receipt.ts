@@ -340,6 +340,7 @@ async function checkChain(
 /**
  * The verdict on a receipt as one paragraph.
  *
+ * @param receipt One that {@link verifyReceipt} let pass.
  * @param facts From {@link verifyReceipt}.
  * @param askerPresent Whether the asker signed a challenge.
  */
@@ -347,11 +348,16 @@ export function describeReceipt(receipt: Receipt, facts: ReceiptFacts, askerPres
   const { verdict, sentence, answerSentence } = judgeReceipt(facts, describeStatement(receipt.statement));
   if (answerSentence === undefined) return sentence;
   const copied = askerPresent ? [] : ["Whoever shows it may have copied it."];
-  return [sentence, answerSentence, describeSource(verdict, receipt), ...copied].join(" ");
+  return [sentence, answerSentence, describeSource(verdict, receipt.provider), ...copied].join(" ");
 }
 
-/** Whose record a receipt with an answer is from. Only the chain confirms that. */
-export function describeSource(verdict: ReceiptJudgment["verdict"], { provider }: Pick<Receipt, "provider">): string {
+/**
+ * Whose record a receipt with an answer is from. Only the chain confirms that.
+ *
+ * @param verdict From `judgeReceipt`.
+ * @param provider The data provider that the receipt names.
+ */
+export function describeSource(verdict: ReceiptJudgment["verdict"], provider: Address): string {
   return verdict === "unanchored"
     ? `Unanchored: it names ${provider} as its data provider.`
     : `As registered by ${provider}.`;

@@ -52,6 +52,7 @@ export type ReceiptJudgment = {
 /**
  * Makes the verdict on a receipt.
  *
+ * @param facts From `checkReceipt` or `verifyReceipt`.
  * @param statement The receipt's question in words, from `describeStatement`.
  */
 export function judgeReceipt(facts: ReceiptFacts, statement?: string | undefined): ReceiptJudgment {
