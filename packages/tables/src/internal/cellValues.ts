@@ -1,5 +1,6 @@
 import type { Cell } from "./workbook.ts";
 
+const DAY_MS = 86_400_000;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 /** Of numbers above 15 digits, those that are rounder than this were meant so, as 1.5 tokens are 1.5E+18 base units. */
 const MAX_ROUND_DIGITS = 10;
@@ -37,7 +38,10 @@ function writeDecimal(value: string, shift: number): string {
 
 /** A day, with its time unless that's midnight. */
 export function dateCell(msSince1970: number): Cell {
-  const text = new Date(Math.round(msSince1970 / 1_000) * 1_000).toISOString().slice(0, -5);
+  const ms = Math.round(msSince1970);
+  // Databases end a day at 23:59:59.997, which mustn't be rounded into the next one.
+  const lastSecond = (Math.floor(ms / DAY_MS) + 1) * DAY_MS - 1_000;
+  const text = new Date(Math.min(Math.round(ms / 1_000) * 1_000, lastSecond)).toISOString().slice(0, -5);
   return { text: text.replace(/T00:00:00$/, ""), isTyped: true };
 }
 
