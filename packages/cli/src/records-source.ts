@@ -9,7 +9,9 @@ import { readingOf, withTableOptions } from "./table-options.ts";
 export type SourceOptions = { readonly [O in keyof Decided | "format" | "query"]?: string };
 
 /** What a file may leave open, and a mapping keeps once it was said. */
-export type Decided = { [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates"]?: string } & {
+export type Decided = {
+  [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates" | "timestamps" | "timeZone"]?: string;
+} & {
   header?: number;
 };
 
@@ -32,12 +34,14 @@ export function withSourceOptions(command: Command): Command {
  *
  * @param options - Of the command.
  */
-export function decidedOf({ list, decimal, dates, ...table }: SourceOptions): Decided {
+export function decidedOf({ list, decimal, dates, timestamps, timeZone, ...table }: SourceOptions): Decided {
   if (decimal !== undefined && !/^[.,]$/.test(decimal))
     throw new FatalError("USAGE_FORMAT", `--decimal ${decimal} isn't valid. Use a point or a comma.`);
   if (dates !== undefined && !/^(dmy|mdy)$/.test(dates))
     throw new FatalError("USAGE_FORMAT", `--dates ${dates} isn't valid. Use dmy if the day comes first, or mdy.`);
-  return { ...readingOf(table), ...given({ list, decimal, dates }) };
+  if (timestamps !== undefined && !/^(days|days-exclusive|exact)$/.test(timestamps))
+    throw new FatalError("USAGE_FORMAT", `--timestamps ${timestamps} isn't valid. Use days, days-exclusive or exact.`);
+  return { ...readingOf(table), ...given({ list, decimal, dates, timestamps, timeZone }) };
 }
 
 /**

@@ -46,7 +46,7 @@ function typing(t: TestContext): string[] {
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
   t.mock.method(process.stderr, "write", (text: unknown) => {
-    if (/(Number:|\[y\/N\]) $/.test(String(text)))
+    if (/(Number:|as written:|\[y\/N\]) $/.test(String(text)))
       setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
     return true;
   });
@@ -150,3 +150,29 @@ for (const [format, text] of Object.entries({
     assert.match(await take(), /1 unchanged/);
     assert.deepEqual(lines, []);
   });
+
+test("an end at midnight with a zone is refused in a script, and the advice keeps the last day", async (t) => {
+  const { file, take } = await office(t);
+  writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01T00:00:00Z,2099-06-30T00:00:00Z\n");
+  await assert.rejects(take({ yes: true }), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
+  await assert.rejects(take({ timestamps: "day" }), /--timestamps day isn't valid/);
+  await assert.rejects(take({ timeZone: "+01:00" }), /--time-zone \+01:00 isn't valid/);
+  assert.match(await take({ dryRun: true, timestamps: "days" }), /from: 2026-01-01 · until: 2099-06-30 /);
+  assert.match(await take({ yes: true, timestamps: "days" }), /1 added/);
+  assert.match(await take(), /1 unchanged/);
+  writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01,2099-06-30\n");
+  assert.match(await take(), /1 unchanged/);
+});
+
+test("a terminal is asked what timestamps mean and which zone they're from, and only once", async (t) => {
+  const { file, printed, take } = await office(t);
+  const lines = typing(t);
+  writeFileSync(file, '[{"id":"E1","income":5,"from":"2025-12-31T23:00:00.000Z","until":"2099-06-29T22:00:00.000Z"}]');
+  lines.push("1", "Berlin", "Europe/Berlin", "y");
+  assert.match(await take(), /1 added/);
+  assert.match(printed.logged, /When does a record end\?.*1: the last day is that day in your time zone/s);
+  assert.match(printed.logged, /from: 2026-01-01 · until: 2099-06-30 /);
+  lines.push("y");
+  assert.match(await take(), /1 unchanged/);
+  assert.deepEqual(lines, []);
+});

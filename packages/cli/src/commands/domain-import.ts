@@ -43,6 +43,8 @@ export function importCommand(command: Command): void {
   withSourceOptions(withProposalOptions(take))
     .option("--decimal <mark>", "decimal mark: . or ,")
     .option("--dates <order>", "date order: dmy for day first, mdy for month first")
+    .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
+    .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
     .option("--correct", "replace records and ID details that changed (always on without --mapping)")
     .option(
@@ -67,6 +69,11 @@ export async function importRecords(context: Context, path: string, options: Imp
     throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
   let source = sourceOf(path, options);
   const domain = await loadDomain();
+  if (options.timeZone !== undefined && !domain.isTimeZone(options.timeZone))
+    throw new FatalError(
+      "USAGE_FORMAT",
+      `--time-zone ${options.timeZone} isn't valid. Use a name such as Europe/Berlin.`,
+    );
   const access = await accessOf(context);
   const { datasets, questions } = await domain.domainStatus(access);
   const dataset = datasetOf(datasets, options.dataset);
@@ -288,13 +295,16 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
     if (invalid > 0)
       lines.push(`${column}: ${invalid} ${invalid === 1 ? "cell isn't" : "cells aren't"} clearly a number`);
   }
-  for (const doubt of doubts) lines.push(`${doubt.question} ${answersTo(doubt)}`);
+  for (const doubt of doubts)
+    lines.push(`${doubt.question} ${doubt.option === "timeZone" ? "Name it with --time-zone." : answersTo(doubt)}`);
   return lines;
 }
 
 /** Asks what the file leaves open. */
 async function askAbout({ output, signal }: Context, { doubts }: Pick<ImportPreview, "doubts">): Promise<Decided> {
   const answers: Record<string, string> = {};
+  const ask = (prompt: string): Promise<string> =>
+    askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
   for (const { option, question, text, readings } of doubts) {
     if (answers[option] !== undefined) continue;
     if (option === "header")
@@ -306,8 +316,12 @@ async function askAbout({ output, signal }: Context, { doubts }: Pick<ImportPrev
     readings.forEach(({ meaning, value }, n) => {
       output.step(`  ${n + 1}: ${meaning} (${value === "\t" ? "tab" : value})`);
     });
+    while (option === "timeZone" && answers[option] === undefined) {
+      const typed = (await ask("Time zone, such as Europe/Berlin, or UTC for the days as written: ")).trim();
+      if ((await loadDomain()).isTimeZone(typed)) answers[option] = typed;
+    }
     while (answers[option] === undefined) {
-      const typed = await askTerminal({ input: process.stdin, output: process.stderr }, "Number: ", signal);
+      const typed = await ask("Number: ");
       const chosen = readings[Number(typed) - 1];
       if (chosen !== undefined) answers[option] = String(chosen.value);
     }

@@ -1,8 +1,9 @@
 import { dayReadings, FatalError, hasShortYear, isSameUnit, type NumberReadings, numberReadings } from "@quorate/core";
 import { type AttributeDefinition, encodeValue, formatDecimal, parseDecimal } from "@quorate/proofs";
 import { type DateOrder, dateReadings, hasDots } from "@quorate/tables";
-import type { FromValue } from "./mapping.ts";
+import type { FromValue, ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
+import { parseTimestamp, resolveTimestamp, type Timestamp, type TimestampSettings, toLocal } from "./timestamps.ts";
 
 const DAY_S = 86_400;
 /** What is left of a long number after a spreadsheet showed it: `1.23457E+11`. */
@@ -34,6 +35,8 @@ export function textIn(row: Row, column: string): string | undefined {
       "CELL_NESTED",
       `The column "${column}" holds an object or a list. Name a value in it, such as "${column}.first".`,
     );
+  const flaw = row.flaws?.get(column);
+  if (flaw !== undefined) throw rowError("CELL_UNRELIABLE", `In the column "${column}", ${flaw}.`);
   const text = row.values.get(column)?.trim();
   return text === "" ? undefined : text;
 }
@@ -167,13 +170,15 @@ export function datesIn(text: string, known: DateOrder | undefined): readonly st
  *
  * @param row Row.
  * @param column Its name.
- * @param said Order of dates, if it was said.
+ * @param said Order of dates and time zone, if they were said.
  * @returns `YYYY-MM-DD`; empty for an empty cell.
  * @throws FatalError `PAPERS_INVALID`
  */
-export function birthDateIn(row: Row, column: string, said: DateOrder | undefined): string {
+export function birthDateIn(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
   const text = textIn(row, column) ?? "";
-  const [day, other] = datesIn(text, row.notation?.dates.get(column) ?? said).map((date) => date.replace(MIDNIGHT, ""));
+  const [day, other] = datesIn(text, row.notation?.dates.get(column) ?? said.dates).map((date) =>
+    toBirthDay(date, said.timeZone),
+  );
   if (text === "" || (day !== undefined && other === undefined && !day.includes("T"))) return day ?? "";
   if (day === undefined && /^\d{5}$/.test(text))
     throw rowError(
@@ -182,13 +187,38 @@ export function birthDateIn(row: Row, column: string, said: DateOrder | undefine
     );
   const why =
     day?.includes("T") === true
-      ? "has a time, so the day depends on the time zone"
+      ? 'has a time, so the day depends on the time zone: if it was converted to UTC, name the zone in which it is midnight with --time-zone (in the mapping: "timeZone")'
       : day !== undefined
         ? "has a date that can mean two days: say --dates dmy or --dates mdy"
         : hasShortYear(text)
           ? "has years of two digits"
           : "holds no day of the calendar";
   throw rowError("PAPERS_INVALID", `The column "${column}" ${why}. Write dates as 1990-05-17.`);
+}
+
+/** Drops a time that's midnight, as written or in the zone that it was converted from. */
+export function toBirthDay(date: string, timeZone: string | undefined): string {
+  const timestamp = parseTimestamp(date);
+  const local = timestamp && toLocal(timestamp, false, timeZone);
+  return local?.time === "00:00:00" ? local.day : date.replace(MIDNIGHT, "");
+}
+
+/** The timestamp in a cell; undefined for anything else, a plain day or an ambiguous one too. */
+export function timestampIn(row: Row, column: string, order: DateOrder | undefined): Timestamp | undefined {
+  const text = row.values.get(column)?.trim() ?? "";
+  // Most cells hold a plain day, and reading dates takes time.
+  if (text.length <= 10 && !isUnixTime(text)) return undefined;
+  const [date = "", other] = momentsIn(text, row.notation?.dates.get(column) ?? order);
+  return other === undefined ? parseTimestamp(date) : undefined;
+}
+
+function momentsIn(text: string, order: DateOrder | undefined): readonly string[] {
+  return isUnixTime(text) ? [new Date(Number(text) * 1_000).toISOString().replace(".000", "")] : datesIn(text, order);
+}
+
+/** Seconds, but not `202601010000`. */
+function isUnixTime(text: string): boolean {
+  return /^\d{9,12}$/.test(text) && !isCompactTime(text);
 }
 
 /**
@@ -198,13 +228,21 @@ export function birthDateIn(row: Row, column: string, said: DateOrder | undefine
  * @param where Names it in the error.
  * @param isEnd Whether something ends then.
  * @param order Whether the day or the month comes first, if that's known.
+ * @param settings How to read a time with its zone; as that very second by default.
  * @returns Unix s.
  * @throws FatalError `DATE_INVALID`
  */
-export function momentOf(text: string, where: string, isEnd: boolean, order?: DateOrder): number {
-  // Seconds, but not `202601010000`.
-  if (/^\d{9,12}$/.test(text) && !isCompactTime(text)) return Number(text);
-  const [date, other] = datesIn(text, order);
+export function momentOf(
+  text: string,
+  where: string,
+  isEnd: boolean,
+  order?: DateOrder,
+  settings: TimestampSettings = {},
+): number {
+  const [date, other] = momentsIn(text, order);
+  const timestamp = parseTimestamp(date ?? "");
+  // Seconds reach beyond the year 9999.
+  if (timestamp === undefined && isUnixTime(text)) return Number(text);
   if (date !== undefined && other !== undefined)
     throw rowError(
       "DATE_INVALID",
@@ -216,8 +254,8 @@ export function momentOf(text: string, where: string, isEnd: boolean, order?: Da
     const begin = Date.parse(`${day}T00:00:00Z`) / 1_000;
     if (begin >= 0) return isEnd ? begin + DAY_S - 1 : begin;
   } else if (/(Z|[+-]\d{2}:\d{2})$/.test(time)) {
-    const ms = Date.parse(`${day}T${time}`);
-    if (ms >= 0) return Math.floor(ms / 1_000);
+    const moment = timestamp === undefined ? Number.NaN : resolveTimestamp(timestamp, isEnd, settings);
+    if (moment >= 0) return moment;
   } else
     throw rowError(
       "DATE_INVALID",

@@ -55,7 +55,7 @@ export function createRowMapper(mapping: ImportMapping, definition: DatasetDefin
     };
     const reference = attempt(() => referenceOf(row, mapping.subject));
     const { papers: columns } = mapping;
-    const papers = columns === undefined ? undefined : attempt(() => papersOf(row, columns, mapping.dates));
+    const papers = columns === undefined ? undefined : attempt(() => papersOf(row, columns, mapping));
     const records = makers.flatMap((make) => attempt(() => make(row)) ?? []);
     if (problems.length > 0 || reference === undefined) return { problems };
     return { line: row.line, reference, papers, records };
@@ -64,7 +64,7 @@ export function createRowMapper(mapping: ImportMapping, definition: DatasetDefin
 
 type Maker = (row: Row) => RecordBody | undefined;
 /** What was said of numbers and dates. */
-type Notation = Pick<ImportMapping, "decimal" | "dates">;
+type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
 
 function attributeMaker(mapping: Of<"attribute">, definition: DatasetDefinition, said: Notation): Maker {
@@ -148,10 +148,10 @@ function nameIn(row: Row, from: FromColumn | FromColumns): string {
   return columns.flatMap((column) => textIn(row, column) ?? []).join(" ");
 }
 
-function papersOf(row: Row, papers: NonNullable<ImportMapping["papers"]>, dates: ImportMapping["dates"]): Papers {
+function papersOf(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): Papers {
   const found = {
     name: nameIn(row, papers.name),
-    birthDate: birthDateIn(row, papers.birthDate.column, dates),
+    birthDate: birthDateIn(row, papers.birthDate.column, said),
     documentNumber: codeIn(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
   };
   // Refuses what is none, by its own code.
@@ -162,27 +162,24 @@ function papersOf(row: Row, papers: NonNullable<ImportMapping["papers"]>, dates:
 function metaOf(
   row: Row,
   mapping: RecordMapping,
-  { dates }: Notation,
+  said: Notation,
 ): { validFrom: number; validUntil: number; budget: number } {
-  const validFrom = timeOf(row, mapping.validFrom, "validFrom", dates);
-  const validUntil = timeOf(row, mapping.validUntil, "validUntil", dates);
+  const validFrom = timeOf(row, mapping.validFrom, "validFrom", said);
+  const validUntil = timeOf(row, mapping.validUntil, "validUntil", said);
   if (validUntil < validFrom) throw rowError("VALIDITY_EMPTY", "The record ends before it begins.");
   return { validFrom, validUntil, budget: budgetOf(row, mapping.budget) };
 }
 
-function timeOf(
-  row: Row,
-  from: FromColumn | string,
-  which: "validFrom" | "validUntil",
-  dates: Notation["dates"],
-): number {
+function timeOf(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
   const text = typeof from === "string" ? from : textIn(row, from.column);
   // Whoever has no last day yet is still employed.
   if (text === undefined && which === "validUntil") return NO_END;
   const where = typeof from === "string" ? which : `column "${from.column}" (${which})`;
   if (text === undefined) throw rowError("DATE_MISSING", `The ${where} is empty.`);
-  const order = typeof from === "string" ? undefined : (row.notation?.dates.get(from.column) ?? dates);
-  return momentOf(text, where, which === "validUntil", order);
+  const isEnd = which === "validUntil";
+  // What the mapping says of its source doesn't apply to the mapping's own dates.
+  if (typeof from === "string") return momentOf(text, where, isEnd);
+  return momentOf(text, where, isEnd, row.notation?.dates.get(from.column) ?? said.dates, said);
 }
 
 function budgetOf(row: Row, from: FromColumn | number): number {

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isTimeZone, TIMESTAMP_READINGS, type TimestampReading } from "./timestamps.ts";
 
 /** Takes a value from a column. */
 export type FromColumn = { readonly column: string };
@@ -32,6 +33,10 @@ export type ImportMapping = {
   readonly decimal?: "." | "," | undefined;
   /** What comes first in dates where both can: `dmy` the day, `mdy` the month. */
   readonly dates?: "dmy" | "mdy" | undefined;
+  /** What first and last days mean that a column writes with a time and a zone. Without it, those that look like days are refused. */
+  readonly timestamps?: TimestampReading | undefined;
+  /** Zone of days that the source converted to UTC, such as `Europe/Berlin`. */
+  readonly timeZone?: string | undefined;
   /** Of files whose letters can mean two things, such as `windows-1252` or `macintosh`. */
   readonly encoding?: string | undefined;
   /** What divides the columns of CSV, if it can be two things. */
@@ -82,6 +87,8 @@ export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictOb
   version: z.literal(1),
   decimal: z.enum([".", ","]).optional(),
   dates: z.enum(["dmy", "mdy"]).optional(),
+  timestamps: z.enum(TIMESTAMP_READINGS).optional(),
+  timeZone: z.string().max(100).refine(isTimeZone, "expected a time zone such as Europe/Berlin").optional(),
   encoding: z.string().min(1).max(40).optional(),
   delimiter: z.string().length(1).optional(),
   sheet: z.string().min(1).max(200).optional(),

@@ -53,7 +53,7 @@ export function createNotes(
   const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
   const amountIn = (row: Row, column: string): number =>
-    Number(numberIn(row, column, mapping.decimal)?.readings[0] ?? 0);
+    row.flaws?.has(column) ? 0 : Number(numberIn(row, column, mapping.decimal)?.readings[0] ?? 0);
   return {
     seeAsides(remarks, found) {
       totals = found;
@@ -113,9 +113,7 @@ export function createNotes(
           `A comma may have split an amount into two columns in these lines: ${firstOf(split.lines)}. Put it in quotes, or leave the comma out.`,
         );
       if (empty.length > 0)
-        notes.push(
-          `These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}. In a workbook, look for merged cells and formulas that weren't calculated.`,
-        );
+        notes.push(`These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}.`);
       if (hidden.length > 0)
         notes.push(
           `The workbook hides the values in these lines, but they count: ${firstOf(hidden)}. Unhide its rows and columns to check them.`,

@@ -1,6 +1,6 @@
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
-import { datesIn, multiplied, numberIn } from "./cells.ts";
+import { datesIn, multiplied, numberIn, timestampIn, toBirthDay } from "./cells.ts";
 import { columnsOf, createColumnCheck } from "./columns.ts";
 import { lookThroughJson, openJson } from "./json.ts";
 import type { FromValue, ImportMapping } from "./mapping.ts";
@@ -8,6 +8,8 @@ import { refuseOtherMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
 import { type ImportSource, readable, readRows } from "./rows.ts";
 import { lookThrough, openFile, refuseDoubts, rowOfTable, withHabits } from "./table.ts";
+import { createTimestampCheck, type ImportDoubt } from "./timestamp-check.ts";
+import { resolveTimestamp } from "./timestamps.ts";
 
 /** What an import would read. It holds values of people: for whoever may see the file, not for logs. */
 export type ImportPreview = {
@@ -22,7 +24,7 @@ export type ImportPreview = {
     readonly evidence: OpenTable["evidence"];
   };
   /** What can mean two things, where the mapping needs it. Say the option that each names, and look again. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly ImportDoubt[];
   readonly leftOut: readonly LeftOut[];
   readonly rows: number;
   /** The first ones, by column. */
@@ -102,18 +104,22 @@ export async function previewRecords(
     if (definition !== undefined) refuseOtherMeasures(mapping, definition, titles);
   };
   const people: Readonly<Record<string, string>>[] = [];
+  const timestamps = createTimestampCheck(mapping);
   let rows = 0;
   const see = (row: Row): void => {
     signal.throwIfAborted();
     rows += 1;
+    timestamps.see(row);
     if (people.length < MOST_PEOPLE) people.push(personIn(row, mapping));
     for (const { column, times, sum } of sums) {
-      const found = row.nested?.has(column) === true ? undefined : numberIn(row, column, mapping.decimal);
+      const found =
+        row.nested?.has(column) || row.flaws?.has(column) ? undefined : numberIn(row, column, mapping.decimal);
       if (found !== undefined) sum.add(found.readings.map((reading) => multiplied(reading, times)));
     }
   };
   const result = (rest: Pick<ImportPreview, "table" | "doubts" | "leftOut">): ImportPreview => ({
     ...rest,
+    doubts: [...rest.doubts, timestamps.doubt() ?? []].flat(),
     rows,
     people,
     values: sums.map(({ sum, ...value }) => ({ ...value, ...sum.end() })),
@@ -194,11 +200,20 @@ function personIn(row: Row, mapping: ImportMapping): Readonly<Record<string, str
   ];
   const cellOf = (column: string): string => {
     const text = row.values.get(column)?.trim() ?? "";
-    if (text === "") return text;
+    if (text === "" || row.flaws?.has(column)) return text;
+    const isEnd = mapping.records.some(
+      ({ validUntil }) => typeof validUntil === "object" && validUntil.column === column,
+    );
+    const isBirth = column === mapping.papers?.birthDate.column;
     const isDate = dates.some((from) => typeof from === "object" && from.column === column);
+    const isDay = isDate && !isBirth && mapping.timestamps !== undefined && mapping.timestamps !== "exact";
+    const timestamp = isDay ? timestampIn(row, column, mapping.dates) : undefined;
+    if (timestamp !== undefined)
+      return new Date(resolveTimestamp(timestamp, isEnd, mapping) * 1_000).toISOString().slice(0, 10);
     const numbers = values.has(column) ? numberIn(row, column, mapping.decimal)?.readings : undefined;
     const [reading, other] = isDate ? datesIn(text, row.notation?.dates.get(column) ?? mapping.dates) : (numbers ?? []);
-    return reading === undefined || other !== undefined ? text : reading.replace(/T00:00:00$/, "");
+    if (reading === undefined || other !== undefined) return text;
+    return isBirth ? toBirthDay(reading, mapping.timeZone) : reading.replace(/T00:00:00$/, "");
   };
   return Object.fromEntries([...needed, ...values].map((column) => [column, cellOf(column)]));
 }

@@ -17,6 +17,7 @@ import { refuseOtherMeasures } from "./measures.ts";
 import { createNotes, firstOf } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
 import { withHabits } from "./table.ts";
+import { createTimestampCheck } from "./timestamp-check.ts";
 import { createUnmappedCheck } from "./unmapped.ts";
 
 /** What an import did. */
@@ -142,6 +143,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   const named = columnsOf(mapping);
   const columns = createColumnCheck(named, source.format);
   const unmapped = createUnmappedCheck(dataset.definition, mapping, new Set([...named.needed, ...named.values]));
+  const timestamps = createTimestampCheck(mapping);
   const problems: RowProblem[] = [];
   let total = 0;
   let rows = 0;
@@ -193,6 +195,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
         noted.see(row);
         continue;
       }
+      timestamps.see(row);
       const mapped = mapRow(row);
       if ("problems" in mapped) {
         total += mapped.problems.length;
@@ -210,11 +213,9 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     await flush();
     store();
     columns.end();
-    const otherUnit = unmapped.problem();
-    if (otherUnit !== undefined) {
-      total += 1;
-      problems.unshift(otherUnit);
-    }
+    const ofColumns = [unmapped.problem(), timestamps.problem()].filter((problem) => problem !== undefined);
+    total += ofColumns.length;
+    problems.unshift(...ofColumns);
     if (total > 0) throw new ImportError(problems, total);
     const finish = (): ImportReport =>
       input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));

@@ -171,7 +171,7 @@ export async function lookThrough(
  * @param notation Of the table.
  */
 export function rowOfTable(
-  { line, cells, typed, hidden, isUnended }: RawRow,
+  { line, cells, typed, hidden, flaws, isUnended }: RawRow,
   table: OpenTable,
   notation: Notation,
 ): Row {
@@ -183,7 +183,16 @@ export function rowOfTable(
     values.set(name, text);
     if (typed?.[n] === true) numbers?.add(name);
   }
-  const row = { line, values, columns: table.names, notation, ...(numbers === undefined ? {} : { numbers }) };
+  const row = {
+    line,
+    values,
+    columns: table.names,
+    notation,
+    ...(numbers === undefined ? {} : { numbers }),
+    ...(flaws === undefined
+      ? {}
+      : { flaws: new Map(flaws.map(({ column, why }) => [table.names[column] ?? "", why])) }),
+  };
   if (hidden !== undefined) return { ...row, hidden: table.names.filter((_, n) => hidden[n]) };
   return isUnended === true ? { ...row, unended: table.names[cells.length - 1] ?? "" } : row;
 }
