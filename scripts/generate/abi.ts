@@ -10,6 +10,7 @@ import { root } from "../lib/workspace.ts";
 const PUBLISHED = [
   "contracts/JobMarket",
   "contracts/QueryMarket",
+  "contracts/DrawRegistry",
   "contracts/examples/MortgageDesk",
   "test/contracts/tokens/TestToken",
 ];

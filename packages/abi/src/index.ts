@@ -1,4 +1,5 @@
 export { addresses, type MarketAddress } from "./addresses.ts";
+export { drawRegistryAbi } from "./draw-registry.ts";
 export { jobMarketAbi } from "./job-market.ts";
 export { queryMarketAbi } from "./query-market.ts";
 export { mortgageDeskAbi } from "./mortgage-desk.ts";
