@@ -2,6 +2,7 @@ export { findProgram, programOfHash, programs } from "./catalogue.ts";
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./drawNote.ts";
 export { extraFiles, nativeFormat, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey } from "./names.ts";
-export { argumentsOf, numberFromElsewhere, settingsOf, settingsProblem } from "./options.ts";
+export { argumentsOf, markTypedSeed, numberFromElsewhere, settingsOf, settingsProblem, TYPED_SEED } from "./options.ts";
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
 export { type Reward, rewardOf } from "./rewardOf.ts";
+export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seedSource.ts";

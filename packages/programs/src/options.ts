@@ -1,5 +1,6 @@
 import { readDrawSource } from "./drawNote.ts";
 import type { ProgramDescription } from "./program.ts";
+import { parseSeedSource } from "./seedSource.ts";
 
 /**
  * Says what is wrong with the settings of a program, before it runs.
@@ -41,14 +42,36 @@ export function settingsOf(args: readonly string[]): Readonly<Record<string, str
 }
 
 /**
- * Where the number of a draw is said to come from, when it's no block's, which the chain tells: whoever reads the result has to look it up.
+ * Where a typed seed is said to come from. Nothing checks that.
  *
  * @param program - That drew.
  * @param args - It was given.
- * @returns Undefined when a block decided, and for programs that draw nothing.
+ * @returns Undefined for a seed that checkers can verify, and for programs that draw nothing.
  */
 export function numberFromElsewhere({ options }: ProgramDescription, args: readonly string[]): string | undefined {
   const name = options.find(({ comesLater }) => comesLater === "source")?.name;
   const source = name === undefined ? undefined : settingsOf(args)[name];
-  return source === undefined || readDrawSource(source) !== undefined ? undefined : source;
+  return source === undefined || isCheckable(source) ? undefined : source;
+}
+
+/** How a result begins to say where a typed seed comes from. */
+export const TYPED_SEED = "typed by the organizer, not checked: ";
+
+/**
+ * Calls a typed seed that, in the setting that the result repeats as the seed's source.
+ *
+ * @param program - Only `draw` from 1.1 on is affected: what published programs print for the same settings never changes.
+ * @param settings - Values by the name of their option.
+ */
+export function markTypedSeed(
+  { name, version }: Pick<ProgramDescription, "name" | "version">,
+  settings: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  const { from = "" } = settings;
+  const isMarked = from.trim() === "" || from.startsWith(TYPED_SEED) || isCheckable(from);
+  return name !== "draw" || version === "1.0" || isMarked ? settings : { ...settings, from: `${TYPED_SEED}${from}` };
+}
+
+function isCheckable(source: string): boolean {
+  return parseSeedSource(source) !== undefined || readDrawSource(source) !== undefined;
 }

@@ -64,10 +64,18 @@ export type { CertifyOptions } from "./certificates/certifyJob.ts";
 export * from "./certificates/checkCertificate.ts";
 export * from "./client.ts";
 export { type ContractErrorRow, contractErrors, tokenErrors } from "./contractErrors.ts";
+export { type Beacon, quicknet, testBeacon } from "./draws/beacons.ts";
 export { type CheckDrawParameters, checkDraw, type DrawnByBlock, drawnByBlock } from "./draws/checkDraw.ts";
+export * from "./draws/checkSeed.ts";
+export { type DeployDrawRegistryErrorType, deployDrawRegistry } from "./draws/deployDrawRegistry.ts";
+export { parseDrawName } from "./draws/drawName.ts";
+export type * from "./draws/drawOptions.ts";
+export * from "./draws/drawSeed.ts";
+export { describeBlockMaker } from "./draws/drawWords.ts";
 export * from "./draws/fixDraw.ts";
 export { fixedDrawOf } from "./draws/fixedDrawOf.ts";
 export * from "./draws/readDraw.ts";
+export { DRAW_REGISTRY } from "./draws/registry.ts";
 export * from "./draws/verifyDraw.ts";
 export {
   type ContractErrorArguments,

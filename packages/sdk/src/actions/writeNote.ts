@@ -17,6 +17,7 @@ export type WriteNoteErrorType = { readonly code: WriteErrorCode };
 
 /**
  * Writes a text on chain, in a transaction of the account to itself that moves nothing: proof that somebody said it by then.
+ * MetaMask refuses such a transaction.
  *
  * @param client Market client with a wallet.
  * @param parameters The text, and how long to wait.

@@ -33,6 +33,8 @@ export type CheckDrawParameters = {
   /** Account that asks for the draw. */
   readonly requester: Address;
   readonly chainId: number;
+  /** The setting that the program takes its seed from. Default `seed`, or without that the one that holds the block's hash. */
+  readonly seedName?: string;
 };
 
 /**
@@ -44,7 +46,7 @@ export type CheckDrawParameters = {
  */
 export async function checkDraw(
   node: PublicClient,
-  { drawn: { source, from }, draw, requester, chainId }: CheckDrawParameters,
+  { drawn: { source, from }, draw, requester, chainId, seedName }: CheckDrawParameters,
 ): Promise<void> {
   const { value } = await askNodes(node, async (reader) => {
     const [fixed, decides] = await Promise.all([
@@ -61,8 +63,9 @@ export async function checkDraw(
   });
   const { fixed, decides } = value;
   const others = draw.settings.filter((arg) => arg !== from);
-  // A program that has `seed` draws by it, whichever other argument holds the block's hash.
-  const seed = others.find((arg) => arg.startsWith("seed=")) ?? others.find((arg) => arg.endsWith(`=${decides.hash}`));
+  // The program draws by this argument, whichever other one holds the block's hash.
+  const named = others.find((arg) => arg.startsWith(`${seedName ?? "seed"}=`));
+  const seed = named ?? others.find((arg) => seedName === undefined && arg.endsWith(`=${decides.hash}`));
   const settings = others.filter((arg) => arg !== seed);
   const isTrue =
     source.chainId === chainId &&

@@ -1,19 +1,19 @@
-import { FatalError, pause, silentLogger, systemClock } from "@quorate/core";
+import { FatalError, silentLogger, systemClock } from "@quorate/core";
 import { drawNote, type FixedDraw } from "@quorate/programs";
 import { type Address, type Hex, sha256, stringToHex } from "viem";
 import * as z from "zod";
 import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { RECEIPT_TIMEOUT_MS } from "../internal/awaitMined.ts";
-import { isWaiting } from "../internal/countingTurn.ts";
 import { findReceipt } from "../internal/findReceipt.ts";
 import { finishSent } from "../internal/finishSent.ts";
 import { minedUnder } from "../internal/isReplaced.ts";
 import { sendJournaled } from "../internal/payAndSend.ts";
 import { read } from "../internal/read.ts";
-import { accountOf } from "../internal/sendCall.ts";
-import type { JournaledSender, SendProgress } from "../internal/sendJournal.ts";
+import { accountOf, NOTE_ADDRESS } from "../internal/sendCall.ts";
+import type { SendProgress } from "../internal/sendJournal.ts";
 import { ledgerOf } from "../internal/turn.ts";
+import { untilMined } from "../internal/untilMined.ts";
+import type { SendingStore } from "../sendingStore.ts";
 
 /** Parameters of {@link fixDraw}. */
 export type FixDrawParameters = {
@@ -78,6 +78,7 @@ const MOST_LOOKED_THROUGH = 32;
  * Fixes a draw on chain, before anybody can know the number that decides; {@link readDraw} gets that. One list gets one number, wherever
  * a page closes or a process dies, and however often it's asked for: whoever could ask again would choose who wins.
  *
+ * @deprecated Use `drawSeed`. Only this client's store keeps such a draw from being repeated, and a block's maker can choose its seed.
  * @param client Market client with a wallet. Its `sending` has to outlive the process.
  * @param parameters What is fixed.
  * @throws A {@link FixDrawErrorType}: `DRAW_FIXED` when the list was fixed before with another program or other settings;
@@ -88,8 +89,7 @@ export async function fixDraw(
   { draw, name = "", signal, timeoutMs, nothingIsPending }: FixDrawParameters,
 ): Promise<FixDrawReturnType> {
   const { address } = accountOf(client);
-  const { store, account } = await ledgerOf(client, address);
-  const memory = `draw-${account}-${sha256(stringToHex(`${draw.list} ${name}`)).slice(2, 34)}`;
+  const { store, memory } = await locate(client, draw.list, name);
   const text = drawNote(draw);
   const work = async (): Promise<FixDrawReturnType> => {
     const stored = await store.read(memory);
@@ -126,24 +126,41 @@ export async function fixDraw(
     }
     const since = await read(client.public.getTransactionCount({ address, blockTag: "latest" }));
     await keep({ text, since, progress: { transactions: [] } });
-    const { hash } = await sendJournaled(sender, "note", { to: address, data: stringToHex(text), value: 0n });
+    const { hash } = await sendJournaled(sender, "note", { to: NOTE_ADDRESS, data: stringToHex(text), value: 0n });
     await keep({ ...(known as unknown as Note), mined: hash });
     return { note: hash, isNew: true };
   };
   return await store.alone(memory, work, signal);
 }
 
-async function stillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {
-  return mined === undefined ? undefined : (await findReceipt(client, mined))?.transactionHash;
+/**
+ * Looks in the client's store for a draw that {@link fixDraw} sent or may have sent.
+ *
+ * @returns SHA-256 of the program that it was locked with, in hex. Undefined if there's no such draw.
+ */
+export async function findNotedProgram(
+  client: MarketClient,
+  { list, name = "" }: { readonly list: string; readonly name?: string | undefined },
+): Promise<string | undefined> {
+  const { store, memory } = await locate(client, list, name);
+  const stored = await store.read(memory);
+  if (stored === undefined) return undefined;
+  const { text, mined, progress } = noteSchema.parse(JSON.parse(stored));
+  const isUnsent = mined === undefined && progress.askedWalletAt === undefined && progress.transactions.length === 0;
+  return isUnsent ? undefined : text.split("\n")[2]?.slice(-64);
 }
 
-/** Waits until nothing of the account is under way, or for as long as a receipt may take. */
-async function untilMined(
+async function locate(
   client: MarketClient,
-  { signal, timeoutMs = RECEIPT_TIMEOUT_MS }: JournaledSender<string>,
-): Promise<void> {
-  const limit = Date.now() + timeoutMs;
-  while (Date.now() < limit && (await isWaiting(client))) await pause(client.public.pollingInterval, signal);
+  list: string,
+  name: string,
+): Promise<{ readonly store: SendingStore; readonly memory: string }> {
+  const { store, account } = await ledgerOf(client, accountOf(client).address);
+  return { store, memory: `draw-${account}-${sha256(stringToHex(`${list} ${name}`)).slice(2, 34)}` };
+}
+
+async function stillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {
+  return mined === undefined ? undefined : (await findReceipt(client, mined))?.transactionHash;
 }
 
 /** A note that was mined, though its wallet never said so, or sent it again with a higher fee. */

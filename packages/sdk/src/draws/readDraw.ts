@@ -34,6 +34,7 @@ export type ReadDrawErrorType = ReadErrorType;
 /**
  * Waits for the block that decides a draw, and reads its number.
  *
+ * @deprecated Use `drawSeed`.
  * @param client Market client.
  * @param parameters What {@link fixDraw} sent, and how long to wait.
  * @throws A {@link ReadDrawErrorType}.

@@ -1,7 +1,16 @@
-import { FatalError, isQuorateError, untilAborted } from "@quorate/core";
-import { type Program, readDrawSource, settingsOf } from "@quorate/programs";
+import { isQuorateError, untilAborted } from "@quorate/core";
+import {
+  type DrawSource,
+  type Program,
+  parseSeedSource,
+  readDrawSource,
+  type SeedSource,
+  settingsOf,
+} from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
+import { checkCommitment, checkSignature } from "./checkCommitment.ts";
 import { checkDraw } from "./checkDraw.ts";
+import { describeBlockMaker, describeCommitted } from "./drawWords.ts";
 
 /** Parameters of {@link verifyDraw}. */
 export type VerifyDrawParameters = {
@@ -45,15 +54,13 @@ export type VerifiedDraw = {
  * @param parameters The draw, and the chain to check it against.
  */
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
-  const { program, args, listHash, requester, chainId, client, signal } = parameters;
-  const nameOf = (kind: string): string => program.options.find(({ comesLater }) => comesLater === kind)?.name ?? "";
+  const { program, args, signal } = parameters;
   const settings = settingsOf(args);
-  const from = settings[nameOf("source")] ?? "";
-  const source = readDrawSource(from);
-  const seed = source === undefined ? "typed" : "block";
-  const isKnown = (name: string): boolean => program.options.some((option) => option.name === name);
+  const from = settings[getOptionName(program, "source")] ?? "";
+  const source = parseSeedSource(from) ?? readDrawSource(from);
+  const seed = source === undefined ? "typed" : "beacon" in source ? "beacon" : "block";
   const names = Object.keys(settings);
-  if (names.length !== args.length || !names.every(isKnown)) {
+  if (names.length !== args.length || !names.every((name) => program.options.some((one) => one.name === name))) {
     const words = "The draw has a setting twice, or one that its program doesn't have. That could hide a chosen seed.";
     return { state: "refused", seed, words };
   }
@@ -65,29 +72,60 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
       caveat: "the organizer typed the seed and could have chosen who wins",
     };
   }
-  const unchecked = { seed, caveat: "the seed wasn't checked" } as const;
-  if (client === undefined)
-    return { ...unchecked, state: "skipped", words: "The chain was not asked when the list was locked." };
+  const unchecked = { seed, caveat: "the seed wasn't checked against the chain" } as const;
   try {
-    const checking = checkDraw(client, {
-      drawn: { source, from: `${nameOf("source")}=${from}` },
-      draw: { list: listHash, program: program.sha256, settings: args },
-      requester,
-      chainId,
-    });
-    await (signal
-      ? Promise.race([checking, untilAborted(signal).then(() => Promise.reject(signal.reason))])
-      : checking);
+    const checking = "id" in source ? verifyCommitted(parameters, source) : verifyNoted(parameters, source, from);
+    const aborted = signal === undefined ? [] : [untilAborted(signal).then(() => Promise.reject(signal.reason))];
+    const found = await Promise.race([checking, ...aborted]);
+    if (found !== undefined) return { ...found, state: "passed", seed };
+    const signed =
+      "beacon" in source ? `The seed is round ${source.round} of ${source.beacon}, and its signature is valid. ` : "";
+    return {
+      ...unchecked,
+      state: "skipped",
+      words: `${signed}The chain wasn't asked whether the list was locked before the seed was known.`,
+    };
   } catch (error) {
-    if (error instanceof FatalError) return { state: "refused", seed, words: error.message };
+    if (isQuorateError(error, "DRAW_REFUSED")) return { state: "refused", seed, words: error.message };
     const words = isQuorateError(error) ? error.message : "The chain didn't say when the list was locked. Try again.";
     return { ...unchecked, state: "unknown", words };
   }
+}
+
+/** Undefined where no chain was asked. */
+type Passed = Omit<VerifiedDraw, "state" | "seed"> | undefined;
+
+function getOptionName({ options }: VerifyDrawParameters["program"], kind: "number" | "source"): string {
+  return options.find(({ comesLater }) => comesLater === kind)?.name ?? "";
+}
+
+async function verifyCommitted(parameters: VerifyDrawParameters, source: SeedSource): Promise<Passed> {
+  const { program, args, listHash, requester, chainId, client } = parameters;
+  const later = [getOptionName(program, "number"), getOptionName(program, "source")] as const;
+  const seed = (settingsOf(args)[later[0]] ?? "").replace(/^0x/, "");
+  const beacon = await checkSignature(source, seed, chainId);
+  if (client === undefined) return undefined;
+  const settings = args.filter((arg) => !later.some((name) => arg.startsWith(`${name}=`)));
+  const draw = { list: listHash, program: program.sha256, settings };
+  const commitment = await checkCommitment(client, { account: requester, draw, source, seed, beacon });
+  return describeCommitted(requester, source, commitment, chainId);
+}
+
+/** A draw that was locked by a plain transaction. Nothing on chain counts those. */
+async function verifyNoted(parameters: VerifyDrawParameters, source: DrawSource, from: string): Promise<Passed> {
+  const { program, args, listHash, requester, chainId, client } = parameters;
+  if (client === undefined) return undefined;
+  await checkDraw(client, {
+    drawn: { source, from: `${getOptionName(program, "source")}=${from}` },
+    draw: { list: listHash, program: program.sha256, settings: args },
+    requester,
+    chainId,
+    seedName: getOptionName(program, "number"),
+  });
+  const maker = describeBlockMaker(chainId);
   return {
-    state: "passed",
-    seed,
     account: requester,
-    words: `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. Whoever made that block could have chosen it. Other tries can't be ruled out.`,
-    caveat: "a block's maker could have chosen the seed, and other tries can't be ruled out",
+    words: `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ${maker} It was locked without an announced name, so other tries can't be ruled out.`,
+    caveat: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
   };
 }

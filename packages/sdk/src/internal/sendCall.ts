@@ -4,6 +4,7 @@ import {
   type Address,
   type Chain,
   type Hex,
+  InvalidParamsRpcError,
   isAddressEqual,
   keccak256,
   type LocalAccount,
@@ -19,7 +20,10 @@ import { broadcast } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./feeLimit.ts";
 import { read } from "./read.ts";
 import { type Outgoing, type Spending, type Turn, takeTurn } from "./turn.ts";
-import { declined, isOneOf, requireWalletChain, unanswered } from "./walletErrors.ts";
+import { declined, invalid, isOneOf, requireWalletChain, unanswered } from "./walletErrors.ts";
+
+/** Takes notes: it has no code and no owner. MetaMask refuses to send data to one of the user's own accounts. */
+export const NOTE_ADDRESS: Address = "0x000000000000000000000000000000000000dEaD";
 
 /** What the SDK's own senders add to {@link WriteOptions}. */
 export type SendOptions = WriteOptions &
@@ -106,8 +110,13 @@ export async function launchCall(
   const { signal, turn } = options;
   signal?.throwIfAborted();
   await requireChain(client);
-  // But for a note to oneself, and for ether, which anybody takes.
-  if (call.to !== undefined && call.data !== "0x" && !isAddressEqual(call.to, account.address))
+  // But for a note, and for ether, which anybody takes.
+  if (
+    call.to !== undefined &&
+    call.data !== "0x" &&
+    call.to !== NOTE_ADDRESS &&
+    !isAddressEqual(call.to, account.address)
+  )
     await requireContract(client, call.to);
   await simulateCall(client, call, account.address);
   signal?.throwIfAborted();
@@ -212,6 +221,7 @@ async function sendThroughWallet(client: MarketClient, call: CallOrCreation, acc
   } catch (cause) {
     if (isOneOf(cause, [UserRejectedRequestError])) throw declined(cause);
     if (revertDataOf(cause) !== undefined) throw toContractError(cause);
+    if (isOneOf(cause, [InvalidParamsRpcError])) throw invalid(cause);
     throw unanswered("transaction", cause);
   }
 }

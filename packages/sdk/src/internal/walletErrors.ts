@@ -38,6 +38,15 @@ export function declined(cause: unknown): FatalError {
   return new FatalError("WALLET_REFUSED", "The wallet's owner declined to sign. Nothing was sent.", { cause });
 }
 
+/** A wallet that refused the transaction as invalid (-32602). */
+export function invalid(cause: unknown): FatalError {
+  return new FatalError(
+    "TRANSACTION_REJECTED",
+    `The wallet refused the transaction as invalid (${shortMessageOf(cause)}). Nothing was sent. Update the wallet, or use another one.`,
+    { cause },
+  );
+}
+
 /**
  * A wallet that may have sent, or not.
  *

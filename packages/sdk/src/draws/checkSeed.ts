@@ -1,0 +1,28 @@
+import { FatalError, type Package, programHashOf, RetryableError } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import type { Address } from "viem";
+import type { MarketClient } from "../client.ts";
+import { checkDraw, drawnByBlock } from "./checkDraw.ts";
+import { fixedDrawOf } from "./fixedDrawOf.ts";
+import { verifyDraw } from "./verifyDraw.ts";
+
+/**
+ * Refuses a draw whose certificate checkers would refuse, before anything is paid. A typed seed passes, and so does any other job.
+ *
+ * @param pkg Ready to be sent, with its seed.
+ * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_REFUSED`, `NODE_UNREACHABLE`.
+ */
+export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {
+  const { public: node, chainId } = client;
+  const { args } = pkg.manifest;
+  const program = programOfHash(programHashOf(pkg));
+  if (program?.options.some(({ comesLater }) => comesLater !== undefined) !== true) {
+    const drawn = drawnByBlock(args);
+    if (drawn !== undefined) await checkDraw(node, { drawn, draw: fixedDrawOf(pkg, []), requester, chainId });
+    return;
+  }
+  const listHash = fixedDrawOf(pkg, []).list;
+  const { state, words } = await verifyDraw({ program, args, listHash, requester, chainId, client: node });
+  if (state === "refused") throw new FatalError("DRAW_REFUSED", `${words} Nothing was paid.`);
+  if (state === "unknown") throw new RetryableError("NODE_REFUSED", `${words} Nothing was paid.`);
+}
