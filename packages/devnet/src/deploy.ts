@@ -14,6 +14,8 @@ import {
   testTokenArtifact,
 } from "@quorate/abi/artifacts";
 import { type Address, FatalError } from "@quorate/core";
+import { deployDrawRegistry } from "@quorate/sdk";
+import { createPublicClient, createWalletClient, http, type PublicClient } from "viem";
 import developmentVerifiersModule from "./ignition/modules/DevelopmentVerifiers.ts";
 import jobMarketModule from "./ignition/modules/JobMarket.ts";
 import mortgageDeskModule from "./ignition/modules/MortgageDesk.ts";
@@ -67,7 +69,7 @@ function rpcProvider(url: string): RpcProvider {
 }
 
 /**
- * Deploys the market and a test token on a local chain through Hardhat Ignition, from the chain's own unlocked account.
+ * Deploys the market and test tokens through Hardhat Ignition, and the draw registry, on a local chain, from the chain's own unlocked account.
  *
  * @param rpcUrl - JSON-RPC endpoint of the local chain.
  * @param deploymentDir - Folder for Ignition's journal: a deployment that was interrupted goes on there.
@@ -75,7 +77,7 @@ function rpcProvider(url: string): RpcProvider {
  * @throws FatalError `DEPLOYMENT_FAILED` with Ignition's reasons.
  */
 export async function deployMarket(rpcUrl: string, deploymentDir: string): Promise<Deployment> {
-  const { chainId, fromBlock, deployModule } = await createDeployer(rpcUrl, deploymentDir);
+  const { chainId, fromBlock, account, deployModule } = await createDeployer(rpcUrl, deploymentDir);
   const { jobMarket } = await deployModule(jobMarketModule, { JobMarket: windowsOn(chainId) });
   const tokens: Record<string, Address> = {};
   for (const { name, symbol } of TEST_TOKENS) {
@@ -83,6 +85,12 @@ export async function deployMarket(rpcUrl: string, deploymentDir: string): Promi
     const { testToken } = await deployModule(testTokenModule, parameters, symbol);
     tokens[symbol] = testToken as Address;
   }
+  await deployDrawRegistry({
+    public: createPublicClient({ transport: http(rpcUrl), pollingInterval: 200 }) as PublicClient,
+    wallet: createWalletClient({ account, transport: http(rpcUrl) }),
+    chainId,
+    market: jobMarket as Address,
+  });
   return { chainId, market: jobMarket as Address, token: tokens[TEST_TOKENS[0].symbol] as Address, tokens, fromBlock };
 }
 
@@ -143,6 +151,7 @@ type Parameters = Readonly<Record<string, Readonly<Record<string, number | bigin
 type Deployer = {
   readonly chainId: number;
   readonly fromBlock: number;
+  readonly account: Address;
   /** Addresses by the names that the module returns; a module that is deployed more than once has a folder for each. */
   deployModule(
     ignitionModule: IgnitionModule<string, string, IgnitionModuleResult<string>>,
@@ -172,6 +181,7 @@ async function createDeployer(rpcUrl: string, deploymentDir: string): Promise<De
   return {
     chainId,
     fromBlock,
+    account: deployer as Address,
     async deployModule(ignitionModule, deploymentParameters, folder = ignitionModule.id) {
       const result = await deploy({
         config: { requiredConfirmations: 1, blockPollingInterval: 200 },

@@ -156,7 +156,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
         };
         const file = join(folder, `relay-${number}.json`);
         writeJson(file, config);
-        const relay = restartable(`relay-${number}`, `relay ${number}`, "relay-process", [file], "listening ");
+        const relay = restartable(`relay-${number}`, `relay ${number}`, "relay-process", [file, rpc], "listening ");
         return { ...relay, url: await waitForServer(relay.process(), "listening ", port + number, START_TIMEOUT_MS) };
       }),
     );

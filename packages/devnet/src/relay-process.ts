@@ -1,13 +1,21 @@
-/** A relay of the local market as a process of its own. Argument: file with its settings as JSON. */
+/** A relay of the local market as a process of its own. It also serves the test beacon. Arguments: file with its settings as JSON, and the chain's URL. */
 import { readFileSync } from "node:fs";
 import { untilAborted } from "@quorate/core";
 import { parseRelayConfig, startRelay } from "@quorate/relay";
 import { createLogger, runService } from "@quorate/service";
+import { createPublicClient, http } from "viem";
+import { serveTestBeacon } from "./beacon.ts";
 
 const config = parseRelayConfig(JSON.parse(readFileSync(process.argv[2] as string, "utf8")));
+const chain = createPublicClient({ transport: http(process.argv[3]) });
+const getTime = async (): Promise<number> => Number((await chain.getBlock()).timestamp);
 process.exitCode = await runService(
   async (signal) => {
-    const relay = await startRelay({ ...config, logger: createLogger({ level: "info", stream: process.stdout }) });
+    const relay = await startRelay({
+      ...config,
+      middleware: (next) => serveTestBeacon(getTime, next),
+      logger: createLogger({ level: "info", stream: process.stdout }),
+    });
     console.log(`listening ${relay.url}`);
     await untilAborted(signal);
     await relay.close();

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { mkdir } from "node:fs/promises";
+import type { RequestListener } from "node:http";
 import type { DatabaseSync } from "node:sqlite";
 import { type Clock, type Logger, silentLogger, systemClock, unixSeconds, untilAborted } from "@quorate/core";
 import { createBudget, createSourceOf, listenHttp } from "@quorate/service";
@@ -34,6 +35,8 @@ export type RunningRelay = {
 export type StartRelayOptions = RelayConfigInput & {
   readonly clock?: Clock | undefined;
   readonly logger?: Logger | undefined;
+  /** Wraps the relay's handler, to serve further paths on its port. */
+  readonly middleware?: ((next: RequestListener) => RequestListener) | undefined;
 };
 
 /**
@@ -44,12 +47,12 @@ export type StartRelayOptions = RelayConfigInput & {
  * the folder
  */
 export async function startRelay(options: StartRelayOptions): Promise<RunningRelay> {
-  const { clock = systemClock, logger = silentLogger, ...input } = options;
+  const { clock = systemClock, logger = silentLogger, middleware = (next) => next, ...input } = options;
   const config = parseRelayConfig(input);
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const storage = await openStorage(config.dataDir, logger);
   try {
-    return await listen(storage, config, clock, logger);
+    return await listen(storage, config, clock, logger, middleware);
   } catch (error) {
     await storage.close();
     throw error;
@@ -61,6 +64,7 @@ async function listen(
   config: RelayContext["config"],
   clock: Clock,
   logger: Logger,
+  middleware: (next: RequestListener) => RequestListener,
 ): Promise<RunningRelay> {
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
@@ -122,7 +126,7 @@ async function listen(
     return isFull() ? "full" : undefined;
   });
   const { connections, connectionsPerSource } = limits;
-  const server = await listenHttp(app, {
+  const server = await listenHttp(middleware(app), {
     host: config.host,
     port: config.port,
     connections,
