@@ -41,6 +41,8 @@ export type Network = {
   readonly fromBlock: number;
   /** Relays to write to and read from. */
   readonly relays: readonly string[];
+  /** Relays of the drand beacon, in place of its public ones. */
+  readonly beaconRelays?: readonly string[] | undefined;
   /** Blocks after which an event is acted on. */
   readonly confirmations: number;
   /** Nodes that must say the same where money or a secret hangs on it; 1 for a node of one's own. The SDK's number when absent. */
@@ -65,6 +67,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   tokens: z.array(addressSetting).max(32).optional(),
   fromBlock: z.int().nonnegative().default(0),
   relays: z.array(urlSetting).default([]),
+  beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   confirmations: z.int().min(1).max(1_000).default(2),
   agreement: z.int().min(1).max(10).optional(),
   maxFeeGwei: z.number().positive().max(1e9).optional(),

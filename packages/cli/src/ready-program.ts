@@ -2,7 +2,14 @@ import { isUtf8 } from "node:buffer";
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { FatalError, isQuorateError, isSafeFileName, type Package, shellWord, utf8 } from "@quorate/core";
-import { argumentsOf, type Program, type ProgramOption, settingsOf, settingsProblem } from "@quorate/programs";
+import {
+  argumentsOf,
+  markTypedSeed,
+  type Program,
+  type ProgramOption,
+  settingsOf,
+  settingsProblem,
+} from "@quorate/programs";
 import {
   type ColumnChoice,
   doubtfulColumns,
@@ -81,7 +88,7 @@ export async function refuseKnownNumber(program: string, { set = [] }: ProgramOp
   if (known === undefined) return;
   throw new FatalError(
     "USAGE_SERIES",
-    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then the hash of a later block decides, a different one each time.`,
+    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then a later beacon round decides, a different one each time.`,
   );
 }
 
@@ -216,9 +223,10 @@ function optionsOf(program: Program, { set = [], ...options }: ProgramOptions): 
   if (problem !== undefined) {
     throw new FatalError("USAGE_PROGRAM", `${problem} See: quorate program show ${program.name}`);
   }
+  const marked = settings.from === STAND_INS.source ? settings : markTypedSeed(program, settings);
   // A ready program takes its table by any name, also one that a package can't have.
   const data = options.data?.map((path) =>
     path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`,
   );
-  return { ...options, arg: argumentsOf(settings), ...(data === undefined ? {} : { data }) };
+  return { ...options, arg: argumentsOf(marked), ...(data === undefined ? {} : { data }) };
 }

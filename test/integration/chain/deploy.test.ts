@@ -7,7 +7,15 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { scorecardVerifierArtifact, sealedAnswerVerifierArtifact } from "@quorate/abi/artifacts";
 import { type ChainProfile, chainOf, tokensOf } from "@quorate/chain";
-import { approveToken, depositTokens, getAccount, type MarketClient, signPermit, withdraw } from "@quorate/sdk";
+import {
+  approveToken,
+  DRAW_REGISTRY,
+  depositTokens,
+  getAccount,
+  type MarketClient,
+  signPermit,
+  withdraw,
+} from "@quorate/sdk";
 import { assertCode, startLimitedNode, testAddress } from "@quorate/testkit";
 import {
   type Address,
@@ -152,7 +160,7 @@ test("one command deploys a market", async (t) => {
       assert.equal((await deploy("-y")).error.code, "INTERRUPTED");
       onBroadcast = () => {};
       await fund(anvil.url, [], founder);
-      const { findings, error } = await deploy("--ceremony", ceremony, "-y");
+      const { findings, error, said } = await deploy("--ceremony", ceremony, "-y");
       assert.equal(error, undefined);
       assert.deepEqual(
         findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
@@ -162,7 +170,11 @@ test("one command deploys a market", async (t) => {
       assert.deepEqual(first.verifiers.scorecard, [keccak256(scorecardVerifierArtifact.deployedBytecode)]);
       assert.doesNotMatch(JSON.stringify(first), /secret/);
       assert.equal((await deploy()).market, first.market);
-      assert.deepEqual([await sentBy(founder), publishedBy("founder")], [5, first]);
+      assert.notEqual(await anvil.public.getCode({ address: DRAW_REGISTRY }), undefined);
+      assert.deepEqual((await quorate("founder", "network", "deploy-draws")).isNew, false);
+      // The draw registry is the chain's: another test may have deployed it.
+      const registries = said.includes("deployed the draw registry") ? 1 : 0;
+      assert.deepEqual([await sentBy(founder), publishedBy("founder")], [5 + registries, first]);
     },
   );
 });

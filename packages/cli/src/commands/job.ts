@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { action, lazyAction } from "../action.ts";
-import { withPackageOptions, withRequestOptions } from "../job/options.ts";
+import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
 import { withOut } from "../job/save-result.ts";
 import { keptJobs } from "../kept-jobs.ts";
 
@@ -12,11 +12,11 @@ export function jobCommand(command: Command): void {
     .description("try a program here for free, just as providers will run it")
     .action(lazyAction(async () => (await import("../job/result.ts")).previewJob));
 
-  withRequestOptions(withPackageOptions(command.command("request <program>")))
+  withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>"))))
     .description("encrypt program and data, and ask providers for offers")
     .action(lazyAction(async () => (await steps()).requestJob));
 
-  withOut(withRequestOptions(withPackageOptions(command.command("run <program>"))))
+  withOut(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>")))))
     .description("do it all in one go: try, request, pay, wait, get the result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("--no-preview", "skip the free try")
@@ -84,7 +84,7 @@ export function jobCommand(command: Command): void {
     .option("--out <file>", "write it to a file")
     .action(lazyAction(async () => (await steps()).certifyJob));
 
-  withRequestOptions(withPackageOptions(command.command("repeat <program>")))
+  withDrawOptions(withRequestOptions(withPackageOptions(command.command("repeat <program>"))))
     .description("run a program for each month, week or day, and publish the results")
     .requiredOption("--publish <folder>", "folder for the page with all results")
     .requiredOption("--budget <amount>", "the most one period may cost, with all attempts")

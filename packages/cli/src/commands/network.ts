@@ -24,6 +24,7 @@ export function networkCommand(command: Command): void {
       "published keys of such verifiers, by circuit or code hash: proofs are checked against them",
     )
     .option("--relay <url...>", "relays")
+    .option("--beacon-relay <url...>", "relays of the drand beacon, for draws (default: its public ones)")
     .option("--from-block <number>", "block of the deployment (default: detected)")
     .option(
       "--agreement <number>",
@@ -87,6 +88,18 @@ export function networkCommand(command: Command): void {
       action(async (context, name: string | undefined, options: DeployOptions) =>
         (await import("../network/deploy.ts")).deploy(context, name, options),
       ),
+    );
+
+  command
+    .command("deploy-draws [name]")
+    .description("put the draw registry on a network's chain, if it isn't there. Otherwise the first draw does it")
+    .action(
+      action(async (typed, name: string | undefined) => {
+        const { deployRegistry } = await import("../network/draw-registry.ts");
+        const context = on(typed, name);
+        const registry = await deployRegistry(context);
+        context.output.result(registry, [`The draw registry is at ${registry.address}.`]);
+      }),
     );
 
   command

@@ -166,7 +166,7 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "",
     "Settings:",
     ...options.map(({ name, about, otherwise, comesLater }) => {
-      const unless = comesLater === undefined ? otherwise : "a block after your list was fixed";
+      const unless = comesLater === undefined ? otherwise : "a beacon round after your list was locked";
       return `  ${name}: ${about}${unless === undefined ? "" : ` If you leave it out: ${unless}.`}`;
     }),
     "",

@@ -1,54 +1,117 @@
-import type { Package } from "@quorate/core";
-import { checkDraw, drawnByBlock, fixDraw, fixedDrawOf, readDraw } from "@quorate/sdk";
+import { FatalError, programHashOf } from "@quorate/core";
+import { numberFromElsewhere, programOfHash } from "@quorate/programs";
+import { type DrawProgress, drawSeed, findNotedProgram, fixedDrawOf, parseDrawName } from "@quorate/sdk";
 import { isLocal } from "../config.ts";
 import type { Context } from "../context.ts";
 import { type LaterNumber, laterSettingsOf, type ReadyPackage } from "../ready-program.ts";
 
+/** Options of a draw without a typed seed. */
+export type DrawOptions = {
+  readonly announce?: string;
+  readonly seedFrom?: "beacon" | "block";
+  readonly label?: string;
+};
+
 /**
- * The number of a draw that nobody could choose: the list goes on chain first, then the hash of a later block decides.
+ * Refuses options of a draw that would have no effect, and a name that can't be used.
  *
- * @param context - Of the command.
- * @param pkg - A rehearsal, with one table.
- * @param name - Tells draws from the same table apart.
+ * @throws FatalError `USAGE_DRAW`, `DRAW_NAME_INVALID`
  */
-export async function laterNumber(context: Context, pkg: ReadyPackage, name: string): Promise<LaterNumber> {
-  const { output, signal } = context;
-  const { network } = context.network();
-  const client = await context.signer();
-  const draw = fixedDrawOf(pkg, laterSettingsOf(pkg));
-  output.progress("fixing the list on chain");
-  const { note, isNew } = await context.sending(() => fixDraw(client, { draw, name, signal }));
-  output.step(
-    isNew
-      ? `fixed the list, SHA-256 ${draw.list}, with transaction ${note}`
-      : `transaction ${note} fixed this list before, so the same block decides. For another draw, add --label`,
-  );
-  const { agreement = isLocal(network) ? 1 : 2 } = network;
-  const { number, source, block } = await readDraw(
-    { ...client, agreement },
-    {
-      note,
-      signal,
-      confirmations: network.confirmations,
-      onWait: (next) =>
-        output.progress(next === undefined ? `waiting for ${note}` : `waiting for block ${next}, whose hash decides`),
-    },
-  );
-  output.step(`the hash of block ${block} decides`);
-  return { number, source };
+export function checkDrawOptions({ isRehearsal }: ReadyPackage, { announce, seedFrom }: DrawOptions): void {
+  if (isRehearsal !== true && (announce ?? seedFrom) !== undefined) {
+    throw new FatalError(
+      "USAGE_DRAW",
+      "--announce and --seed-from are for a draw without a typed seed. Leave out either them, or --set seed and from.",
+    );
+  }
+  if (announce !== undefined) parseDrawName(announce);
+}
+
+/** What to tell the user if a package is a draw with a typed seed. */
+export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
+  const program = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
+  if (program === undefined || numberFromElsewhere(program, pkg.manifest.args) === undefined) return [];
+  return [
+    "You typed the seed, and nothing checks where it comes from. A certificate will say that you could have chosen who wins. For a draw that others can verify, leave out seed and from.",
+  ];
 }
 
 /**
- * Refuses a typed number that is said to be a block's and isn't, before anything is paid: checks of the result would refuse it.
+ * Finds a list that was locked with an older version of a ready program, and that only this version can finish.
  *
- * @param context - Of the command.
- * @param pkg - Ready to be sent.
- * @throws FatalError `DRAW_REFUSED`
+ * @param program - As typed.
+ * @returns `name@version`, if the program was typed without a version.
  */
-export async function checkTypedNumber(context: Context, pkg: Package): Promise<void> {
-  const drawn = drawnByBlock(pkg.manifest.args);
-  if (drawn === undefined) return;
-  const { chainId } = context.network().network;
+export async function findLockedVersion(
+  context: Context,
+  program: string,
+  pkg: ReadyPackage,
+  { label }: DrawOptions,
+): Promise<string | undefined> {
   const draw = fixedDrawOf(pkg, []);
-  await checkDraw(await context.publicClient(), { drawn, draw, requester: context.address(), chainId });
+  const hash = await findNotedProgram(await context.signer(), { list: draw.list, name: label });
+  const locked = hash === undefined || hash === draw.program ? undefined : programOfHash(hash);
+  return locked?.name === program ? `${locked.name}@${locked.version}` : undefined;
+}
+
+/**
+ * Locks a draw on chain, and waits for its seed.
+ *
+ * @param pkg - A rehearsal, with one table.
+ */
+export async function laterNumber(context: Context, pkg: ReadyPackage, options: DrawOptions): Promise<LaterNumber> {
+  const { output, signal } = context;
+  const { network } = context.network();
+  const { agreement = isLocal(network) ? 1 : 2, confirmations } = network;
+  const client = { ...(await context.signer()), agreement };
+  const draw = fixedDrawOf(pkg, laterSettingsOf(pkg));
+  const { announce: name, label, seedFrom } = options;
+  const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
+  const locked = Promise.withResolvers<void>();
+  const onProgress = (progress: DrawProgress): void => {
+    report(context, progress, draw.list, options);
+    if (progress.step !== "deployed") locked.resolve();
+  };
+  output.progress("locking the list on chain");
+  // Other commands may send while this one waits for the seed.
+  const { drawing } = await context.sending(async () => {
+    const drawing = drawSeed(client, { draw, name, label, seedFrom, beaconRelays, confirmations, signal, onProgress });
+    await Promise.race([drawing, locked.promise]);
+    return { drawing };
+  });
+  const { seed, source } = await drawing;
+  output.step(`the seed is from ${source.replace(/, signature \w+$/, "")}`);
+  return { number: seed, source };
+}
+
+function report({ output }: Context, progress: DrawProgress, list: string, { announce, seedFrom }: DrawOptions): void {
+  if (progress.step === "deployed") output.step("deployed the draw registry, which this chain didn't have yet");
+  else if (progress.step === "waiting") {
+    const what = progress.source === "block" ? "the block that decides" : progress.source;
+    const left = progress.secondsLeft > 60 ? `, about ${Math.ceil(progress.secondsLeft / 60)} more minutes` : "";
+    output.progress(`waiting for ${what}${left}. If you stop, the same command continues`);
+  } else {
+    const isNamed = announce !== undefined && progress.step === "committed";
+    const as = isNamed ? ` as "${parseDrawName(announce)}"` : "";
+    output.step(
+      progress.isNew
+        ? `locked the list${as}, SHA-256 ${list}`
+        : `this list was locked before${as}, so the same seed decides`,
+    );
+    if (progress.step === "noted") {
+      output.warn(
+        "This list is locked by a plain transaction, outside the draw registry, so it has no announced name. A certificate will say that other tries can't be ruled out.",
+      );
+    } else if (!isNamed) {
+      output.warn(
+        "This draw has no announced name, so a certificate will say that other tries can't be ruled out. Next time, tell participants a name beforehand, and add --announce NAME.",
+      );
+    }
+    if (progress.step === "noted" || progress.source === "block") {
+      const isFallback = progress.step === "committed" && progress.isNew && seedFrom === undefined;
+      output.warn(
+        `${isFallback ? "No beacon relay answered. " : ""}A block decides, and whoever makes it can choose the seed.`,
+      );
+    }
+  }
 }

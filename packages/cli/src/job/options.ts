@@ -1,5 +1,5 @@
 import { DEFAULT_STANDBY_BPS } from "@quorate/core";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { runtimeNames } from "../runtime-names.ts";
 import { withTableOptions } from "../table-options.ts";
 
@@ -51,4 +51,16 @@ export function withRequestOptions(command: Command): Command {
     .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
     .option("--label <text>", "your name for the job, only you see it (default: the program's name)")
     .option("--public", "let everyone read the program, data and result");
+}
+
+/** Adds the options of a draw without a typed seed. */
+export function withDrawOptions(command: Command): Command {
+  return command
+    .option("--announce <name>", "public name of a draw, as you told its participants. Your account can use it once")
+    .addOption(
+      new Option(
+        "--seed-from <source>",
+        "what decides a draw (default: beacon, which is drand on real chains)",
+      ).choices(["beacon", "block"]),
+    );
 }

@@ -183,6 +183,7 @@ async function requestPeriod(
       ...(options.arg === undefined ? {} : { arg: options.arg.map(named) }),
       ...(options.set === undefined ? {} : { set: options.set.map(named) }),
       label: `${period} ${title}`.slice(0, MAX_LABEL),
+      ...(options.announce === undefined ? {} : { announce: `${options.announce} ${period}` }),
       preview: true,
     };
     const draft = await draftJob(context, program, all, (needed) => {

@@ -8,7 +8,15 @@ import {
   type Package,
   RetryableError,
 } from "@quorate/core";
-import { escrowBoundOf, getFunds, type JobWishes, MAX_LABEL, makePackage, type Requester } from "@quorate/sdk";
+import {
+  checkSeed,
+  escrowBoundOf,
+  getFunds,
+  type JobWishes,
+  MAX_LABEL,
+  makePackage,
+  type Requester,
+} from "@quorate/sdk";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
@@ -17,13 +25,20 @@ import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts"
 import { requesterOf } from "../requester.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
-import { checkTypedNumber, laterNumber } from "./later-number.ts";
+import {
+  checkDrawOptions,
+  type DrawOptions,
+  findLockedVersion,
+  laterNumber,
+  typedSeedWarnings,
+} from "./later-number.ts";
 import { type OutOptions, requireRoom } from "./save-result.ts";
 import { numberOf } from "./task-trial.ts";
 import { checkTerms } from "./terms.ts";
 
 export type RequestOptions = ProgramOptions &
-  OutOptions & {
+  OutOptions &
+  DrawOptions & {
     readonly price: string;
     readonly token?: string;
     readonly bond?: string;
@@ -81,7 +96,8 @@ export async function draftJob(
   // Said before anything runs here.
   callbackOf(options);
   const pkg = await packageOf(program, options, context.home, true);
-  for (const text of [...warningsOf(pkg), ...unsetValues(pkg)]) output.warn(text);
+  checkDrawOptions(pkg, options);
+  for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) output.warn(text);
   // Whoever mends a list after it was fixed would draw a second time.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);
@@ -100,10 +116,13 @@ export async function draftJob(
     if (price !== undefined && options.preview === undefined)
       output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
   if (runsHere) requireRoom(options, await requireResult(pkg, context, seen));
-  if (pkg.isRehearsal !== true) await checkTypedNumber(context, pkg);
-  const { manifest, files } = pkg.isRehearsal
-    ? withNumber(pkg, await laterNumber(context, pkg, options.label ?? ""))
-    : pkg;
+  const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
+  if (locked !== undefined) {
+    output.step(`this list was locked for ${locked}, so that version draws`);
+    return await draftJob(context, locked, options, check);
+  }
+  const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await laterNumber(context, pkg, options)) : pkg;
+  await checkSeed(await context.reader(), { manifest, files }, context.address());
   return { pkg: { manifest, files }, wishes, token, label: options.label ?? basename(program).slice(0, MAX_LABEL) };
 }
 

@@ -12,6 +12,8 @@ import { costLine } from "./terms.ts";
 
 export type ResultOptions = OutOptions & { readonly wait: string };
 
+import { typedSeedWarnings } from "./later-number.ts";
+
 /** `quorate job preview`: the result, which is returned too, goes where that of a job would go. */
 export async function previewJob(
   context: Context,
@@ -21,7 +23,7 @@ export async function previewJob(
   const { output: out } = context;
   requireRoom(options);
   const pkg = await packageOf(program, options, context.home, true);
-  for (const text of [...warningsOf(pkg), ...unsetValues(pkg)]) out.warn(text);
+  for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) out.warn(text);
   if (pkg.isRehearsal) {
     out.warn(
       "This is a rehearsal, and its winners mean nothing. The number that decides comes once the list is fixed.",

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
+import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { chainOf, formatGasMoney } from "@quorate/chain";
 import { FatalError, isQuorateError, RetryableError, shellWord } from "@quorate/core";
+import { DRAW_REGISTRY } from "@quorate/sdk";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
 import { isLocal, type Network, readConfig, rememberKey } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
@@ -13,6 +15,7 @@ import { roundUp } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import type { Ceremony } from "./ceremony.ts";
 import { type Deployments, deploymentsOf } from "./deployments.ts";
+import { deployRegistry } from "./draw-registry.ts";
 import { networkFileOf, readNetworkFile } from "./file.ts";
 import { canAsk, type DeployOptions, makePlan, read, titleOf } from "./plan.ts";
 import { saveNetwork } from "./settings.ts";
@@ -41,7 +44,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
     rememberKey(context, account);
     output.step(`made your key ${account}: ${address}. Back up ${keyFile(home, account)} and its passphrase`);
   }
-  await agreeOnCost(context, deployments, ceremony, options);
+  const hasAgreed = await agreeOnCost(context, deployments, ceremony, options);
 
   const network = await deployAll(draft, deployments, ceremony);
   const findings = await verifyBytecode(context, network);
@@ -50,6 +53,13 @@ export async function deploy(typed: Context, named: string | undefined, options:
   saveNetwork({ home, config: readConfig(home) }, name, network);
   const publicRpc = options.publicRpc ?? published;
   writeWhole(out, `${JSON.stringify(networkFileOf(network, publicRpc), null, 2)}\n`, SHARED);
+  if (hasAgreed || options.yes === true) {
+    // The market works without it, and the first draw tries again.
+    await deployRegistry(context).catch((error: unknown) => {
+      if (signal.aborted || !isQuorateError(error)) throw error;
+      output.warn(`The draw registry wasn't deployed. ${error.message}`);
+    });
+  }
 
   const done = createContext({ ...typed.options, network: name }, output, signal);
   const tell = async (): Promise<void> =>
@@ -90,13 +100,13 @@ function requireRoom(context: Context, deployments: Deployments, out: string): r
   );
 }
 
-/** Says what is missing and what it costs, and asks before money moves. */
+/** Says what is missing and what it costs, and asks before money moves. Returns false if nothing is missing. */
 async function agreeOnCost(
   context: Context,
   deployments: Deployments,
   ceremony: Ceremony | undefined,
   options: DeployOptions,
-): Promise<void> {
+): Promise<boolean> {
   const { output } = context;
   const { network } = context.network();
   const poseidon = deployments.find(creations.poseidon())?.address ?? zeroAddress;
@@ -105,11 +115,13 @@ async function agreeOnCost(
       ? []
       : [creations.poseidon(), creations.queryMarket(poseidon), ...ceremony.verifiers.map(({ bytecode }) => bytecode)];
   const missing = [creations.market(), ...forQuestions].filter((data) => !deployments.isBegun(data));
-  if (missing.length === 0) return;
+  if (missing.length === 0) return false;
   const node = await context.publicClient();
   const account = context.address();
   // Gas goes by size, and the query market can't be tried before its hash is there.
   const sample = creations.market();
+  const hasRegistry = (await read(node.getCode({ address: DRAW_REGISTRY }))) !== undefined;
+  if (!hasRegistry) missing.push(drawRegistryArtifact.bytecode);
   const bytes = missing.reduce((sum, data) => sum + size(data), 0);
   const gas = ((await read(node.estimateGas({ account, data: sample }))) * BigInt(bytes)) / BigInt(size(sample));
   const leastTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
@@ -136,9 +148,10 @@ async function agreeOnCost(
   }
   requireYes(context, options);
   await confirm(context, `Your account ${account} pays. Deploy?`, "Nothing was sent.", options);
-  if (lacks === 0n) return;
+  if (lacks === 0n) return true;
   const { createFaucet } = await import("@quorate/devnet/faucet");
   await createFaucet(node, zeroAddress).fund([{ account, ether: formatEther(2n * cost) }]);
+  return true;
 }
 
 async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Ceremony | undefined): Promise<Network> {

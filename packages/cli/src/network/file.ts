@@ -16,6 +16,7 @@ const SHARED = [
   "token",
   "tokens",
   "relays",
+  "beaconRelays",
   "verifierAddresses",
   "verifiers",
   "verificationKeys",

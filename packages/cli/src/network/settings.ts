@@ -29,6 +29,7 @@ export type NetworkOptions = {
   readonly verificationKey?: readonly string[];
   readonly token?: string;
   readonly relay?: readonly string[];
+  readonly beaconRelay?: readonly string[];
   readonly fromBlock?: string;
   readonly confirmations?: string;
   readonly agreement?: string;
@@ -99,6 +100,7 @@ export async function describeNetwork(
 ): Promise<Network> {
   parseNetworkName(name);
   requireUrls(options.relay, "--relay");
+  requireUrls(options.beaconRelay, "--beacon-relay");
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
     options.file === undefined ? saved : withFile(name, saved, readNetworkFile(options.file));
@@ -135,6 +137,7 @@ export async function describeNetwork(
     verificationKeys: options.verificationKey === undefined ? undefined : await keysOf(options.verificationKey),
     ...(options.token === undefined ? {} : tokensFrom(options.token, chainId, known)),
     relays: options.relay,
+    beaconRelays: options.beaconRelay,
     fromBlock:
       wholeOf(options.fromBlock, "--from-block") ??
       known?.fromBlock ??

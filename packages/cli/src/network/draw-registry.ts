@@ -1,0 +1,20 @@
+import type { Address } from "@quorate/core";
+import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk";
+import type { Context } from "../context.ts";
+
+/**
+ * Deploys the draw registry on the network's chain, unless it's there.
+ *
+ * @throws FatalError `DRAW_REGISTRY_MISSING` on a chain where it can't get its address.
+ */
+export async function deployRegistry(
+  context: Context,
+): Promise<{ readonly address: Address; readonly isNew: boolean }> {
+  const { output, signal } = context;
+  const { confirmations } = context.network().network;
+  const client = await context.signer();
+  output.progress("deploying the draw registry, unless it's there");
+  const isNew = await context.sending(() => deployDrawRegistry(client, { signal, confirmations }));
+  if (isNew) output.step(`deployed the draw registry at ${DRAW_REGISTRY}`);
+  return { address: DRAW_REGISTRY, isNew };
+}
