@@ -53,6 +53,8 @@ export type NetworkConfig = {
   /** The first one is what forms begin with. */
   readonly tokens: readonly TokenConfig[];
   readonly relays: readonly string[];
+  /** Relays of the drand beacon, in place of its public ones. */
+  readonly beaconRelays?: readonly string[] | undefined;
   /** Base URLs of domain providers' agents. */
   readonly domains: readonly string[];
   /** Block from which events are read: the block of the deployment. */
@@ -87,6 +89,7 @@ export const networkSchema: z.ZodType<NetworkConfig, unknown> = z.strictObject({
     .min(1)
     .max(32),
   relays: z.array(urlSetting).max(16).default([]),
+  beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   domains: z.array(urlSetting).max(32).default([]),
   fromBlock: z.int().nonnegative().default(0),
   confirmations: z.int().min(1).max(1_000).default(2),

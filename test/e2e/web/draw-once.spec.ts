@@ -19,6 +19,7 @@ test("a list is drawn once, even if the page is reloaded before a block has its 
   const winners = page.getByRole("textbox", { name: "Winners" });
   await winners.fill("2");
   await expect(page.getByText("This is a trial.")).toBeVisible();
+  await page.getByRole("textbox", { name: "Name of the draw" }).fill("May raffle");
   const before = await count("latest");
   const fix = page.getByRole("button", { name: "Lock the list and draw", disabled: false });
   await chain.pause();
@@ -27,9 +28,10 @@ test("a list is drawn once, even if the page is reloaded before a block has its 
   await page.reload();
   expect(await count("latest"), "no block has it").toBe(before);
   await fix.click();
-  await expect(page.getByText("Locking the list, then waiting for the block that decides")).toBeVisible();
+  await expect(page.getByText("Locking the list")).toBeVisible();
   await chain.resume();
-  await expect(page.getByText(/^Block \d+ decided\.$/)).toBeVisible();
+  await expect(page.getByText(/^Round \d+ of the test beacon decided\.$/)).toBeVisible();
+  await expect(page.getByText("Your account has used the name “May raffle”")).toBeVisible();
   expect(await count("pending")).toBe(before + 1);
   await expect(winners).toBeDisabled();
   await expect(page.getByRole("region", { name: "Result: winners" })).toBeVisible();

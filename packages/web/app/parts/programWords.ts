@@ -11,7 +11,7 @@ export type ProgramWords = {
 };
 
 const forOthers: readonly (readonly [name: string, title: string, note: string])[] = [
-  ["draw", "Draw winners", "A draw nobody can rig."],
+  ["draw", "Draw winners", "A draw that others can check."],
   ["stv", "Elect people", "Count ballots that rank the candidates."],
   ["tender", "Compare bids", "Rank them by weights you published."],
   ["quadratic-funding", "Share a fund", "Many small gifts count more than one large one."],

@@ -8,7 +8,7 @@ export const story = {
   settings: {
     seats: "3",
     seed: "fc1873a13f3545aeade8401532ef5519920652eee6b0d2b19ca12643b87b3587",
-    from: "drand quicknet, round 657413",
+    from: "typed by the organizer, not checked: an example",
   },
 } as const;
 

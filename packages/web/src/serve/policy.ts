@@ -13,7 +13,7 @@ export const contentPolicy: Readonly<Record<string, readonly string[]>> = {
   "img-src": ["'self'", "data:", "blob:"],
   "media-src": ["blob:"],
   "font-src": ["'self'"],
-  // Nodes, relays and providers are the visitor's choice.
+  // Nodes, relays (drand's too) and providers are the visitor's choice.
   "connect-src": ["*"],
   "base-uri": ["'none'"],
   "form-action": ["'none'"],

@@ -64,14 +64,17 @@ export function PublishButton({
     setFailure(undefined);
     if (draft.source === "ready" && !(ready && hasOwnNumber(ready.program, draft.later, parts))) {
       setFailure(
-        new FatalError("FORM_INCOMPLETE", "Go back and lock this list first, so nobody can choose the winners."),
+        new FatalError(
+          "FORM_INCOMPLETE",
+          "Go back and lock this list first. The number that decides comes after that.",
+        ),
       );
       return;
     }
     setStep("packing");
     try {
       if (draft.later !== undefined && account !== undefined) {
-        await (await import("./holdNumber.ts")).holdNumber(jobs, account.address, parts);
+        await (await import("./holdNumber.ts")).checkSeed(jobs, parts, account.address);
       }
     } catch (thrown) {
       setFailure(thrown);

@@ -1,5 +1,5 @@
 import type { Program, ProgramColumn } from "@quorate/programs";
-import { argumentsOf } from "@quorate/programs";
+import { argumentsOf, markTypedSeed } from "@quorate/programs";
 import { matchColumns, sentColumns } from "@quorate/tables";
 import { type ReactNode, useEffect } from "react";
 import { AddressName } from "../../connection/index.ts";
@@ -110,7 +110,11 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
           onPress={() => {
             const bytes = new TextEncoder().encode(example.text);
             changeFiles({ ...files, data: [{ name: example.file, bytes }] });
-            change({ ...settingsOfExample(program, example.options, bytes), columns: {}, reading: { header: 1 } });
+            change({
+              ...settingsOfExample(program, markTypedSeed(program, example.options), bytes),
+              columns: {},
+              reading: { header: 1 },
+            });
           }}
         >
           Try it with an example

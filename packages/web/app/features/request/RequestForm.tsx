@@ -78,7 +78,8 @@ export function RequestForm({
           : isInDoubt
             ? "Answer the question about your table, and the result appears here."
             : (ready?.problem ?? built?.problems?.program);
-  const stopsAt = waitsFor ?? (ready?.isTrial ? "Lock the list first, so nobody can choose the winners." : undefined);
+  const stopsAt =
+    waitsFor ?? (ready?.isTrial ? "Lock the list first. The number that decides comes after that." : undefined);
 
   const isReading = known.kind === "reading" || (parts !== undefined && key === undefined) || built === undefined;
   const canPrice = parts !== undefined && tried !== undefined && stopsAt === undefined;

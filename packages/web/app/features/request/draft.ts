@@ -89,6 +89,8 @@ export type RequestDraft = {
   readonly args: string;
   /** Further settings of a ready program, which hold for one list alone. */
   readonly later?: LaterSettings | undefined;
+  /** Under which a draw was announced. */
+  readonly drawName?: string | undefined;
   /** Name of a data file; empty for none. */
   readonly stdin: string;
   readonly label: string;
