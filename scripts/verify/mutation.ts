@@ -133,7 +133,9 @@ export function countKills(
   return { mutants: judged.length, killed, failed: unknown.length + (killed < 0.95 * judged.length ? 1 : 0) };
 }
 
-const mutatedFiles = (): readonly string[] => globSync("contracts/{,base/,types/}*.sol", { cwd: root }).sort();
+/** Of the markets. `contract.ts` plants every mutant of the draw registry. */
+const mutatedFiles = (): readonly string[] =>
+  globSync("contracts/{,base/,types/}*.sol", { cwd: root, exclude: ["contracts/DrawRegistry.sol"] }).sort();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
 /** Of the code alone: comments and layout do not count. */

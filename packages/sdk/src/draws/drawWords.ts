@@ -2,7 +2,6 @@ import { chainOf, isLocalChain } from "@quorate/chain";
 import type { SeedSource } from "@quorate/programs";
 import type { Address } from "viem";
 import type { Commitment } from "./registry.ts";
-import type { VerifiedDraw } from "./verifyDraw.ts";
 
 /** A sentence that says who can choose the hash of a block on a chain. */
 export function describeBlockMaker(chainId: number): string {
@@ -20,7 +19,13 @@ export function describeCommitted(
   source: SeedSource,
   { committedAt, drawCount }: Commitment,
   chainId: number,
-): Omit<VerifiedDraw, "state" | "seed"> {
+): {
+  readonly words: string;
+  readonly caveat?: string;
+  readonly account: Address;
+  readonly name?: string;
+  readonly otherDraws: number;
+} {
   const name = "name" in source.id ? source.id.name : undefined;
   const otherDraws = drawCount - 1;
   const others = `${otherDraws === 0 ? "no" : otherDraws} other ${otherDraws === 1 ? "draw" : "draws"}`;
