@@ -522,7 +522,18 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   const list = join(files, "list-{period}.csv");
   writeFileSync(list.replace("{period}", now), "name\nAda\nBela\nChidi\n");
   const repeat = ["job", "repeat", ...WISHES, "--yes", "--publish", site, "--from", before];
-  const series = [...repeat, "--data", list, "--show", "everything", "--label", "Our <b> draw", "draw"];
+  const series = [
+    ...repeat,
+    "--data",
+    list,
+    "--show",
+    "everything",
+    "--label",
+    "Our <b> draw",
+    "--announce",
+    "Raffle",
+    "draw",
+  ];
   await fails([...series, "--budget", "100"], { code: "BUDGET_EXCEEDED", exit: 4 }, user);
   const { done, missing } = await ok([...series, "--budget", "600"], user);
   assert.deepEqual([done, missing], [[now], { [before.slice(0, 7)]: list.replace("{period}", before.slice(0, 7)) }]);
@@ -543,7 +554,7 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   const checking = ["check", join(site, `${now}.json`), ...trusted, "--badge", badge, "--save", shown];
   const checked = await ok(checking, { home: newHome().home });
   assert.equal(checked.verdict, "accepted");
-  assert.match(checked.draw as string, /before anybody could know the number/);
+  assert.match(checked.draw as string, new RegExp(`as "Raffle ${now}".*of the test beacon.*no other draws`));
   const { opened, settled } = checked.blocks as { opened: number; settled: number };
   assert.ok(
     settled - opened > 2,
@@ -552,6 +563,19 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   assert.match(readFileSync(join(shown, "list.csv"), "utf8"), /Bela/);
   assert.match(readFileSync(badge, "utf8"), /^<svg .*aria-label="quorate: accepted by 3 of 3"/);
   assert.equal(await countJobs(user), 1);
+});
+
+test("an announced draw is locked once, and options of a draw are refused beside a typed seed", async () => {
+  const { user } = await newUser();
+  const list = join(files, "raffle.csv");
+  writeFileSync(list, "name\nAda\nBela\nChidi\n");
+  const request = ["job", "request", "draw", ...WISHES, "--data", list];
+  await ok([...request, "--announce", "May raffle"], user);
+  await fails([...request, "--announce", "MAY  raffle", "--set", "seats=2"], { code: "DRAW_FIXED", exit: 4 }, user);
+  const typed = ["--set", `seed=${"7".repeat(64)}`, "from=me"];
+  await fails([...request, "--announce", "June", ...typed], { code: "USAGE_DRAW", exit: 2 }, user);
+  const forged = ["--set", `seed=${"7".repeat(64)}`, 'from=block 1, for the draw "May raffle"'];
+  await fails([...request, ...forged], { code: "DRAW_REFUSED", exit: 4 }, user);
 });
 
 test("a provider is set up, earns from a job and stops its agent", async (t) => {
