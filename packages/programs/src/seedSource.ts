@@ -10,7 +10,11 @@ export type SeedSource = { readonly id: DrawId } & (
   | { readonly block: bigint }
 );
 
-/** Writes a source as the program gets it and its result shows it. */
+/**
+ * Writes a source as the program gets it and its result shows it.
+ *
+ * @param source - Its name has no double quotes.
+ */
 export function formatSeedSource(source: SeedSource): string {
   const draw = "name" in source.id ? `draw "${source.id.name}"` : `unnamed draw ${source.id.unnamed}`;
   return "block" in source
@@ -27,6 +31,7 @@ const BY_BEACON = new RegExp(
 /**
  * Reads what {@link formatSeedSource} writes.
  *
+ * @param text - As a program gets it.
  * @returns Undefined for any other text.
  */
 export function parseSeedSource(text: string): SeedSource | undefined {

@@ -71,7 +71,6 @@ export { type DeployDrawRegistryErrorType, deployDrawRegistry } from "./draws/de
 export { parseDrawName } from "./draws/drawName.ts";
 export type * from "./draws/drawOptions.ts";
 export * from "./draws/drawSeed.ts";
-export { describeBlockMaker } from "./draws/drawWords.ts";
 export * from "./draws/fixDraw.ts";
 export { fixedDrawOf } from "./draws/fixedDrawOf.ts";
 export * from "./draws/readDraw.ts";

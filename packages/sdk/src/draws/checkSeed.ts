@@ -9,7 +9,9 @@ import { verifyDraw } from "./verifyDraw.ts";
 /**
  * Refuses a draw whose certificate checkers would refuse, before anything is paid. A typed seed passes, and so does any other job.
  *
+ * @param client Market client; it needs no wallet.
  * @param pkg Ready to be sent, with its seed.
+ * @param requester Account that will request the job.
  * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_REFUSED`, `NODE_UNREACHABLE`.
  */
 export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {

@@ -23,6 +23,7 @@ export type DeployDrawRegistryErrorType = ReadErrorType | { readonly code: Write
  * Deploys the draw registry at {@link DRAW_REGISTRY}, unless it's there. Anybody can, once for each chain, and gains no rights by it.
  *
  * @param client Market client with a wallet. Its market isn't used.
+ * @param options How long to wait.
  * @returns Whether this call deployed it.
  * @throws A {@link DeployDrawRegistryErrorType}: `DRAW_REGISTRY_MISSING` on a chain without the deterministic deployment proxy.
  */

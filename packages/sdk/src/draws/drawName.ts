@@ -64,6 +64,7 @@ export function isDrawName(name: string): boolean {
 /**
  * Cleans up the name under which a draw is announced.
  *
+ * @param typed As the organizer wrote it.
  * @throws FatalError `DRAW_NAME_INVALID`
  */
 export function parseDrawName(typed: string): string {

@@ -40,6 +40,7 @@ export type DrawSeedErrorType =
  * wherever it asks. A list that `fixDraw` locked under the same label keeps the seed that it has.
  *
  * @param client Market client with a wallet.
+ * @param parameters What to commit to, and where the seed comes from.
  * @throws A {@link DrawSeedErrorType}: `DRAW_FIXED` if the name was used for another list, program or settings.
  * @example
  * ```ts

@@ -136,6 +136,8 @@ export async function fixDraw(
 /**
  * Looks in the client's store for a draw that {@link fixDraw} sent or may have sent.
  *
+ * @param client Market client with the wallet and the `sending` store that `fixDraw` had.
+ * @param parameters SHA-256 of the list in hex, and the name that `fixDraw` was given.
  * @returns SHA-256 of the program that it was locked with, in hex. Undefined if there's no such draw.
  */
 export async function findNotedProgram(
