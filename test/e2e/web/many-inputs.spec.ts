@@ -73,6 +73,9 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   const runPage = new URL(page.url()).hash;
   await checkPage(page, "tasks");
   await page.setViewportSize(sizes.desktop);
+  await visitor.open("#/account");
+  await expect(page.getByText(`${paid} tUSD`).first(), "the wallet's spending includes the batch").toBeVisible();
+  await visitor.open(runPage);
 
   // The program waits for other inputs, with the data that all of them share.
   await page.getByRole("button", { name: "Run it again with other data" }).click();
