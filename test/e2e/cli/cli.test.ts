@@ -578,6 +578,38 @@ test("an announced draw is locked once, and options of a draw are refused beside
   await fails([...request, ...forged], { code: "DRAW_REFUSED", exit: 4 }, user);
 });
 
+test("a series that a release left stuck after a reported job continues within its budget", async () => {
+  const { user } = await newUser();
+  const site = mkdtempSync(join(folder, "stuck-"));
+  const program = join(files, "monthly.js");
+  writeFileSync(program, "for (;;);");
+  const endless = ["--wall-time", "1s", "--fuel", "1000000000000"];
+  const { jobId } = await ok(["job", "request", program, ...endless, ...WISHES], user);
+  await ok(["job", "open", jobId as string, "--yes"], user);
+  writeFileSync(program, "print(42)");
+  const now = new Date().toISOString().slice(0, 7);
+  const file = join(site, "series.json");
+  const runs = { [now]: { jobId, cost: "0", state: "begun" } };
+  writeFileSync(
+    file,
+    JSON.stringify({ type: "quorate-series", version: 1, title: "t", every: "month", from: now, runs }),
+  );
+  const readRun = (): { state: string; cost: string } => JSON.parse(readFileSync(file, "utf8")).runs[now];
+
+  const repeat = ["job", "repeat", program, ...WISHES, "--publish", site, "--yes", "--budget"];
+  await fails([...repeat, "100"], { code: "BUDGET_EXCEEDED", exit: 4 }, user);
+  const reported = readRun();
+  assert.equal(reported.state, "no result");
+  assert.ok(BigInt(reported.cost) > 0n);
+
+  // As the release stored it.
+  writeFileSync(file, readFileSync(file, "utf8").replace("no result", "accepted"));
+  assert.deepEqual((await ok([...repeat, "2000"], user)).done, [now]);
+  assert.ok(BigInt(readRun().cost) > BigInt(reported.cost));
+  assert.match(readFileSync(join(site, "index.html"), "utf8"), /<pre>42<\/pre>/);
+  assert.equal(await countJobs(user), 2);
+});
+
 test("a provider is set up, earns from a job and stops its agent", async (t) => {
   const { user } = await newUser();
   const provider = newHome();

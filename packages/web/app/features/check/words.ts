@@ -19,7 +19,7 @@ export function headlineOf({ facts, statement }: Pick<JudgedReceipt, "facts" | "
     case "unspecified":
       return whose === "nobody"
         ? { ...judged, tone: "warn", advice: "Rely on it only if you know from elsewhere who it's about." }
-        : { ...judged, tone: "warn", advice: "Type the ID details above to find out." };
+        : { ...judged, tone: "warn", advice: "Type the ID details above to see if it's theirs." };
     case "unanchored":
     case "unknown":
       return { ...judged, tone: "warn", advice: "Try again, or check the network in Settings." };
