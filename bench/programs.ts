@@ -1,5 +1,5 @@
 // `npm run bench -- programs`: whether providers agree on real programs, and what metering and starting take.
-import { programs as ready } from "@quorate/programs";
+import { newestPrograms as ready } from "@quorate/programs";
 import { packageOf } from "../packages/cli/src/ready-program.ts";
 import { readOptions } from "../scripts/lib/check.ts";
 import { bundledSandbox } from "../scripts/lib/programs.ts";

@@ -1,4 +1,4 @@
-import { programs } from "@quorate/programs";
+import { newestPrograms } from "@quorate/programs";
 import type { Command } from "commander";
 
 /** A word that may come next, and what it does. */
@@ -17,7 +17,7 @@ function wordsOf(command: Command, path = "", inherited: readonly Word[] = []): 
   const all = [...options, ...inherited];
   const commands = command.commands.map((child): Word => [child.name(), child.description()]);
   const takesProgram = command.registeredArguments.some((argument) => argument.name() === "program");
-  const ready = takesProgram ? programs.map(({ name, title }): Word => [name, title]) : [];
+  const ready = takesProgram ? newestPrograms.map(({ name, title }): Word => [name, title]) : [];
   const choices = (command.registeredArguments[0]?.argChoices ?? []).map((word): Word => [word, word]);
   return new Map([
     [path, [...ready, ...choices, ...commands, ...all, ["--help", "display help for command"]]],

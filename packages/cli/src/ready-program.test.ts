@@ -24,11 +24,11 @@ const set = ["seats=2", `seed=${"0".repeat(64)}`, "from=block 7 = the last one"]
 test("a ready program is packed by its name, with settings as arguments and a table of any name", async () => {
   mkdirSync("draw", { recursive: true });
   writeFileSync("my liste.csv", "name\nAda\n");
-  for (const name of ["draw", "draw@1.0"]) {
+  for (const [name, version] of Object.entries({ draw: "1.1", "draw@1.0": "1.0" })) {
     const { manifest, files } = await packageOf(name, { ...limits, data: ["my liste.csv"], set }, folder);
     assert.deepEqual([manifest.program, manifest.engine.name, manifest.args], ["draw.js", "quickjs", set]);
     assert.deepEqual([...files.keys()], ["draw.js", "table.csv"]);
-    assert.match(new TextDecoder().decode(files.get("draw.js")), /^\/\/ Fair draw 1\.0/);
+    assert.match(new TextDecoder().decode(files.get("draw.js")), new RegExp(`^// Fair draw ${version}`));
   }
 });
 
@@ -125,7 +125,7 @@ test("a file with the name of a ready program is never taken for it, nor the oth
   writeFileSync("stv", "export default 1");
   t.after(() => rmSync("stv"));
   const { message } = await assertCode(() => packageOf("stv", limits, folder), "USAGE_PROGRAM");
-  assert.match(message, /\.\/stv .* stv@1\.0/);
+  assert.match(message, /\.\/stv .* stv@1\.1/);
   for (const [path, options] of [
     ["stv", { ...limits, runtime: "js" }],
     ["./stv", { ...limits, runtime: "js" }],

@@ -5,7 +5,7 @@
  *   node packages/programs/scripts/generate.ts
  */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
 const programs = new URL("../programs/", import.meta.url);
 const generated = new URL("../src/generated/", import.meta.url);
@@ -19,17 +19,46 @@ const published = new Map(
     .map((line) => line.split("  ").reverse() as [string, string]),
 );
 
-/** Text between `// #region NAME` and `// #endregion` is that of `parts/NAME.js`. */
+/** Text between `// #region NAME` and `// #endregion` is that of `parts/NAME.js`, as it was when the program was published. */
+const REGION = /(?<=\/\/ #region ([\w-]+)\n)((?:.*\n)*?)(?=\/\/ #endregion)/g;
+
 function withParts(text: string): string {
-  return text.replace(/(\/\/ #region ([\w-]+)\n)(?:.*\n)*?(?=\/\/ #endregion)/g, (_, begin: string, name: string) => {
-    return `${begin}${readFileSync(new URL(`parts/${name}.js`, programs), "utf8")}`;
-  });
+  return text.replace(REGION, (_, name: string) => readFileSync(new URL(`parts/${name}.js`, programs), "utf8"));
 }
 
-/** `rewardOf` runs the newest version of this program in place, where nothing may be evaluated. */
-const REWARD_ROOT = "reward-root-1.0.js";
+rmSync(generated, { recursive: true, force: true });
+mkdirSync(new URL("parts/", generated), { recursive: true });
 
-/** A program as a function of the globals that it uses. */
+/** The module of each part's text. Programs that have the same text share it, in the repository and in a browser's cache. */
+const partModules = new Map<string, string>();
+
+function partModule(name: string, text: string): string {
+  const module = partModules.get(text) ?? `parts/${name}-${sha256(text).slice(0, 8)}.ts`;
+  partModules.set(text, module);
+  writeFileSync(new URL(module, generated), `${banner}export const text: string = ${JSON.stringify(text)};\n`);
+  return module;
+}
+
+/** A module whose `source` is exactly this text. */
+function asText(text: string): string {
+  // Splitting gives the program's own text, a part's name, the part's text, and so on.
+  const pieces = text.split(REGION);
+  const imports: string[] = [];
+  const terms = pieces.flatMap((piece, index) => {
+    if (index % 3 === 0) return [JSON.stringify(piece)];
+    if (index % 3 === 1) return [];
+    const local = `part${imports.length}`;
+    imports.push(`import { text as ${local} } from "./${partModule(`${pieces[index - 1]}`, piece)}";\n`);
+    return [local];
+  });
+  return `${banner}${imports.join("")}export const source: string = ${terms.join(" + ")};\n`;
+}
+
+function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
+/** A program as a function of the globals that it uses: `rewardOf` runs it in place, where nothing may be evaluated. */
 function asFunction(text: string): string {
   const [, name] = /^export default function (\w+)\(/m.exec(text) ?? [];
   if (name === undefined) throw new Error("the program exports no function by default");
@@ -56,7 +85,7 @@ for (const file of readdirSync(programs).sort()) {
   const path = new URL(file, programs);
   if (!published.has(file)) writeFileSync(path, withParts(readFileSync(path, "utf8")));
   const text = readFileSync(path, "utf8");
-  const hash = createHash("sha256").update(text).digest("hex");
+  const hash = sha256(text);
   if ((published.get(file) ?? hash) !== hash) {
     throw new Error(
       `${file} is published and never changes. Undo your change, and make it in a copy with a new version.`,
@@ -64,8 +93,8 @@ for (const file of readdirSync(programs).sort()) {
   }
   published.set(file, hash);
   const module = file.replace(/js$/, "ts");
-  writeFileSync(new URL(module, generated), `${banner}export const source: string = ${JSON.stringify(text)};\n`);
-  if (file === REWARD_ROOT) writeFileSync(new URL("reward-root.ts", generated), asFunction(text));
+  writeFileSync(new URL(module, generated), asText(text));
+  if (name === "reward-root") writeFileSync(new URL(`run-${module}`, generated), asFunction(text));
   entries.push(`  "${name}@${version}": { sha256: "${hash}", load: () => import("./${module}") },\n`);
 }
 writeFileSync(

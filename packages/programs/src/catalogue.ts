@@ -1,13 +1,14 @@
 import { chart } from "./descriptions/chart.ts";
 import { compare } from "./descriptions/compare.ts";
-import { draw } from "./descriptions/draw.ts";
+import { draw, weightedDraw } from "./descriptions/draw.ts";
 import { priceIndex } from "./descriptions/price-index.ts";
 import { quadraticFunding } from "./descriptions/quadratic-funding.ts";
-import { retroFunding } from "./descriptions/retro-funding.ts";
-import { rewardRoot } from "./descriptions/reward-root.ts";
+import { retroFunding, retroFundingWithQuorum } from "./descriptions/retro-funding.ts";
+import { rewardRoot, rewardRootWithPrevious } from "./descriptions/reward-root.ts";
 import { settlement } from "./descriptions/settlement.ts";
+import { withTotalLine } from "./descriptions/shared.ts";
 import { statistics } from "./descriptions/statistics.ts";
-import { stv } from "./descriptions/stv.ts";
+import { stv, stvWithBlt } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
 import { totals } from "./descriptions/totals.ts";
 import { files } from "./generated/files.ts";
@@ -15,17 +16,29 @@ import type { Program, ProgramDescription } from "./program.ts";
 
 const descriptions: readonly ProgramDescription[] = [
   draw,
+  weightedDraw,
   stv,
+  stvWithBlt,
   quadraticFunding,
+  withTotalLine(quadraticFunding),
   retroFunding,
+  retroFundingWithQuorum,
   rewardRoot,
+  rewardRootWithPrevious,
   tender,
+  withTotalLine(tender),
   settlement,
+  withTotalLine(settlement),
   priceIndex,
+  withTotalLine(priceIndex),
   totals,
+  withTotalLine(totals),
   compare,
+  withTotalLine(compare),
   statistics,
+  withTotalLine(statistics),
   chart,
+  withTotalLine(chart),
 ];
 
 /** Every published version; of one program, the newest comes last. */
@@ -35,6 +48,9 @@ export const programs: readonly Program[] = descriptions.map((description) => {
   if (file === undefined) throw new Error(`${name}@${version} has no file`);
   return { ...description, sha256: file.sha256, source: async () => (await file.load()).source };
 });
+
+/** The newest version of each program: what lists show. */
+export const newestPrograms: readonly Program[] = programs.filter((program) => findProgram(program.name) === program);
 
 /**
  * Finds a program by its name.

@@ -1,4 +1,4 @@
-export { findProgram, programOfHash, programs } from "./catalogue.ts";
+export { findProgram, newestPrograms, programOfHash, programs } from "./catalogue.ts";
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./drawNote.ts";
 export { extraFiles, nativeFormat, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey } from "./names.ts";

@@ -5,6 +5,9 @@ import type { ProgramDescription } from "./program.ts";
  * Recognizes a file that a program reads in place of a table, by its name or content. Such a file has to reach the program unchanged
  * and under the same extension.
  *
+ * @param program - That gets the file.
+ * @param fileName - Only its extension counts.
+ * @param bytes - The whole file.
  * @returns Undefined for a file that has to be read as a table.
  */
 export function nativeFormat({ formats }: ProgramDescription, fileName: string, bytes: Uint8Array): "blt" | undefined {
@@ -13,6 +16,9 @@ export function nativeFormat({ formats }: ProgramDescription, fileName: string, 
 
 /**
  * The files that settings name beside the main table, such as `previous=may.csv`. The package has to hold each under that name.
+ *
+ * @param program - That gets them.
+ * @param settings - Values by the name of their option.
  */
 export function extraFiles(
   { options }: ProgramDescription,
@@ -28,6 +34,7 @@ export function extraFiles(
  * The settings that tell a program that a line that looks like a total is data. Without them, programs refuse such a line from
  * version 1.1 on.
  *
+ * @param program - That gets the table.
  * @returns No settings for a program that counts every line anyway.
  */
 export function totalLineAsData({ options }: ProgramDescription): Readonly<Record<string, string>> {

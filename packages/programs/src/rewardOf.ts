@@ -17,10 +17,27 @@ export type Reward = {
  * @throws Error naming the line, if the program refuses the list.
  */
 export async function rewardOf(list: string, account: string, args: readonly string[] = []): Promise<Reward> {
-  const { run } = await import("./generated/reward-root.ts");
+  // The previous list doesn't change the root, and isn't at hand.
+  const settings = [...args.filter((arg) => !/^(previous|for)=/.test(arg)), `for=${account}`];
+  try {
+    return runOn(await import("./generated/run-reward-root-1.1.ts"), list, settings);
+  } catch (refusal) {
+    // People can still claim by a root of version 1.0, which took lists that are refused today. Where both take a list, they agree.
+    const first = await import("./generated/run-reward-root-1.0.ts");
+    try {
+      return runOn(first, list, settings);
+    } catch {
+      throw refusal;
+    }
+  }
+}
+
+type RewardRoot = { readonly run: (quorate: object, console: object) => unknown };
+
+function runOn({ run }: RewardRoot, list: string, args: readonly string[]): Reward {
   let message = "";
   const quorate = {
-    args: [...args, `for=${account}`],
+    args,
     files: { names: () => ["the list"], text: () => list.replace(/^\uFEFF/, "") },
     exit: () => {
       throw new Error(message);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { run } from "./run.ts";
+import { resultOf, run } from "./run.ts";
 
 /** Rows of a result: its one list of objects. */
 async function rows(...given: Parameters<typeof run>): Promise<readonly Record<string, string>[]> {
@@ -212,4 +212,40 @@ test("everyday programs: numbers below zero, either decimal mark, and names that
     found.map(({ entry, found: where }) => `${entry} ${where}`),
     ["Ada only in the first", "Daria only in the first", "bela in both"],
   );
+});
+
+test("settlement: a meter with one reading is refused, and a repeated line says that it used nothing", async () => {
+  const table = "meter,reading\nFlat 1,1000\nFlat 2,500\nFlat 1,1100\n";
+  assert.match(await run("settlement", table, "total=100"), /line 3: "Flat 2" has only one reading.*repeat the line/);
+  const pays = async (more: string): Promise<readonly unknown[]> =>
+    (await rows("settlement", table + more, "total=1000")).map((row) => row.pays);
+  assert.deepEqual(await pays("Flat 2,500\n"), ["1000.00", "0.00"]);
+  assert.deepEqual(await pays("flat 2,900\n"), ["200.00", "800.00"]);
+});
+
+test("retro-funding: a single vote among several voters only decides if the quorum says so", async () => {
+  const table = "voter,project,amount\nA,Library,500\nB,Library,1500\nC,Libary,9000\n";
+  const gets = async (text: string, ...settings: readonly string[]): Promise<string> =>
+    (await rows("retro-funding", text, "total=100", ...settings)).map((row) => `${row.project} ${row.gets}`).join();
+  assert.match(await run("retro-funding", table, "total=100"), /"Libary" has only one vote.*quorum=2.*quorum=1/);
+  assert.equal(await gets(table, "quorum=2"), "Library 100.00,Libary 0.00");
+  assert.equal(await gets(table, "quorum=1"), "Libary 90.00,Library 10.00");
+  assert.equal(await gets("voter,project,amount\nA,Library,3\nA,Museum,1\n"), "Library 75.00,Museum 25.00");
+});
+
+test("chart: the largest bar is shown when smaller ones tie, and there is one bar for the others", async () => {
+  assert.deepEqual(await rows("chart", "name,amount\nA,5\nB,5\nOthers,8\nC,9\nD,1\n", "most=3"), [
+    { name: "A", amount: "5" },
+    { name: "C", amount: "9" },
+    { name: "others", amount: "14" },
+  ]);
+});
+
+test("statistics: tiny values aren't rounded to zero", async () => {
+  assert.equal((await resultOf("statistics", "value\n0.0000001\n0.0000002\n")).average, "0.00000015");
+});
+
+test("tender: refuses a criterion that is named twice", async () => {
+  const said = await run("tender", "bidder,price\nA,1\n", "weights=price 60 lowest, Price 40 lowest");
+  assert.match(said, /the column "price" is used twice/);
 });

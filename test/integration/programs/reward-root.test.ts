@@ -8,7 +8,7 @@ import { getAddress, keccak256, toHex } from "viem";
 import { run } from "./run.ts";
 
 const ANNA = "0x5B38Da6a701c568545dCfcB03FcB875f56beddC4";
-const rootOf = async (table: string, ...settings: readonly string[]): Promise<string> => {
+const rootOf = async (table: Parameters<typeof run>[1], ...settings: readonly string[]): Promise<string> => {
   const text = await run("reward-root", table, `for=${ANNA}`, ...settings);
   assert.ok(text.startsWith("{"), text);
   return (JSON.parse(text) as { root: string }).root;
@@ -74,8 +74,9 @@ test("amounts in whole tokens, and accounts with several lines, count if the set
 test("a list that would pay somebody else, or another amount, is refused", async () => {
   const refused: readonly (readonly [row: string, said: RegExp])[] = [
     [`${ANNA.replace("5B", "5C")},7`, /line 2: 0x5C38.* has a wrong letter or digit/],
+    [`0x${"0".repeat(40)},7`, /line 2: nobody owns the zero address/],
     ["0x5B38,7", /line 2: "0x5B38" isn't an address/],
-    [`${ANNA},1.5`, /line 2: "1.5" has more than 0 decimals. Say how many the token has/],
+    [`${ANNA},1.5`, /line 2: "1.5" has decimals.*round this one.*multiplies every amount/],
     [`${ANNA},-1`, /line 2: "-1" isn't an amount/],
     [`${ANNA},1e18`, /line 2: "1e18" isn't an amount/],
     [`${ANNA},${2n ** 256n}`, /The sum of all amounts is too large/],
@@ -83,4 +84,49 @@ test("a list that would pay somebody else, or another amount, is refused", async
   for (const [row, said] of refused) assert.match(await run("reward-root", tableOf([row])), said);
   await assert.rejects(rewardOf(tableOf(["0x5B38,7"]), ANNA), /the list, line 2: "0x5B38" isn't an address/);
   assert.match(await run("reward-root", tableOf(rows), "tree=other"), /tree: write standard or packed/);
+});
+
+test("the result for a contract is that of 1.0", async () => {
+  for (const tree of ["tree=standard", "tree=packed"]) {
+    assert.equal(await run("reward-root", tableOf(rows), tree), await run("reward-root@1.0", tableOf(rows), tree));
+  }
+});
+
+test("refuses a beneficiary who wouldn't be paid, is nobody or has a wrong checksum", async () => {
+  const other = `0x${"1".repeat(40)}`;
+  const paying = (beneficiary: string): string => `account,amount,beneficiary\n${other},7,${beneficiary}\n`;
+  assert.match(await run("reward-root", paying(ANNA)), /line 2: the standard tree pays the account.*tree=packed/);
+  assert.notEqual(await rootOf(paying(ANNA), "tree=packed"), await rootOf(paying(""), "tree=packed"));
+  assert.equal(await rootOf(paying(other)), await rootOf(paying("")));
+  assert.match(await run("reward-root", paying(`0x${"0".repeat(40)}`), "tree=packed"), /zero address/);
+  assert.match(await run("reward-root", paying(ANNA.replace("5B", "5C")), "tree=packed"), /wrong letter or digit/);
+});
+
+test("reads decimal commas and addresses with invisible characters, and asks about 1.250", async () => {
+  const clean = await rootOf(tableOf([`${ANNA},12.5`]), "decimals=18");
+  assert.equal(await rootOf(`account;amount\n\u200e${ANNA};12,5\n`, "decimals=18"), clean);
+  assert.match(await run("reward-root", `account;amount\n${ANNA};1.250\n`, "decimals=18"), /can mean 1.25 or 1250/);
+  assert.match(await run("reward-root", tableOf([`${ANNA},1.25`]), "decimals=1"), /Round it to 1/);
+  assert.match(await run("reward-root", tableOf([`${ANNA},1`, `${ANNA.toLowerCase()}\u200b,1`])), /is there twice/);
+});
+
+test("compares with the previous list, and refuses amounts that fell or vanished until told", async () => {
+  const lists = (...before: readonly string[]) => ({ "april.csv": tableOf(before), "may.csv": tableOf(rows) });
+  assert.equal(await rootOf(lists(`${ANNA.toLowerCase()},7`), "previous=april.csv"), root);
+  const lower = lists(`${ANNA},8`, `0x${"3".repeat(40)},1`);
+  assert.match(
+    await run("reward-root", lower, "previous=april.csv"),
+    /^may.csv, line 2: .* has less than in april.csv, line 2.\napril.csv, line 3: 0x3+ is missing.*\n.*lower=allow/,
+  );
+  assert.equal(await rootOf(lower, "previous=april.csv", "lower=allow"), root);
+  assert.match(await run("reward-root", lower), /name the older one: previous=FILE/);
+  assert.match(await run("reward-root", tableOf(rows), "previous=april.csv"), /give both files/);
+  assert.equal((await rewardOf(tableOf(rows), ANNA, ["previous=april.csv", "lower=allow"])).root, root);
+});
+
+test("rewardOf still finds proofs in a list that only 1.0 takes", async () => {
+  const table = tableOf([...rows, `0x${"0".repeat(40)},5`]);
+  const { root: published } = JSON.parse(await run("reward-root@1.0", table, `for=${ANNA}`));
+  const reward = await rewardOf(table, ANNA);
+  assert.deepEqual([reward.root, reward.amount], [published, 7n]);
 });

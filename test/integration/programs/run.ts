@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findProgram } from "@quorate/programs";
+import { argumentsOf, findProgram, type Program } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 
 /** Default limits of the command line and the web app. */
@@ -9,22 +9,39 @@ const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_
  * Runs a ready program on a table, as providers do.
  *
  * @param name - Of the program.
- * @param table - Text of its file.
+ * @param table - Text of its file, or several files by name.
  * @param settings - As `name=value`.
  * @returns What it gives, or what it says when it fails.
  */
-export async function run(name: string, table: string, ...settings: readonly string[]): Promise<string> {
+export async function run(
+  name: string,
+  table: string | Readonly<Record<string, string>>,
+  ...settings: readonly string[]
+): Promise<string> {
   const program = findProgram(name);
   assert.ok(program !== undefined);
   const encoder = new TextEncoder();
-  const files = new Map([
-    ["program.js", encoder.encode(await program.source())],
-    ["table.csv", encoder.encode(table)],
-  ]);
+  const texts = {
+    "program.js": await program.source(),
+    ...(typeof table === "string" ? { "table.csv": table } : table),
+  };
+  const files = new Map(Object.entries(texts).map(([file, text]) => [file, encoder.encode(text)]));
   const engine = newestEngine("quickjs");
   const manifest = { version: 1, engine, program: "program.js", args: settings, env: {}, limits } as const;
   const result = await runPackage({ manifest, files });
   if (result.kind === "ok") return new TextDecoder().decode(result.output);
   assert.ok(result.kind === "failed" && result.exitCode === 1, JSON.stringify(result));
   return result.diagnostics.trim();
+}
+
+/** Like {@link run}, for a run that has to give a result. */
+export async function resultOf<Result = Record<string, unknown>>(...given: Parameters<typeof run>): Promise<Result> {
+  const text = await run(...given);
+  assert.ok(text.startsWith("{"), text);
+  return JSON.parse(text) as Result;
+}
+
+/** The settings of a program's example. */
+export function exampleSettings({ example }: Program): readonly string[] {
+  return argumentsOf(example.options);
 }

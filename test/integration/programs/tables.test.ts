@@ -1,8 +1,8 @@
 // Tables as people save them, and what they are told when one can't be used.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { programs } from "@quorate/programs";
-import { run } from "./run.ts";
+import { newestPrograms, programs } from "@quorate/programs";
+import { exampleSettings, resultOf, run } from "./run.ts";
 
 const used = async (table: string): Promise<unknown> => {
   const text = await run("settlement", table, "price=1");
@@ -49,7 +49,7 @@ test("whoever gives a table that can't be used hears which line is wrong, and ho
 });
 
 test("each program runs on its example, and asks for each column that it needs", async () => {
-  for (const { name, columns, example } of programs) {
+  for (const { name, columns, example } of newestPrograms) {
     const settings = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
     // A contract reads a root and a sum, everything else is for people.
     const expected = name === "reward-root" ? /^[\s\S]{32,64}$/ : /^\{/;
@@ -60,10 +60,102 @@ test("each program runs on its example, and asks for each column that it needs",
   }
 });
 
-test("nobody has two chances, or loses votes, by being written in two ways", async () => {
-  const names = "name\nAda  Lind\nBela\nada lind\n";
-  const draw = await run("draw", names, `seed=${"1".repeat(64)}`, "from=a block");
-  assert.match(draw, /line 4: "ada lind" is there twice, first in .*line 2/);
-  const ballots = "ballots,1,2\n4,Ada,\n3,Bela,\n2,bela,\n";
-  assert.match(await run("stv", ballots, "seats=1"), /line 4: "bela" is also written "Bela"/);
+test("the newest version gives what 1.0 gave for each example", async () => {
+  for (const first of programs.filter(({ version, name }) => version === "1.0" && name !== "draw")) {
+    const given = [first.example.text, ...exampleSettings(first)] as const;
+    assert.equal(await run(first.name, ...given), await run(`${first.name}@1.0`, ...given), first.name);
+  }
+});
+
+test("every program refuses a setting that is unknown or repeated, and column names that come again", async () => {
+  for (const program of newestPrograms) {
+    const { name, example, options } = program;
+    const settings = exampleSettings(program);
+    const known = options.at(-1)?.name;
+    assert.match(await run(name, example.text, ...settings, "Seats=2"), /^"Seats=2" isn't a setting/, name);
+    assert.match(await run(name, example.text, ...settings, `${known}=`, `${known}=`), /is given twice/, name);
+    assert.match(await run(name, example.text.repeat(2), ...settings), /repeats the column names/, name);
+  }
+  const numbered = await resultOf("stv", "1,2\n1,2\n1,3\n2,1\n", "seats=1");
+  assert.deepEqual([numbered.ballots, numbered.elected], [3, ["1"]]);
+});
+
+test("a quote inside a cell doesn't swallow the lines up to the next one", async () => {
+  const { lines, total } = await resultOf("totals", 'group,amount\n5" nails,1\nScrews,20\n7" nails,300\n');
+  assert.deepEqual([lines, total], [3, "321"]);
+});
+
+test("a number with two readings is refused, and the advice gives each of them", async () => {
+  const unclear = [
+    ["totals", "group;amount\nA;1.250\nB;980\n", "981.25", "2230"],
+    ["totals", "group,amount\nA,1.250\nB,980\nC,2.415\n", "983.665", "4645"],
+    ["totals", "group,amount\nA,1.250\nB,2.400\n", "3.65", "3650"],
+    ["totals", 'group,amount\nA,"1,250"\nB,1\n', "1251", "2.25"],
+    ["statistics", "value\n1.251\n980\n", "981.251", "2231"],
+  ] as const;
+  const sum = async (...given: Parameters<typeof run>): Promise<unknown> => {
+    const result = await resultOf(...given);
+    return result.total ?? result.sum;
+  };
+  for (const [name, table, point, comma] of unclear) {
+    assert.match(await run(name, table), /line 2: .* can mean .* Say decimal=point or decimal=comma/, table);
+    assert.deepEqual(
+      [await sum(name, table, "decimal=point"), await sum(name, table, "decimal=comma")],
+      [point, comma],
+    );
+  }
+  assert.match(await run("totals", 'group,amount\nA,1.251\nB,"2,5"\n'), /can mean 1.251 or 1251/);
+  assert.equal(await sum("totals", "group,amount\nA,1.125\nB,980\n"), "981.125");
+  assert.equal(await sum("statistics", "value\n1.250\n0.5\n"), "1.75");
+  assert.match(await run("totals", "group,amount\nA,1.5\n", "decimal=comma"), /Write it like 1250,50/);
+  assert.match(await run("totals", "group,amount\nA,1\n", "decimal=dot"), /decimal: write point or comma/);
+});
+
+test("a setting with two readings is refused, and the advice gives each of them", async () => {
+  const table = "meter,reading\nA,0\nA,1000\n";
+  const total = async (...settings: readonly string[]): Promise<unknown> =>
+    (await resultOf("settlement", table, ...settings)).total;
+  for (const settings of [["total=1.250"], ["total=1.250", "decimal=point"], ["total=1,250"], ["price=1.250"]]) {
+    assert.match(await run("settlement", table, ...settings), /can mean .* Write 1.2500 or 1250\.$/, `${settings}`);
+  }
+  assert.deepEqual([await total("total=1.2500"), await total("total=1250")], ["1.25", "1250.00"]);
+  assert.deepEqual([await total("price=1.125"), await total("total=12,5", "decimal=point")], ["1125.00", "12.50"]);
+});
+
+test("a line that looks like a total is refused until a setting says that it's data", async () => {
+  const refused = [
+    ["totals", "group,amount\nA,10\nB,20\nTotal,30\n", 4],
+    ["totals", "group,amount\nA,10\nB,20\nGESAMT:,29\nC,1\n", 4],
+    ["totals", "group,amount\nTotal sales,30\nA,10\nB,20\n", 2],
+    ["totals", "group,amount\nA,10\nA,20\nA Total,30\nB,1\n", 4],
+    ["totals", "group,amount\nA,10\nB,20\nAll shops,30\n", 4],
+    ["totals", "day,group,amount\n1,A,10\n2,B,20\nSum,2,30\n", 4],
+    ["chart", "name,amount\nA,101\nB,22\nC,4\nJumla,127\n", 5],
+    ["statistics", "value\n10\n20\n5\n35\n", 5],
+    ["statistics", "shop,value\nA,10\nB,20\nAverage,15\n", 4],
+    ["compare", "first,second\nA,B\nTotal: 1,Total: 1\n", 3],
+  ] as const;
+  for (const [name, table, line] of refused) {
+    assert.match(await run(name, table), new RegExp(`line ${line}: .* looks like a total.*total-line=data`), table);
+    await resultOf(name, table, "total-line=data");
+  }
+  assert.equal((await resultOf("totals", "group,amount\nShell,10\nTotal,25\n", "total-line=data")).total, "35");
+  for (const program of newestPrograms.filter(({ name }) => !["reward-root", "statistics"].includes(name))) {
+    const last = program.example.text.trimEnd().split("\n").at(-1) ?? "";
+    const table = `${program.example.text}${last.replace(/[A-Z][^,]*/, "Total")}\n`;
+    assert.match(await run(program.name, table, ...exampleSettings(program)), /looks like a total/, program.name);
+  }
+});
+
+test("people and round numbers aren't taken for totals", async () => {
+  const tables = [
+    "A,10\nB,20\nC,30",
+    "A,1\nB,1\nC,1\nD,3",
+    "A,5\nSum Wai Chan,5",
+    "Suma,4\nA,5",
+    "A,50\nTotal Energies,7",
+    "Good,3\nAverage,4",
+  ];
+  for (const table of tables) await resultOf("totals", `group,amount\n${table}\n`);
+  assert.equal((await resultOf("statistics", "value\n1\n2\n3\n")).sum, "6");
 });

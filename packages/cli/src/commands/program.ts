@@ -1,5 +1,5 @@
 import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core";
-import { findProgram, type Program, type ProgramDescription, programs } from "@quorate/programs";
+import { newestPrograms, type Program, type ProgramDescription } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
@@ -15,11 +15,10 @@ export function programCommand(command: Command): void {
     .description("list ready programs, and the ones you added")
     .action(
       action(async ({ output, home }) => {
-        const newest = programs.filter((program) => findProgram(program.name) === program);
         const own = await ownPrograms(home);
-        const width = Math.max(...[...newest, ...own].map(({ name }) => name.length));
-        output.result({ programs: [...programs, ...own].map(facts) }, [
-          ...newest.map(({ name, title, version }) => `${name.padEnd(width)}  ${title} ${version}`),
+        const width = Math.max(...[...newestPrograms, ...own].map(({ name }) => name.length));
+        output.result({ programs: [...newestPrograms, ...own].map(facts) }, [
+          ...newestPrograms.map(({ name, title, version }) => `${name.padEnd(width)}  ${title} ${version}`),
           ...own.map(({ name, title, version, author }) => `${name.padEnd(width)}  ${title} ${version}, by ${author}`),
           "",
           "What one does and what it needs: quorate program show NAME",

@@ -1,36 +1,47 @@
 // Amounts are whole numbers of a unit so small that 1 has 18 decimal places. Nothing is computed with floating point.
 const ONE = 10n ** 18n;
-const WAYS = {
-  point: /^(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.(\d{1,18}))?$/,
-  comma: /^(\d+|[1-9]\d{0,2}(?:\.\d{3})+)(?:,(\d{1,18}))?$/,
-};
 
-// Some write 1,250.50 and others 1.250,50. What can be read in two ways is refused until the option "decimal" says which one is meant.
-function amount(text, where) {
-  const said = option("decimal", separator === "," && !text.includes(",") ? "point" : "either");
-  const readings = new Set();
-  for (const [way, pattern] of Object.entries(WAYS)) {
-    const found = said === way || said === "either" ? pattern.exec(text) : null;
-    if (found !== null) readings.add(BigInt(found[1].replace(/\D/g, "") + (found[2] ?? "").padEnd(18, "0")));
+function amountOf({ whole, fraction, isNegative }, where) {
+  if (fraction.length > 18) fail(`${where}: a number can have up to 18 decimal places. Round it.`);
+  const value = BigInt(whole + fraction.padEnd(18, "0"));
+  return isNegative ? -value : value;
+}
+
+// The amounts of a column, one for each row. An empty cell gives undefined.
+function readAmounts(table, column, mayBeNegative = false) {
+  return readDecimals(table, column, mayBeNegative).map((number) => number && amountOf(number, number.at));
+}
+
+// An amount in a setting. A sum of money comes with its `places`: with two of them, 1.250 isn't a way to write 1.25.
+function settingAmount({ isCommaSeparated }, name, text, places = 18) {
+  const readings = readingsOf(visible(text));
+  const { either, point, comma } = readings;
+  if (!(point && comma)) {
+    return amountOf(
+      either ?? point ?? comma ?? fail(`${name}: "${text}" isn't an amount. Write it like 1250.50.`),
+      name,
+    );
   }
-  const [value, other] = readings;
-  if (value === undefined) fail(`${where}: "${text}" isn't an amount. Write it like 1250.50.`);
-  if (other === undefined) return value;
-  return fail(
-    `${where}: "${text}" can mean ${written(value)} or ${written(other)}. Say decimal=point or decimal=comma.`,
-  );
+  const usual = isCommaSeparated && /\.\d\d[1-9]$/.test(text) ? "point" : "";
+  const reading = readings[choice("decimal", ["point", "comma"], usual)];
+  if (reading !== undefined && reading.fraction.length <= places) return amountOf(reading, name);
+  const [small, large] = point.fraction === "" ? [comma, point] : [point, comma];
+  const decimal = `${small.whole}.${small.fraction}0`;
+  return fail(`${name}: "${text}" can mean ${bothMeanings(readings)}. Write ${decimal} or ${large.whole}.`);
 }
 
 // With so many decimal places, or as many as it needs.
 function written(value, places) {
+  if (value < 0n) return `-${written(-value, places)}`;
   const digits = String(value).padStart(19, "0");
   const decimals = digits.slice(-18);
   const kept = places === undefined ? decimals.replace(/0+$/, "") : decimals.slice(0, places);
   return digits.slice(0, -18) + (kept === "" ? "" : `.${kept}`);
 }
 
-// To so many decimal places, halves up.
+// To so many decimal places, halves away from zero.
 function rounded(value, places) {
+  if (value < 0n) return -rounded(-value, places);
   const unit = 10n ** BigInt(18 - places);
   return ((value + unit / 2n) / unit) * unit;
 }

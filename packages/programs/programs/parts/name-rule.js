@@ -1,6 +1,9 @@
 // The one rule for names, addresses and column names. Two texts with the same `spelling` are one name. Two texts that only share
 // their `nameKey` may be one name or two (Weiß and Weiss, Jo Ann and Joann), so a program refuses them.
 
+// A shortcut that saves work: in a text of these characters, only capitals and spaces can differ.
+const SIMPLE_TEXT = /^[ -_a-~À-Þà-įĴ-ľŁ-ňŊ-žЀ-џぁ-ゖァ-ヺ一-鿿가-힣]*$/;
+
 // Without characters that nobody sees, such as zero-width spaces and variation selectors. Tags stay: they tell flag emoji apart.
 function visible(text) {
   if (/^[ -~]*$/.test(text)) return text.trim();
@@ -13,7 +16,7 @@ function visible(text) {
 // Ignores capitals, the kind and number of spaces between words, invisible characters, how an accent is encoded, and the style of
 // apostrophes and hyphens.
 function spelling(text) {
-  if (/^[!-_a-~]+(?: [!-_a-~]+)*$/.test(text)) return text.toLowerCase();
+  if (SIMPLE_TEXT.test(text) && !text.includes("  ")) return text.trim().toLowerCase();
   return visible(text)
     .normalize("NFC")
     .toLowerCase()
@@ -26,10 +29,10 @@ function spelling(text) {
 
 // Also ignores all spaces, compatibility forms (ﬁ, Ａ, ²), and letters whose capitals depend on the language (ß and ss, ı, İ and i).
 function nameKey(text) {
-  const plain = spelling(text);
-  if (/^[ -~]*$/.test(plain)) return plain.replaceAll(" ", "");
-  return spelling(spelling(plain.normalize("NFKD")).toUpperCase())
+  if (SIMPLE_TEXT.test(text)) return text.toLowerCase().split(" ").join("");
+  return spelling(spelling(spelling(text).normalize("NFKD")).toUpperCase())
     .normalize("NFKD")
     .replace(/[ \p{Cf}]/gu, "")
-    .replace(/i\u0307+/g, "i");
+    .replace(/i\u0307+/g, "i")
+    .normalize("NFC");
 }

@@ -1,82 +1,99 @@
-// Reads the table in the package's one file of data. Sheets save tables in many ways: with commas, semicolons or tabs, with or without quotes.
-// Each row has its cells by the name of their column, and in `at` the line where it stands.
-function readTable(needed, optional = []) {
-  const [file, ...others] = quorate.files.names();
+// The package's one file of data, apart from a file that a setting names.
+function dataFile(except) {
+  const [file, ...others] = quorate.files.names().filter((name) => name !== except);
   if (file === undefined || others.length > 0) fail("Give this program one file: a table saved as CSV.");
+  return file;
+}
+
+// Bytes that aren't UTF-8 all turn into one replacement character, which would make different names equal.
+function readText(file, mayBeDamaged = false) {
   const text = quorate.files.text(file).normalize("NFC");
-  if (text.includes("\0") || text.includes("\uFFFD")) fail(`${file} isn't text in UTF-8. Save it as "CSV UTF-8".`);
-  const [head, ...rows] = splitTable(file, text.replaceAll("\r\n", "\n").replaceAll("\r", "\n").split("\n"));
-  if (rows.length === 0) fail(`${file} needs a line with the names of its columns, and at least one line below it.`);
-  const columns = head.cells.map((name) => name.trim().toLowerCase());
-  const places = [];
+  if (text.includes("\0") || (!mayBeDamaged && text.includes("\uFFFD"))) {
+    fail(`${file} isn't text in UTF-8, or has a damaged character. Correct that, and save it as UTF-8.`);
+  }
+  return text.replaceAll("\r\n", "\n").replaceAll("\r", "\n");
+}
+
+// Reads a table with commas, semicolons or tabs. The `needed` columns have to be filled in every line. Each row has its line in `at`,
+// the requested columns in `cells`, and every cell as written in `all`.
+function readTable(needed, optional = [], file = dataFile()) {
+  const { separator, lines } = splitTable(file, readText(file));
+  const [head, ...body] = lines;
+  if (body.length === 0) fail(`${file} needs a line with the names of its columns, and at least one line below it.`);
+  const keys = head.all.map(nameKey);
+  const places = new Map();
+  const requireColumn = (name) => {
+    if (places.has(name)) return;
+    const names = head.all.map((cell) => cell.trim()).join(", ");
+    fail(`${head.at}: there is no column "${name}", only ${names}. The first line has to name the columns.`);
+  };
   for (const name of [...needed, ...optional]) {
-    const place = columns.indexOf(name);
-    if (place !== columns.lastIndexOf(name)) fail(`${head.at}: two columns are called "${name}".`);
-    if (place >= 0) places.push([name, place]);
-    else if (needed.includes(name)) {
-      const names = head.cells.map((cell) => cell.trim()).join(", ");
-      fail(`${head.at}: there is no column "${name}", only ${names}. The first line has to name the columns.`);
-    }
+    const place = keys.indexOf(nameKey(name));
+    if (place !== keys.lastIndexOf(nameKey(name))) fail(`${head.at}: two columns are called "${name}".`);
+    if (place >= 0) places.set(name, place);
   }
-  return rows.map(({ at, cells }) => {
-    if (cells.length > columns.length && cells.slice(columns.length).join("").trim() !== "") {
-      fail(`${at}: there are more cells than columns. A text with a comma in it needs quotes.`);
+  needed.forEach(requireColumn);
+
+  const used = [...places];
+  // Almost every cell shows by its first character that it isn't invisible.
+  const isVisible = (cell) => (cell > " " && cell < "~") || /^[\p{Lu}\p{Ll}]/u.test(cell) || nameKey(cell) !== "";
+  const rows = body.map(({ at, all }) => {
+    if (all.length > keys.length && all.slice(keys.length).join("").trim() !== "") {
+      fail(`${at}: there are more cells than columns. A text or number with a comma in it needs quotes.`);
     }
-    const row = { at };
-    for (const [name, place] of places) row[name] = (cells[place] ?? "").trim();
-    for (const name of needed) if (row[name] === "") fail(`${at}: "${name}" is empty.`);
-    return row;
+    const cells = Object.create(null);
+    for (const [name, place] of used) {
+      const cell = (all[place] ?? "").trim();
+      cells[name] = cell !== "" && isVisible(cell) ? cell : "";
+    }
+    for (const name of needed) {
+      if (cells[name] === "") fail(`${at}: "${name}" is empty or invisible. Fill it in, or remove the line.`);
+    }
+    return { at, cells, all };
   });
+  refuseRepeatedHeading(head, rows, used);
+  return { head, rows, places, requireColumn, isCommaSeparated: separator === "," && keys.length > 1 };
 }
 
-// What stands between cells: the mark that the first line has most of.
-let separator = ",";
+// Files that were joined have their column names in the middle too. Only where candidates have numbers is 1,2 also a ballot.
+function refuseRepeatedHeading(head, rows, used) {
+  if (used.length === 0) return;
+  const [[first, place]] = used;
+  const heading = head.all[place].trim().toLowerCase();
+  const repeated = rows.find(
+    ({ cells }) =>
+      cells[first].toLowerCase() === heading && used.every(([name]) => nameKey(cells[name]) === nameKey(name)),
+  );
+  if (repeated === undefined || rows.every(({ cells }) => /^\d*$/.test(cells[first]))) return;
+  fail(`${repeated.at}: this line repeats the column names. Remove it.`);
+}
 
-function splitTable(file, lines) {
-  const names = (lines.find((line) => line.trim() !== "") ?? "").replace(/"[^"]*"/g, "");
+// The separator is the mark that the first line has most of, unless Excel wrote it into a line above. Empty lines are skipped.
+function splitTable(file, text) {
+  const [declaration = "", declared] = /^"?sep=([,;\t])"?[ \t]*\n/i.exec(text) ?? [];
+  const names = (/^.*\S.*$/m.exec(text)?.[0] ?? "").replace(/"[^"]*"/g, "");
   const count = (mark) => names.split(mark).length;
-  // Excel can write the mark into a line of its own, above the names.
-  const [, said] = /^"?sep=([,;\t])"?\s*$/i.exec(lines[0]) ?? [];
-  separator = said ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
-  const rows = [];
-  for (let index = said === undefined ? 0 : 1; index < lines.length; index += 1) {
-    const at = `${file}, line ${index + 1}`;
-    let line = lines[index];
-    let cells;
-    if (line.includes('"')) {
-      // A cell in quotes may go on in the next line.
-      while (line.split('"').length % 2 === 0) {
-        index += 1;
-        if (index === lines.length) fail(`${at}: a quote has no end.`);
-        line += `\n${lines[index]}`;
+  const separator = declared ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
+  // Only a quote at the start of a cell opens one that may hold separators and go on in the next line.
+  const cell = new RegExp(` *"([^"]*(?:""[^"]*)*)" *(?=[${separator}\\n]|$)|[^${separator}\\n]*`, "y");
+  const lines = [];
+  for (let start = declaration.length, number = declared ? 2 : 1; start < text.length; number += 1) {
+    const at = `${file}, line ${number}`;
+    let end = text.indexOf("\n", start);
+    if (end < 0) end = text.length;
+    const line = text.slice(start, end);
+    const all = line.includes('"') ? [] : line.split(separator);
+    if (all.length === 0) {
+      for (end = start - 1; all.length === 0 || text[end] === separator; end = cell.lastIndex) {
+        cell.lastIndex = end + 1;
+        const [bare, quoted] = cell.exec(text);
+        if (quoted === undefined && /^ *"[^"]*$/.test(bare)) fail(`${at}: a quote has no end.`);
+        all.push(quoted?.replaceAll('""', '"') ?? bare);
+        number += bare.split("\n").length - 1;
       }
-      const cell = new RegExp(`${separator}(?: *"((?:[^"]|"")*)" *(?=${separator}|$)|([^${separator}]*))`, "g");
-      cells = Array.from(`${separator}${line}`.matchAll(cell), ([, text, bare]) => text?.replaceAll('""', '"') ?? bare);
-    } else cells = line.split(separator);
-    // Sheets often end with empty lines.
-    if (cells.join("").trim() !== "") rows.push({ at, cells });
+    }
+    if (all.join("").trim() !== "") lines.push({ at, all });
+    start = end + 1;
   }
-  return rows;
-}
-
-// Options come as name=value.
-function option(name, otherwise) {
-  const given = quorate.args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
-  return given?.trim() || (otherwise ?? fail(`Say what "${name}" is: ${name}=…`));
-}
-
-function wholeNumber(text, where) {
-  if (!/^\d{1,15}$/.test(text)) fail(`${where}: "${text}" isn't a whole number. Write digits alone.`);
-  return Number(text);
-}
-
-// Ends the program without a result. Only whoever runs it reads the message.
-function fail(message) {
-  console.log(message);
-  quorate.exit(1);
-}
-
-// A result that people can read, too.
-function readable(result) {
-  return `${JSON.stringify(result, null, 2)}\n`;
+  return { separator, lines };
 }

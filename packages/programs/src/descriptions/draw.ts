@@ -1,4 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
+import { withTotalLine } from "./shared.ts";
 
 export const draw: ProgramDescription = {
   name: "draw",
@@ -26,4 +27,17 @@ export const draw: ProgramDescription = {
       from: "an example",
     },
   },
+};
+
+export const weightedDraw: ProgramDescription = {
+  ...withTotalLine(draw),
+  columns: [
+    ...draw.columns,
+    {
+      name: "tickets",
+      holds: "integer",
+      about: "How many chances a name has. Nobody wins twice. Without this column, everybody has one.",
+      isOptional: true,
+    },
+  ],
 };

@@ -1,5 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
-import { amountOptions } from "./shared.ts";
+import { amountOptions, changed, totalLineOption } from "./shared.ts";
 
 export const retroFunding: ProgramDescription = {
   name: "retro-funding",
@@ -27,4 +27,13 @@ export const retroFunding: ProgramDescription = {
     text: "voter,project,amount\nAda,Library,500\nBela,Library,700\nChidi,Library,9000\nAda,Museum,300\nBela,Museum,400\nDaria,Archive,800\n",
     options: { total: "10000", quorum: "2" },
   },
+};
+
+export const retroFundingWithQuorum: ProgramDescription = {
+  ...retroFunding,
+  version: "1.1",
+  options: [
+    ...changed(retroFunding.options, { quorum: { otherwise: "1, but it asks before a single vote decides" } }),
+    totalLineOption,
+  ],
 };

@@ -1,4 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
+import { decimalOption } from "./shared.ts";
 
 export const rewardRoot: ProgramDescription = {
   name: "reward-root",
@@ -31,4 +32,24 @@ export const rewardRoot: ProgramDescription = {
     text: "account,amount\n0x1111111111111111111111111111111111111111,12.5\n0x2222222222222222222222222222222222222222,30\n",
     options: { decimals: "18" },
   },
+};
+
+export const rewardRootWithPrevious: ProgramDescription = {
+  ...rewardRoot,
+  version: "1.1",
+  options: [
+    ...rewardRoot.options,
+    {
+      name: "previous",
+      holds: "file",
+      about: "The file with the list before this one, to check that no amount fell or vanished.",
+      otherwise: "nothing is compared",
+    },
+    {
+      name: "lower",
+      about: "What happens if an amount is lower than in the previous list: refuse or allow.",
+      otherwise: "refuse",
+    },
+    decimalOption,
+  ],
 };

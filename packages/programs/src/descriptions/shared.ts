@@ -1,4 +1,4 @@
-import type { ProgramOption } from "../program.ts";
+import type { ProgramDescription, ProgramOption } from "../program.ts";
 
 /** Of programs that read amounts. */
 export const decimalOption: ProgramOption = {
@@ -13,3 +13,23 @@ export const amountOptions: readonly ProgramOption[] = [
   { name: "places", about: "Decimal places of the result.", otherwise: "2" },
   decimalOption,
 ];
+
+/** Of programs that refuse a line that looks like a total. */
+export const totalLineOption: ProgramOption = {
+  name: "total-line",
+  about: "What happens to a line that looks like a total: refuse, or data if it counts like any other line.",
+  otherwise: "refuse",
+};
+
+/** Describes version 1.1 of a program that reads the same columns as in 1.0. */
+export function withTotalLine(first: ProgramDescription): ProgramDescription {
+  return { ...first, version: "1.1", options: [...first.options, totalLineOption] };
+}
+
+/** Settings with some of them described anew. */
+export function changed(
+  options: readonly ProgramOption[],
+  changes: Readonly<Record<string, Partial<ProgramOption>>>,
+): readonly ProgramOption[] {
+  return options.map((option) => ({ ...option, ...changes[option.name] }));
+}

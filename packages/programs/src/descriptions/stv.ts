@@ -1,4 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
+import { changed, totalLineOption } from "./shared.ts";
 
 export const stv: ProgramDescription = {
   name: "stv",
@@ -40,4 +41,17 @@ export const stv: ProgramDescription = {
     text: "ballots,1,2,3\n4,Ada,Bela,\n3,Bela,Chidi,Ada\n2,Chidi,Daria,\n1,Daria,Chidi,Bela\n",
     options: { seats: "2" },
   },
+};
+
+export const stvWithBlt: ProgramDescription = {
+  ...stv,
+  version: "1.1",
+  about:
+    "Elects several people from ranked ballots, given as a table or as a BLT file. If your first choice has more votes than needed, or drops out, your vote moves on to your next choice. It's counted by the Reference Meek Rule of the Proportional Representation Foundation, or by the rule of Scottish council elections.",
+  options: [
+    ...changed(stv.options, { seats: { otherwise: "what the BLT file says. A table needs this setting" } }),
+    { name: "method", about: "How votes are counted: meek or scottish.", otherwise: "meek" },
+    totalLineOption,
+  ],
+  formats: ["blt"],
 };

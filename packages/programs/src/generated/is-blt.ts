@@ -5,7 +5,7 @@
 function isBlt(fileName, text) {
   if (/\.blt$/i.test(fileName)) return true;
   const start = text.replace(/^(?:\s|#.*|\/\*[^*]*\*+(?:[^*/][^*]*\*+)*\/)*/, "");
-  if (/^(?!1\s+2\b)\d+[ \t]+\d+\s/.test(start)) return /^[ \t]*0[ \t]*(?:#.*)?$/m.test(start);
+  if (/^(?!1\s+2\b)\d+[ \t]+\d+[\s,]/.test(start)) return /^[ \t]*0[ \t,]*(?:#.*)?$/m.test(start);
   return /^(?!1,2\b)\d+,\d+,*\s+\d+,/.test(start) && /^"?Candidate 1"?,/m.test(start);
 }
 export const part: { isBlt: (fileName: string, text: string) => boolean } = { isBlt };

@@ -17,8 +17,9 @@ export default function RewardCard({ shown }: { readonly shown: Package }): Reac
   const { program, args } = shown.manifest;
   const finding = useMutation({
     mutationFn: async () => {
-      const { rewardOf } = await import("@quorate/programs");
-      const [, list] = [...shown.files].find(([name]) => name !== program) ?? [];
+      const { rewardOf, settingsOf } = await import("@quorate/programs");
+      const previous = settingsOf(args).previous?.trim();
+      const [, list] = [...shown.files].find(([name]) => name !== program && name !== previous) ?? [];
       return rewardOf(new TextDecoder().decode(list), address, args);
     },
   });

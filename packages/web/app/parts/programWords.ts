@@ -60,13 +60,18 @@ export function settingTitle(program: string, setting: string): string {
  *
  * @param program - A ready program.
  * @param settings - What was typed.
+ * @param isBlt - Whether the ballots are a BLT file, which has the number of seats in it.
  */
 export function missingSetting(
   { name, options }: Pick<Program, "name" | "options">,
   settings: Readonly<Record<string, string>>,
+  isBlt = false,
 ): string | undefined {
   const has = (setting: string): boolean => Boolean(settings[setting]?.trim());
-  const missing = options.find((option) => option.otherwise === undefined && !has(option.name));
+  const needsSeats = name === "stv" && !isBlt;
+  const missing = options.find(
+    (option) => (option.otherwise === undefined || (needsSeats && option.name === "seats")) && !has(option.name),
+  );
   if (missing !== undefined) return `Fill in “${settingTitle(name, missing.name)}” to see the result.`;
   const either = options.filter((option) => name === "settlement" && ["price", "total"].includes(option.name));
   return either.length === 2 && has("price") === has("total")

@@ -15,7 +15,7 @@ import type { Ready } from "./useReady.ts";
 
 const NONE = "\u0000";
 /** Settings that are right as they are, but for a few. */
-const RARE = new Set(["places", "decimal"]);
+const RARE = new Set(["places", "decimal", "total-line", "lower"]);
 
 /** A ready program: which columns it reads, and its settings. */
 export default function ReadyProgram({

@@ -20,7 +20,7 @@ function partsOf(draft: Partial<RequestDraft>, files: DraftFiles): Package {
 const sent = (pkg: Package): Package => decodePackage(encodePackage(pkg));
 
 it("a job of an earlier version becomes the form of its ready program again, without the number of a draw", async () => {
-  const draw = findProgram("draw");
+  const draw = findProgram("draw@1.0");
   assert.ok(draw !== undefined);
   const program = { name: "draw.js", bytes: utf8(await draw.source()) };
   const list = [{ name: "list.csv", bytes: utf8("name\nAda\nBen\n") }];

@@ -59,12 +59,13 @@ export function useReady(
     const missing = waiting.filter(({ name }) => !later[name]?.trim());
     const standIns = missing.map(({ name, comesLater = "number" }) => [name, STAND_INS[comesLater]]);
     const tried = { ...settings, ...later, ...Object.fromEntries(standIns) };
+    const isBlt = list !== undefined && programs.nativeFormat(program, "", list) === "blt";
     return {
       program,
       author,
       settings,
       later,
-      problem: missingSetting(program, tried) ?? programs.settingsProblem(program, tried),
+      problem: missingSetting(program, tried, isBlt) ?? programs.settingsProblem(program, tried),
       isTrial: missing.length > 0,
       isFixed: missing.length === 0 && waiting.length > 0 && fixed?.fixed !== undefined,
       args: programs.argumentsOf(tried).join("\n"),

@@ -1,0 +1,98 @@
+// BLT files and the Scottish rule. The counts are small enough to follow by hand.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { resultOf, run } from "./run.ts";
+
+type Count = {
+  readonly elected: readonly string[];
+  readonly validBallots?: number;
+  readonly rounds: readonly { event: string; quota: string; votes: Record<string, string>; nonTransferable?: string }[];
+};
+
+const scottish = (lines: string, ...settings: readonly string[]): Promise<Count> =>
+  resultOf("stv", `ballots,1,2,3\n${lines}\n`, "method=scottish", ...settings);
+
+test("reads the variants of BLT as it reads the same ballots in a table", async () => {
+  const ballots = "4 1 2 0\n3 2 0\n2 3 2 0\n0\n";
+  const files = {
+    "plain.blt": `3 1\n${ballots}"Ada"\n"Bela"\n"Chidi"\n"Title"\n"Source"\nNotes`,
+    "one-line.txt": `3 1\n${ballots}"Ada" "Bela" "Chidi" "Title"`,
+    "bare.blt": `\ufeff3 1\r\n${ballots.replaceAll("\n", "\r\n")}Ada\r\nBela\r\nChidi\r\nWard 1, North`,
+    "parties.blt": `3 1\n${ballots}"Ada" "Red, Green"\n"Bela" ""\n"Chidi" "Blue"\n"Title"`,
+    "requoted.blt": `3 1\n${ballots}"""Ada"" ""Red"""\n"""Bela"" ""Red"" "\n"""Chidi"" ""Blue"""\n"""Title"""`,
+    "preflib.blt": `3 1\n${ballots}# ALTERNATIVE NAME 1: Ada\n# ALTERNATIVE NAME 2: Bela\n# ALTERNATIVE NAME 3: Chidi\nWard`,
+    "comments.blt": `# 9 9\n4 1 # four stand\n-4\n/* 7 1 0\n0 */\n4 4 1 - 2 0\n(b7) 1 2 2 0\n2 2 4 0\n2 3 2 0\n0 1 0\n0 # end\n"Ada" # first\n"Bela"\n"Chidi"\n"Gone"\n"Title"`,
+    "mggg.csv": `3,1,\n4,1,2,\n3,2,\n2,3,2,\n"Candidate 1","Ada","Red, Green",\n"Candidate 2","Bela","",\n"Candidate 3","Chidi","Blue",\n""Ward"",`,
+  };
+  const expected = await run("stv", "ballots,1,2\n4,Ada,Bela\n3,Bela,\n2,Chidi,Bela\n", "seats=1");
+  assert.deepEqual(JSON.parse(expected).elected, ["Bela"]);
+  for (const [name, text] of Object.entries(files)) assert.equal(await run("stv", { [name]: text }), expected, name);
+});
+
+test("keeps two candidates of a BLT file apart who share a name", async () => {
+  const { elected } = await resultOf("stv", { "a.blt": "2 1\n1 1 0\n2 2 0\n0\nJo Roth\nJO ROTH\nWard" });
+  assert.deepEqual(elected, ["JO ROTH (candidate 2)"]);
+});
+
+test("refuses a BLT file that is damaged or can't be counted", async () => {
+  const names = '0\n"A"\n"B"\n"Title"';
+  const refused = [
+    ["2 1\n4 1 2 0\n3 2", /Is the file complete/],
+    [`2 1\n4 1 2\n3 2 0\n${names}`, /line 2: a ballot has to end with 0/],
+    [`2 1\n4 1 3 0\n${names}`, /line 2: "3" isn't a candidate/],
+    [`2 1\n4 1 0 3 2 0\n${names}`, /line 2: "0" isn't a candidate/],
+    [`2 1\n4 1=2 0\n${names}`, /equal ranking/],
+    [`2 1\n1.5 1 0\n${names}`, /"1.5" isn't a whole number/],
+    [`2 1\n(a) 2 1 0\n${names}`, /after a ballot's ID comes its weight/],
+    [`3 1\n4 1 0\n${names}`, /the names of 3 candidates/],
+    [`2 1\n4 1 0\n0\n3 2 0\n${names}`, /line 4: .*after the 0/],
+    ['2 1\n4 1 0\n0\n"A" "B"\n"Title"\n"Source"', /the names of 2 candidates/],
+    [`2 1\n${names}`, /No ballot names a candidate/],
+  ] as const;
+  for (const [text, said] of refused) assert.match(await run("stv", { "a.blt": text }), said);
+  assert.match(await run("stv", { "a.blt": `2 1\n4 1 0\n${names}` }, "seats=2"), /seats: a.blt says 1/);
+});
+
+test("refuses columns and cells that would be miscounted", async () => {
+  const refused = [
+    ["1,2,Choice 3\nA,B,C", /the column "Choice 3" wouldn't be counted/],
+    ["count,1\n5,A\n1,B", /the column "count" wouldn't be counted/],
+    ["ballots,1\n5,A\n,B", /line 3: "ballots" is empty/],
+    ["1\nA\nB\nA; B", /line 4: "A; B" names several candidates/],
+    ["1,2\n-,A\n-,A\nB,-", /line 2: "-" would count as a candidate.*withdrawn="-"/],
+  ] as const;
+  for (const [table, said] of refused) assert.match(await run("stv", table, "seats=1"), said);
+  assert.deepEqual((await resultOf("stv", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
+});
+
+test("Scottish rule: the quota is whole, blank ballots don't raise it, and transfer values are cut off", async () => {
+  // 24 valid ballots give a quota of 9. A's surplus of 4 makes each of 13 ballots worth 0.30769.
+  const count = await scottish("12,A,C,\n1,A,,\n6,B,,\n3,C,,\n2,D,,\n5,,,", "seats=2");
+  assert.deepEqual([count.validBallots, count.elected], [24, ["A", "C"]]);
+  assert.deepEqual(count.rounds[1], {
+    round: 2,
+    event: "Surplus of A transferred",
+    quota: "9.00000",
+    votes: { A: "9.00000", B: "6.00000", C: "6.69228", D: "2.00000" },
+    nonTransferable: "0.30772",
+  });
+  assert.equal(count.rounds.at(-1)?.event, "B excluded; C elected to the last seats");
+});
+
+test("Scottish rule: a tie goes by the most recent stage at which the candidates differed", async () => {
+  // B and C have 5 and 6, then 7 and 6, then 7 and 7.
+  const { rounds } = await scottish("12,A,,\n5,B,,\n6,C,,\n2,D,B,\n1,E,C,\n2,E,,", "seats=1");
+  assert.deepEqual(
+    rounds.slice(1, 4).map(({ event }) => event),
+    ["D excluded", "E excluded", "C excluded"],
+  );
+});
+
+test("Scottish rule: following the advice on lots finishes a count with two ties", async () => {
+  const table = "ballots,1\n6,A\n6,B\n2,C\n2,D\n";
+  const settings = ["method=scottish", "seats=3"];
+  assert.match(await run("stv", table, ...settings), /^A and B have the same surplus.*ties="A; B"$/);
+  assert.match(await run("stv", table, ...settings, 'ties="B; A"'), /^C and D are tied.*ties="B; A; C; D"$/);
+  const { rounds, elected } = await resultOf<Count>("stv", table, ...settings, 'ties="B; A; c; D"');
+  assert.deepEqual([rounds[1]?.event, elected], ["Surplus of B transferred", ["A", "B", "D"]]);
+});
