@@ -366,12 +366,14 @@ function readDecimals(table, column, mayBeNegative = false) {
 }
 
 function hasDecimalPoints({ head, isCommaSeparated }, numbers) {
-  if (!isCommaSeparated && head.all.length > 1) return false;
   if (numbers.some(({ point, comma }) => comma && !point)) return false;
-  if (numbers.some(({ point, comma }) => point && !comma)) return true;
-  // Commas between cells go with decimal points. But 1.250 beside 980, or beside 2.400, is how a sheet groups thousands.
   const unclear = numbers.filter(({ point, comma }) => point && comma);
   const round = unclear.filter(({ text }) => text.endsWith("0"));
+  // A number such as 2.5 shows the decimal mark. Where semicolons or tabs hint at decimal commas, 1.250 stays in doubt.
+  if (numbers.some(({ point, comma }) => point && !comma)) {
+    return isCommaSeparated || head.all.length === 1 || round.length === 0;
+  }
+  // Commas between cells go with decimal points. But 1.250 beside 980, or beside 2.400, is how a sheet groups thousands.
   const looksGrouped = round.length === unclear.length || (round.length > 0 && numbers.some(({ either }) => either));
   return isCommaSeparated && !looksGrouped;
 }

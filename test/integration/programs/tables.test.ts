@@ -106,6 +106,8 @@ test("a number with two readings is refused, and the advice gives each of them",
   }
   assert.match(await run("totals", 'group,amount\nA,1.251\nB,"2,5"\n'), /can mean 1.251 or 1251/);
   assert.equal(await sum("totals", "group,amount\nA,1.125\nB,980\n"), "981.125");
+  assert.equal(await sum("totals", "group\tamount\nA\t1.125\nB\t2.5\n"), "3.625");
+  assert.match(await run("totals", "group;amount\nA;1.250\nB;2.5\n"), /can mean 1.25 or 1250/);
   assert.equal(await sum("statistics", "value\n1.250\n0.5\n"), "1.75");
   assert.match(await run("totals", "group,amount\nA,1.5\n", "decimal=comma"), /Write it like 1250,50/);
   assert.match(await run("totals", "group,amount\nA,1\n", "decimal=dot"), /decimal: write point or comma/);
