@@ -132,6 +132,8 @@ export {
 export type { RequestedJob, RequestJobParameters } from "./requester/requestJob.ts";
 export type { ResumedJob } from "./requester/resumeJob.ts";
 export type { WatchJobOptions } from "./requester/watchJob.ts";
+export * from "./rewards/checkRewardJob.ts";
+export * from "./rewards/previewRewardClaim.ts";
 export { memorySendingStore, type SendingStore } from "./sendingStore.ts";
 export type { MapTask } from "./tasks/packageOfTasks.ts";
 export * from "./trust/history.ts";

@@ -3,11 +3,19 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { testTokenAbi } from "@quorate/abi";
-import { type Hex, openingOf, termsOf, type Vote } from "@quorate/core";
+import { type Hex, openingOf, termsOf, type Vote, ZERO_HASH } from "@quorate/core";
 import { findProgram, rewardOf } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
-import { makePackage, type PreparedPackage, revealJob } from "@quorate/sdk";
+import {
+  type ChosenOffer,
+  checkRewardJob,
+  makePackage,
+  type PreparedPackage,
+  previewRewardClaim,
+  revealJob,
+} from "@quorate/sdk";
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes } from "viem";
+import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
 import { type Chain, collect, requesterOf, startChain, wishes } from "./fixture.ts";
 import { placed, placeOf, type ScriptedProvider, scriptedProviders } from "./scriptedProvider.ts";
@@ -19,20 +27,27 @@ const { abi, bytecode } = JSON.parse(readFileSync(new URL(ARTIFACT, import.meta.
   "abi" | "bytecode",
   never
 >;
+/** The contract as release 01d8f3d9 deployed it. */
+const released = readFileSync(new URL("reward-distributor-01d8f3d9.hex", import.meta.url), "utf8").trim() as Hex;
 const OBJECTION_TIME = 60;
 const BOND = 5_000_000n;
-const people = [2, 3, 4, 5].map((digit) => getAddress(`0x${String(digit).repeat(40)}`));
 
 let chain: Chain;
 let relays: ReturnType<typeof memoryRelays>;
 let providers: readonly ScriptedProvider[];
 let distributor: Address;
+let people: readonly Address[];
 
 before(async () => {
   chain = await startChain();
   relays = memoryRelays(chain.domain);
   providers = await scriptedProviders(chain, relays, [2, 3, 4, 5, 6, 7]);
   await chain.mint(chain.account(1).address, 1_000_000_000n);
+});
+after(() => chain?.stop());
+
+/** Starts a test with a distributor that holds 200 tokens, and four people who have none. */
+async function deploy(code: Hex): Promise<void> {
   const rules = {
     market: chain.domain.market,
     token: chain.token,
@@ -46,15 +61,16 @@ before(async () => {
   const { wallet } = chain.client(SPONSOR);
   const hash = await wallet?.deployContract({
     abi,
-    bytecode,
+    bytecode: code,
     args: [rules, providers.map(({ address }) => address)],
     account: chain.account(SPONSOR),
     chain: wallet.chain,
   });
   const { contractAddress } = await chain.public.waitForTransactionReceipt({ hash: hash as Hex });
   distributor = contractAddress as Address;
-});
-after(() => chain?.stop());
+  people = Array.from({ length: 4 }, () => privateKeyToAddress(generatePrivateKey()));
+  await chain.mint(distributor, 200_000_000n);
+}
 
 /** Sends a call to a contract, and waits until it is mined. */
 async function call(from: number, functionName: string, args: readonly unknown[] = [], to?: Address): Promise<void> {
@@ -68,15 +84,16 @@ async function call(from: number, functionName: string, args: readonly unknown[]
   await chain.public.waitForTransactionReceipt({ hash: hash as Hex });
 }
 
-/** The program with a list, under a key that has to be the same for a second job about the same. */
-async function packageOf(list: string, packageKey?: Uint8Array): Promise<PreparedPackage> {
-  const source = await findProgram("reward-root")?.source();
+/** The program with a list, and with the previous list if there is one to compare with. */
+async function packageOf(program: string, list: string, previous?: string): Promise<PreparedPackage> {
+  const source = await findProgram(program)?.source();
   assert.ok(source !== undefined);
   const engine = newestEngine("quickjs");
   const limits = { fuel: 10_000_000_000, memoryBytes: 2 ** 28, outputBytes: 2 ** 20, wallTimeMs: 60_000 };
-  const manifest = { version: 1, engine, program: "reward-root.js", args: ["decimals=6"], env: {}, limits } as const;
-  const files = { "reward-root.js": source, "rewards.csv": list };
-  return makePackage({ manifest, files, ...(packageKey === undefined ? {} : { packageKey }) });
+  const args = ["decimals=6", ...(previous === undefined ? [] : ["previous=previous.csv"])];
+  const manifest = { version: 1, engine, program: "reward-root.js", args, env: {}, limits } as const;
+  const files = { "reward-root.js": source, "rewards.csv": list, ...(previous && { "previous.csv": previous }) };
+  return makePackage({ manifest, files });
 }
 
 /** A job that three providers compute, registered while it is open. `forge`: what they all say in place of the result. */
@@ -92,7 +109,9 @@ async function compute(
   );
   const { jobId, request } = await requester.requestJob({ prepared, wishes: wishes(chain) });
   for (const provider of panel) await provider.offer({ jobId, request });
-  await requester.openJob(jobId, await requester.selectOffers(jobId, await collect(requester, jobId, panel.length)));
+  const selection = await requester.selectOffers(jobId, await collect(requester, jobId, panel.length));
+  await checkRewardJob(chain.client(1), { distributor, request, selection });
+  await requester.openJob(jobId, selection);
   const { record } = await requester.resume(jobId);
   assert.ok(record.selection);
   const terms = termsOf(request, record.selection.spares, record.selection.offers);
@@ -116,11 +135,37 @@ async function compute(
 const listOf = (amounts: readonly number[]): string =>
   `account,amount\n${amounts.map((amount, index) => `${people[index]},${amount}`).join("\n")}\n`;
 
+async function preview(list: string, person: Address | undefined) {
+  const reward = await rewardOf(list, person as Address, ["decimals=6"]);
+  const { token, ...rest } = await previewRewardClaim(chain.client(1), { distributor, reward });
+  assert.equal(token.toLowerCase(), chain.token.toLowerCase());
+  return rest;
+}
+
+/** Has a list computed and proposed. */
+async function propose(prepared: PreparedPackage): Promise<Hex> {
+  await call(SPONSOR, "agreeOn", [prepared.contentHash]);
+  const { jobId, packageKey, result } = await compute(prepared, providers.slice(0, 3));
+  await call(ANYBODY, "propose", [jobId, packageKey, result]);
+  return jobId;
+}
+
+async function conclude(): Promise<void> {
+  await chain.advance(OBJECTION_TIME);
+  await call(ANYBODY, "conclude");
+}
+
+async function objectTo(jobId: Hex): Promise<void> {
+  await chain.mint(chain.account(OBJECTOR).address, BOND);
+  await call(OBJECTOR, "approve", [distributor, BOND], chain.token);
+  await call(OBJECTOR, "object", [jobId]);
+}
+
 async function claimAll(list: string): Promise<readonly bigint[]> {
   const balances: bigint[] = [];
   for (const person of people) {
     const { amount, proof } = await rewardOf(list, person, ["decimals=6"]);
-    if (amount > (await chain.balanceOf(person))) await call(ANYBODY, "claim", [person, amount, proof]);
+    if ((await preview(list, person)).status === "payable") await call(ANYBODY, "claim", [person, amount, proof]);
     balances.push(await chain.balanceOf(person));
   }
   return balances;
@@ -129,40 +174,122 @@ async function claimAll(list: string): Promise<readonly bigint[]> {
 const units = (...amounts: readonly number[]): readonly bigint[] => amounts.map((amount) => BigInt(amount * 1e6));
 
 test("what three providers compute from a list is what people claim, month after month", async () => {
-  const [first, others] = [providers.slice(0, 3), providers.slice(3)];
-  await chain.mint(distributor, 200_000_000n);
-
+  await deploy(bytecode);
   const march = listOf([12.5, 30, 7]);
-  const prepared = await packageOf(march);
-  await call(SPONSOR, "agreeOn", [prepared.contentHash]);
-  const { jobId, packageKey, result } = await compute(prepared, first);
-  await call(ANYBODY, "propose", [jobId, packageKey, result]);
-  await chain.advance(OBJECTION_TIME);
-  await call(ANYBODY, "conclude");
+  await propose(await packageOf("reward-root", march));
+  await conclude();
   assert.deepEqual(await claimAll(march), units(12.5, 30, 7, 0));
 
   // In April the first three agree on a lie: everything is for one of them. Others compute the same package again.
   const april = listOf([20, 30, 8, 50]);
-  const next = await packageOf(april);
+  const next = await packageOf("reward-root", april, march);
   await call(SPONSOR, "agreeOn", [next.contentHash]);
-  const lie = await packageOf(listOf([0, 0, 0, 200]));
-  const forged = await runPackage(lie.package);
+  const forged = await runPackage((await packageOf("reward-root", listOf([0, 0, 0, 200]))).package);
   assert.equal(forged.kind, "ok");
-  const lying = await compute(next, first, () => forged.output);
+  const lying = await compute(next, providers.slice(0, 3), () => forged.output);
   await call(ANYBODY, "propose", [lying.jobId, lying.packageKey, lying.result]);
-  await chain.mint(chain.account(OBJECTOR).address, BOND);
-  await call(OBJECTOR, "approve", [distributor, BOND], chain.token);
-  await call(OBJECTOR, "object", [lying.jobId]);
+  await objectTo(lying.jobId);
   // Anybody has the key by now, from the event, and so the package.
-  const second = await compute(await packageOf(april, hexToBytes(lying.packageKey)), others);
+  const again = makePackage({ ...next.package, packageKey: hexToBytes(lying.packageKey) });
+  const second = await compute(again, providers.slice(3));
   await call(ANYBODY, "decide", [second.jobId, second.packageKey, second.result]);
   await call(OBJECTOR, "withdrawBond");
   assert.equal(await chain.balanceOf(chain.account(OBJECTOR).address), BOND);
 
   await call(ANYBODY, "propose", [second.jobId, second.packageKey, second.result]);
-  await chain.advance(OBJECTION_TIME);
-  await call(ANYBODY, "conclude");
+  await conclude();
   assert.deepEqual(await claimAll(april), units(20, 30, 8, 50));
   await call(SPONSOR, "takeBack");
   assert.equal(await chain.balanceOf(distributor), 0n);
+});
+
+for (const [name, code, status, payable] of [
+  ["a new distributor pays part", bytecode, "payable", 30_000_000n],
+  ["a released distributor pays nothing", released, "total-exceeded", 0n],
+] as const) {
+  test(`after a swapped list ${name}, as the preview says, and the next list pays the rest`, async () => {
+    await deploy(code);
+    const [swapped, corrected, restored] = [listOf([70, 30]), listOf([30, 70]), listOf([70, 70])];
+    await propose(await packageOf("reward-root", swapped));
+    await conclude();
+    const refused = await runPackage((await packageOf("reward-root", corrected, swapped)).package);
+    assert.notEqual(refused.kind, "ok", "compared with the previous list, the correction is refused");
+
+    await propose(await packageOf("reward-root", corrected));
+    const nothing = { claimed: 0n, payable: 0n, unpaid: 70_000_000n };
+    assert.deepEqual(await preview(corrected, people[1]), { ...nothing, status: "proposed" });
+    const { amount, proof } = await rewardOf(swapped, people[0] as Address, ["decimals=6"]);
+    await call(ANYBODY, "claim", [people[0], amount, proof]);
+    await conclude();
+    assert.equal((await preview(swapped, people[1])).status, "other-list");
+    assert.equal((await preview(corrected, people[0])).status, "claimed");
+    const unpaid = 70_000_000n - payable;
+    assert.deepEqual(await preview(corrected, people[1]), { status, claimed: 0n, payable, unpaid });
+    assert.deepEqual(await claimAll(corrected), [70_000_000n, payable, 0n, 0n]);
+    const exceeded = { status: "total-exceeded", claimed: payable, payable: 0n, unpaid };
+    assert.deepEqual(await preview(corrected, people[1]), exceeded);
+
+    await propose(await packageOf("reward-root", restored, corrected));
+    await conclude();
+    assert.deepEqual(await claimAll(restored), units(70, 70, 0, 0));
+  });
+}
+
+test("a released distributor answers an objection to version 1.0 with that version, and goes on with 1.1", async () => {
+  await deploy(released);
+  const march = listOf([12.5, 30]);
+  const agreed = await packageOf("reward-root@1.0", march);
+  await objectTo(await propose(agreed));
+
+  // A copy for each request: the SDK replaces a key that it has used before.
+  const withAgreedKey = (prepared: PreparedPackage): PreparedPackage =>
+    makePackage({ ...prepared.package, packageKey: Uint8Array.from(agreed.packageKey) });
+  const newest = withAgreedKey(await packageOf("reward-root", march));
+  const funds = await chain.balanceOf(chain.account(1).address);
+  const code = "REWARD_JOB_REFUSED";
+  await assert.rejects(compute(newest, providers.slice(3)), { code, message: /same program version/ });
+  await assert.rejects(compute(withAgreedKey(agreed), providers.slice(2, 5)), {
+    code,
+    message: /the job\. 0x\w+ was on the panel of the disputed job/,
+  });
+  assert.equal(await chain.balanceOf(chain.account(1).address), funds, "nothing was paid");
+
+  const second = await compute(withAgreedKey(agreed), providers.slice(3));
+  await call(ANYBODY, "decide", [second.jobId, second.packageKey, second.result]);
+  await conclude();
+  assert.deepEqual(await claimAll(march), units(12.5, 30, 0, 0));
+  const april = listOf([20, 30, 8]);
+  await propose(await packageOf("reward-root@1.1", april, march));
+  await conclude();
+  assert.deepEqual(await claimAll(april), units(20, 30, 8, 0));
+});
+
+test("a job that the distributor would refuse is refused before it's paid for, with every reason", async () => {
+  await deploy(bytecode);
+  const stranger = people[0] as Address;
+  const choose = (role: ChosenOffer["role"], provider: Address) => ({ role, offer: { provider } }) as ChosenOffer;
+  const seats = providers.slice(0, 3).map(({ address }) => choose("seat", address));
+  // A shadow has no vote, so it may be anybody.
+  const chosen = [...seats, choose("spare", stranger), choose("shadow", people[1] as Address)];
+  const job = { request: { contentHash: ZERO_HASH, quorum: 1 }, selection: { chosen } };
+  const reasons = [
+    `It takes results from another market, ${getAddress(chain.domain.market)}.`,
+    "The sponsor hasn't agreed on a list. Have them call agreeOn first.",
+    "It needs a quorum of at least 2, not 1.",
+    "It allows 3 seats and spares together, not 4, so that others can answer an objection. Order fewer.",
+    `${stranger} isn't one of its providers. Choose another.`,
+  ];
+  await assert.rejects(checkRewardJob({ ...chain.client(1), market: stranger }, { distributor, ...job }), {
+    code: "REWARD_JOB_REFUSED",
+    message: `The reward distributor wouldn't take this job's result, so don't open the job. ${reasons.join(" ")}`,
+  });
+});
+
+test("an account or a token is no distributor, although a call to an account never fails", async () => {
+  const reward = { account: chain.account(1).address, amount: 1n, proof: [], root: ZERO_HASH };
+  for (const address of [reward.account, chain.token]) {
+    await assert.rejects(previewRewardClaim(chain.client(1), { distributor: address, reward }), {
+      code: "REWARD_DISTRIBUTOR_MISSING",
+    });
+  }
 });

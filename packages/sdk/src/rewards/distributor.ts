@@ -1,0 +1,43 @@
+import { FatalError, isQuorateError } from "@quorate/core";
+import { type Address, type ParseAbi, parseAbi } from "viem";
+import type { MarketClient } from "../client.ts";
+import { read } from "../internal/read.ts";
+
+const signatures = [
+  "function market() view returns (address)",
+  "function token() view returns (address)",
+  "function quorum() view returns (uint8)",
+  "function maxVoters() view returns (uint256)",
+  "function numberOf(address provider) view returns (uint256)",
+  "function panelOf(bytes32 jobId) view returns (bytes32 contentHash, address requester, uint96 voters)",
+  "function agreedContent() view returns (bytes32)",
+  "function proposal() view returns (bytes32 jobId, bytes32 root, uint256 total, uint40 countsFrom, address objector, uint40 decideBy)",
+  "function root() view returns (bytes32)",
+  "function total() view returns (uint256)",
+  "function paid() view returns (uint256)",
+  "function claimedBy(address account) view returns (uint256)",
+  "function claim(address account, uint256 amount, bytes32[] proof)",
+  "error NotInTheList(address account, uint256 amount)",
+  "error TotalExceeded(uint256 found, uint256 required)",
+] as const;
+
+/** What clients use of `RewardDistributor`. Earlier deployments lack `maxVoters`. */
+export const distributorAbi: ParseAbi<typeof signatures> = parseAbi(signatures);
+
+/** Reads the distributor's token, which also shows that there is a distributor at the address. */
+export async function readDistributorToken(client: MarketClient, address: Address): Promise<Address> {
+  const missing = (cause?: unknown): FatalError =>
+    new FatalError(
+      "REWARD_DISTRIBUTOR_MISSING",
+      `There is no reward distributor at ${address} on this chain. Check the address and the network.`,
+      { cause },
+    );
+  if ((await read(client.public.getCode({ address }))) === undefined) throw missing();
+  const contract = { address, abi: distributorAbi } as const;
+  try {
+    await read(client.public.readContract({ ...contract, functionName: "agreedContent" }));
+    return await read(client.public.readContract({ ...contract, functionName: "token" }));
+  } catch (error) {
+    throw isQuorateError(error, "CONTRACT_ERROR_UNKNOWN") ? missing(error) : error;
+  }
+}
