@@ -1,13 +1,17 @@
 import type { Package } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
-import { useMutation } from "@tanstack/react-query";
+import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { formatUnits, isAddress, parseAbi } from "viem";
+import { type Address, formatUnits, isAddress, isAddressEqual, parseAbi, parseEventLogs } from "viem";
 import { useSession } from "../connection/index.ts";
 import { saveText } from "../lib/save.ts";
 import { Button, Card, ErrorNote, Note, TextField, Wait } from "../ui/index.ts";
 
-const distributorAbi = parseAbi(["function claim(address account, uint256 amount, bytes32[] proof)"]);
+const distributorAbi = parseAbi([
+  "function claim(address account, uint256 amount, bytes32[] proof)",
+  "event Claimed(address indexed account, uint256 amount)",
+]);
 
 /** For whoever a list of rewards names: the amount, its proof, and the claim. */
 export default function RewardCard({ shown }: { readonly shown: Package }): ReactNode {
@@ -68,12 +72,25 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
   const { account, jobs, publicClient } = useSession();
   const [contract, setContract] = useState("");
   const { amount, proof } = reward;
+  const distributor = contract.trim() as Address;
+  const preview = useQuery({
+    queryKey: ["reward-claim", jobs.chainId, distributor, reward.root, reward.account],
+    enabled: isAddress(distributor, { strict: false }),
+    retry: false,
+    staleTime: 0,
+    queryFn: async () => {
+      const claim = await previewRewardClaim(jobs, { distributor, reward });
+      // The list may count in base units, or with other decimals than the token has.
+      const { symbol, decimals } = await getToken(jobs, { token: claim.token });
+      return { claim, format: (value: bigint): string => `${formatUnits(value, decimals)} ${symbol}` };
+    },
+  });
   const claiming = useMutation({
     mutationFn: async () => {
       const { wallet } = jobs;
-      if (wallet === undefined || account === undefined) return;
+      if (wallet === undefined || account === undefined) return undefined;
       const call = {
-        address: contract.trim() as `0x${string}`,
+        address: distributor,
         abi: distributorAbi,
         functionName: "claim",
         args: [reward.account, amount, proof],
@@ -82,19 +99,38 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       // Says why it would fail before anything is signed.
       await publicClient.simulateContract(call);
       const hash = await wallet.writeContract({ ...call, chain: null });
-      const { status } = await publicClient.waitForTransactionReceipt({ hash });
-      if (status !== "success") throw new Error("The contract refused the claim.");
+      const { logs } = await publicClient.waitForTransactionReceipt({ hash });
+      // Another claim may have come first, so only the event says what was paid.
+      const event = parseEventLogs({ abi: distributorAbi, logs }).find(
+        ({ address, args }) => isAddressEqual(address, distributor) && isAddressEqual(args.account, reward.account),
+      );
+      if (event === undefined) throw new Error("The contract refused the claim.");
+      return event.args.amount;
     },
+    onSettled: () => preview.refetch(),
   });
-  const isReady = jobs.wallet !== undefined && isAddress(contract.trim(), { strict: false });
+  const isReady = jobs.wallet !== undefined && preview.isSuccess && preview.data.claim.status === "payable";
   return (
     <>
       <TextField
         label="Contract that pays"
         hint="Take its address from the project itself, not from whoever sent you this link."
         value={contract}
-        onChange={setContract}
+        onChange={(next) => {
+          setContract(next);
+          claiming.reset();
+        }}
       />
+      {claiming.data === undefined || preview.data === undefined ? undefined : (
+        <Note tone="good">
+          <p>
+            The contract paid {preview.data.format(claiming.data)} to {reward.account}.
+          </p>
+        </Note>
+      )}
+      {preview.isLoading ? <Wait>Asking the contract</Wait> : undefined}
+      {preview.error === null ? undefined : <ErrorNote error={preview.error} onRetry={() => void preview.refetch()} />}
+      {preview.isSuccess ? <ClaimStatus {...preview.data} /> : undefined}
       <div className="row">
         <Button kind="primary" isDisabled={!isReady || claiming.isPending} onPress={() => claiming.mutate()}>
           Claim
@@ -108,11 +144,51 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       </div>
       {jobs.wallet === undefined ? <p className="soft">Connect a wallet to claim.</p> : undefined}
       {claiming.error === null ? undefined : <ErrorNote error={claiming.error} />}
-      {claiming.isSuccess ? (
-        <Note tone="good">
-          <p>Claimed. The money is on its way to {reward.account}.</p>
-        </Note>
-      ) : undefined}
     </>
   );
+}
+
+/** What the contract would pay right now, or why it wouldn't. */
+function ClaimStatus({
+  claim,
+  format,
+}: {
+  readonly claim: RewardClaimPreview;
+  readonly format: (amount: bigint) => string;
+}): ReactNode {
+  const shortfall = (
+    <Note tone="warn">
+      <p>
+        This list can't pay the remaining {format(claim.unpaid)}, because others already claimed more than it gives
+        them. Ask the project for a list with a higher total.
+      </p>
+    </Note>
+  );
+  switch (claim.status) {
+    case "payable":
+      return (
+        <>
+          <p>
+            A claim pays <strong className="numeric">{format(claim.payable)}</strong> now.
+          </p>
+          {claim.unpaid === 0n ? undefined : shortfall}
+        </>
+      );
+    case "total-exceeded":
+      return shortfall;
+    case "claimed":
+      return <p>Nothing is left to claim. This address has received {format(claim.claimed)}.</p>;
+    case "proposed":
+      return <p>This list doesn't count yet. You can claim once the time for objections is over and it's accepted.</p>;
+    case "other-list":
+      return <p>This contract doesn't pay by this list. Ask the project for its current one.</p>;
+    case "transfer-fails":
+      return (
+        <Note tone="warn">
+          <p>The token refuses this payment, or charges a fee that the contract can't cover. Tell the project.</p>
+        </Note>
+      );
+    default:
+      return claim.status satisfies never;
+  }
 }
