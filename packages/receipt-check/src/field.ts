@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
+import { FIELD_MODULUS } from "./internal/modulus.ts";
 import { poseidon } from "./internal/poseidon.ts";
 
-/** Modulus of the scalar field of BN254: every number of a circuit lies below it. */
-export const FIELD_MODULUS = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;
+export { FIELD_MODULUS };
 
 /** Rounds over one element only, by the number of inputs; eight full ones surround them. */
 const PARTIAL_ROUNDS = [56, 57, 56, 60, 60, 63, 64, 63] as const;

@@ -1,7 +1,9 @@
 // Poseidon as circomlib has it. Most of its rounds raise one element to the fifth power and only mix the others. Those are kept in
 // another basis meanwhile, where a round takes 2t products in place of t² (https://eprint.iacr.org/2019/458, appendix B).
+
+import { Field } from "@noble/curves/abstract/modular.js";
 import { grainGenConstants } from "@noble/curves/abstract/poseidon.js";
-import { bn254_Fr as Fr } from "@noble/curves/bn254.js";
+import { FIELD_MODULUS } from "./modulus.ts";
 
 type Vector = readonly bigint[];
 /** Row by row. */
@@ -9,7 +11,9 @@ type Matrix = readonly Vector[];
 
 /** Rounds that raise every element, before the partial ones and again after them. */
 const FULL_ROUNDS = 4;
-const P = Fr.ORDER;
+const P = FIELD_MODULUS;
+/** Not `bn254_Fr`: its module would bring the pairing code to every page that hashes. */
+const Fr = /* @__PURE__ */ Field(P);
 
 function dot(left: Vector, right: Vector): bigint {
   let sum = 0n;

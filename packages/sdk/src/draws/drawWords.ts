@@ -3,6 +3,15 @@ import type { SeedSource } from "@quorate/programs";
 import type { Address } from "viem";
 import type { Commitment } from "./registry.ts";
 
+/** What a reader is told of a draw that passed. See `VerifiedDraw`. */
+export type DrawFacts = {
+  readonly words: string;
+  readonly caveat?: string;
+  readonly account: Address;
+  readonly name?: string;
+  readonly otherDraws?: number;
+};
+
 /** A sentence that says who can choose the hash of a block on a chain. */
 export function describeBlockMaker(chainId: number): string {
   const { name = "", title } = chainOf(chainId) ?? {};
@@ -19,13 +28,7 @@ export function describeCommitted(
   source: SeedSource,
   { committedAt, drawCount }: Commitment,
   chainId: number,
-): {
-  readonly words: string;
-  readonly caveat?: string;
-  readonly account: Address;
-  readonly name?: string;
-  readonly otherDraws: number;
-} {
+): DrawFacts {
   const name = "name" in source.id ? source.id.name : undefined;
   const otherDraws = drawCount - 1;
   const others = `${otherDraws === 0 ? "no" : otherDraws} other ${otherDraws === 1 ? "draw" : "draws"}`;

@@ -1,16 +1,6 @@
 import { isQuorateError, untilAborted } from "@quorate/core";
-import {
-  type DrawSource,
-  type Program,
-  parseSeedSource,
-  readDrawSource,
-  type SeedSource,
-  settingsOf,
-} from "@quorate/programs";
+import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
-import { checkCommitment, checkSignature } from "./checkCommitment.ts";
-import { checkDraw } from "./checkDraw.ts";
-import { describeBlockMaker, describeCommitted } from "./drawWords.ts";
 
 /** Parameters of {@link verifyDraw}. */
 export type VerifyDrawParameters = {
@@ -56,7 +46,8 @@ export type VerifiedDraw = {
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
   const { program, args, signal } = parameters;
   const settings = settingsOf(args);
-  const from = settings[getOptionName(program, "source")] ?? "";
+  const fromName = getOptionName(program, "source");
+  const from = settings[fromName] ?? "";
   const source = parseSeedSource(from) ?? readDrawSource(from);
   const seed = source === undefined ? "typed" : "beacon" in source ? "beacon" : "block";
   const names = Object.keys(settings);
@@ -74,7 +65,12 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
   }
   const unchecked = { seed, caveat: "the seed wasn't checked against the chain" } as const;
   try {
-    const checking = "id" in source ? verifyCommitted(parameters, source) : verifyNoted(parameters, source, from);
+    // Most certificates aren't of a draw, so pages load this on demand.
+    const { verifyCommitted, verifyNoted } = await import("./verifySource.ts");
+    const { listHash, requester, chainId, client } = parameters;
+    const seedName = getOptionName(program, "number");
+    const draw = { program: program.sha256, args, listHash, requester, chainId, client, seedName, fromName };
+    const checking = "id" in source ? verifyCommitted(draw, source) : verifyNoted(draw, source);
     const aborted = signal === undefined ? [] : [untilAborted(signal).then(() => Promise.reject(signal.reason))];
     const found = await Promise.race([checking, ...aborted]);
     if (found !== undefined) return { ...found, state: "passed", seed };
@@ -92,40 +88,6 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
   }
 }
 
-/** Undefined where no chain was asked. */
-type Passed = Omit<VerifiedDraw, "state" | "seed"> | undefined;
-
 function getOptionName({ options }: VerifyDrawParameters["program"], kind: "number" | "source"): string {
   return options.find(({ comesLater }) => comesLater === kind)?.name ?? "";
-}
-
-async function verifyCommitted(parameters: VerifyDrawParameters, source: SeedSource): Promise<Passed> {
-  const { program, args, listHash, requester, chainId, client } = parameters;
-  const later = [getOptionName(program, "number"), getOptionName(program, "source")] as const;
-  const seed = (settingsOf(args)[later[0]] ?? "").replace(/^0x/, "");
-  const beacon = await checkSignature(source, seed, chainId);
-  if (client === undefined) return undefined;
-  const settings = args.filter((arg) => !later.some((name) => arg.startsWith(`${name}=`)));
-  const draw = { list: listHash, program: program.sha256, settings };
-  const commitment = await checkCommitment(client, { account: requester, draw, source, seed, beacon });
-  return describeCommitted(requester, source, commitment, chainId);
-}
-
-/** A draw that was locked by a plain transaction. Nothing on chain counts those. */
-async function verifyNoted(parameters: VerifyDrawParameters, source: DrawSource, from: string): Promise<Passed> {
-  const { program, args, listHash, requester, chainId, client } = parameters;
-  if (client === undefined) return undefined;
-  await checkDraw(client, {
-    drawn: { source, from: `${getOptionName(program, "source")}=${from}` },
-    draw: { list: listHash, program: program.sha256, settings: args },
-    requester,
-    chainId,
-    seedName: getOptionName(program, "number"),
-  });
-  const maker = describeBlockMaker(chainId);
-  return {
-    account: requester,
-    words: `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ${maker} It was locked without an announced name, so other tries can't be ruled out.`,
-    caveat: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
-  };
 }
