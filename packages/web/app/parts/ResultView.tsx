@@ -1,4 +1,5 @@
 import { readProgramResult, utf8 } from "@quorate/core";
+import { TYPED_SEED } from "@quorate/programs";
 import { Download } from "lucide-react";
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";
@@ -166,7 +167,9 @@ function Tabular({
   const beside = table.beside.map(
     ([field, value]) => [fieldWords(field), cellText(value, places[table.columns.indexOf(field)])] as const,
   );
-  const isLong = ([, text]: (typeof beside)[number]): boolean => text.length > LONGEST_FACT;
+  // That a seed was typed must not hide under "More values".
+  const isLong = ([, text]: (typeof beside)[number]): boolean =>
+    text.length > LONGEST_FACT && !text.startsWith(TYPED_SEED);
   const [short, long] = [beside.filter((fact) => !isLong(fact)), beside.filter(isLong)];
   const rows = useMemo(
     () => table.rows.slice(0, MOST_ROWS).map((row, index): TableRow => ({ row, key: String(index) })),
