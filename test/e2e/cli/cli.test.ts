@@ -7,9 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, type TestContext, test } from "node:test";
 import { createFaucet, type LocalMarket } from "@quorate/devnet";
-import { createKeystore } from "@quorate/service";
+import { findProgram } from "@quorate/programs";
+import { fixDraw } from "@quorate/sdk";
+import { createKeystore, fileSendingStore, loadKeystore } from "@quorate/service";
 import { until } from "@quorate/testkit";
-import { type Address, erc20Abi, type Hex, parseUnits } from "viem";
+import { type Address, createWalletClient, erc20Abi, type Hex, http, parseUnits, sha256 } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { lazy, step } from "../../support/fixtures.ts";
@@ -608,6 +610,24 @@ test("a series that a release left stuck after a reported job continues within i
   assert.ok(BigInt(readRun().cost) > BigInt(reported.cost));
   assert.match(readFileSync(join(site, "index.html"), "utf8"), /<pre>42<\/pre>/);
   assert.equal(await countJobs(user), 2);
+});
+
+test("a list that an earlier version locked is finished with that version's program, without a second seed", async () => {
+  const { user, address } = await newUser();
+  const [list, text] = [join(files, "earlier.csv"), "name\nAda\nBela\nChidi\n"];
+  writeFileSync(list, text);
+  const account = await loadKeystore(join(user.home, "keys", "user.json"), PASSPHRASE);
+  const wallet = createWalletClient({ account, transport: http(market.rpc) });
+  const sending = fileSendingStore(join(user.home, "sending"));
+  const draw = {
+    list: sha256(Buffer.from(text)).slice(2),
+    program: findProgram("draw@1.0")?.sha256 ?? "",
+    settings: [],
+  };
+  await fixDraw({ ...market.deployment, public: market.client, wallet, sending }, { draw });
+  const { stderr } = await quorate(["job", "request", "draw", ...WISHES, "--data", list], user);
+  assert.match(stderr, /locked before, so the same seed decides.*the seed is from block.*requested job/s);
+  assert.equal(await market.client.getTransactionCount({ address }), 1);
 });
 
 test("a provider is set up, earns from a job and stops its agent", async (t) => {
