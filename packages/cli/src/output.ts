@@ -20,6 +20,8 @@ export type Output = {
   warn(text: string): void;
   /** What came out: `value` as one JSON line with `json`, else the lines of `text`. */
   result(value: unknown, text: readonly string[]): void;
+  /** Appends an item to a list that the JSON of {@link Output.result} will have as a further member. */
+  addToResult(member: string, item: unknown): void;
   /** Bytes that came out: exact for a pipe or file, with control characters escaped for a terminal. */
   raw(bytes: Uint8Array): void;
   /** An error with code, cause and what to do. */
@@ -53,6 +55,7 @@ export function createOutput(options: OutputOptions): Output {
   let live = false;
   let lastProgress = "";
   let hasResult = false;
+  const added: Record<string, unknown[]> = {};
   const clear = (): void => {
     if (live) stderr.write("\r\u001b[2K");
     live = false;
@@ -81,8 +84,12 @@ export function createOutput(options: OutputOptions): Output {
     result(value, text) {
       clear();
       hasResult = true;
-      if (json) stdout.write(`${toJson(value)}\n`);
+      const whole = Object.keys(added).length === 0 ? value : { ...added, ...(value as object) };
+      if (json) stdout.write(`${toJson(whole)}\n`);
       else for (const line of text) stdout.write(`${visibleText(line)}\n`);
+    },
+    addToResult(member, item) {
+      added[member] = [...(added[member] ?? []), item];
     },
     raw(bytes) {
       clear();

@@ -1,10 +1,11 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, ownFiles, type Package, utf8 } from "@quorate/core";
-import { openText, readOfficeTable, TableProblem, writeTable } from "@quorate/tables";
+import { openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
 import { TEXT, WORKBOOK } from "./job-files.ts";
-import { answersTo, readingOf, type TableOptions } from "./table-options.ts";
+import { type Ask, type FileReport, settleDoubts } from "./table-doubts.ts";
+import { readingOf, type TableOptions } from "./table-options.ts";
 
-type Noted = Package & { readonly notes?: readonly string[] };
+type Noted = Package & { readonly notes?: readonly string[]; readonly tables?: readonly FileReport[] };
 
 /**
  * Gives a person's own program copies of its data that are easier to read, where that was asked for: a workbook's sheet as CSV, a text
@@ -12,28 +13,35 @@ type Noted = Package & { readonly notes?: readonly string[] };
  *
  * @param pkg - Manifest and files.
  * @param options - As typed.
+ * @param ask - Without it, a doubt about a sheet is refused.
  * @throws FatalError `USAGE_FILE`, also for an option that no file needs; `TABLE_UNREADABLE`
  */
-export async function withAskedCopies(pkg: Noted, options: TableOptions): Promise<Noted> {
+export async function withAskedCopies(pkg: Noted, options: TableOptions, ask?: Ask): Promise<Noted> {
   const reading = readingOf(options);
   const unused = new Set(Object.keys(reading));
   if (unused.size === 0) return pkg;
   let { manifest } = pkg;
   const files = new Map(pkg.files);
   const notes = [...(pkg.notes ?? [])];
+  const tables: FileReport[] = [];
   for (const name of ownFiles(pkg)) {
     const bytes = files.get(name) as Uint8Array;
     if (reading.sheet !== undefined && WORKBOOK.test(name)) {
       const copy = name.replace(WORKBOOK, ".csv");
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
-      const { columns, rows, leftOut } = await readOfficeTable(name, bytes, reading, answersTo);
+      const settling = { file: name, answers: reading, ask, refuse: unreadable };
+      const { columns, rows, report } = await settleDoubts(settling, async (answers) => {
+        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
+        return { ...table, report };
+      });
+      tables.push({ file: name, isCopy: true, ...report });
       files.delete(name);
       files.set(copy, utf8(writeTable([columns, ...rows])));
       if (manifest.stdin === name) manifest = { ...manifest, stdin: copy };
       notes.push(`The program gets the sheet "${reading.sheet}" of ${name} as ${copy}.`);
-      for (const { line, why } of leftOut) notes.push(`Line ${line} of ${name} is left out: ${why}.`);
-      for (const option of ["sheet", "header"]) unused.delete(option);
+      if (report.headerLine === 0) notes.push(`${copy} begins with the added heading ${columns.join(",")}.`);
+      for (const option of unused) if (option !== "encoding" && option !== "delimiter") unused.delete(option);
     } else if (reading.encoding !== undefined && TEXT.test(name)) {
       unused.delete("encoding");
       if (isUtf8(bytes) && !bytes.includes(0)) continue;
@@ -43,9 +51,9 @@ export async function withAskedCopies(pkg: Noted, options: TableOptions): Promis
   }
   if (unused.size > 0)
     throw refuse(
-      `No file here needs --${[...unused].join(" or --")}. For your own program, --sheet and --header are for workbooks, and --encoding is for texts.`,
+      `No file here needs --${[...unused].map(toFlagName).join(" or --")}. For your own program, --encoding is for texts, and the other options go with --sheet for workbooks.`,
     );
-  return { manifest, files, notes };
+  return { manifest, files, notes, tables };
 }
 
 async function textOf(name: string, bytes: Uint8Array, encoding: string): Promise<string> {
@@ -63,4 +71,12 @@ async function textOf(name: string, bytes: Uint8Array, encoding: string): Promis
 
 function refuse(message: string): FatalError {
   return new FatalError("USAGE_FILE", message);
+}
+
+function unreadable(message: string, options: ConstructorParameters<typeof FatalError>[2]): FatalError {
+  return new FatalError("TABLE_UNREADABLE", message, options);
+}
+
+function toFlagName(option: string): string {
+  return option.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
 }

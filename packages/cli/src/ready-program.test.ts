@@ -61,15 +61,12 @@ test("a ready program finds its columns under other names, and asks where severa
   writeFileSync("klasse.csv", "Schüler;Punkte\nMia;5\n");
   writeFileSync("klassen.csv", "Klasse;Schüler\n5a;Mia\n");
   const draw = async (file: string, column?: readonly string[]): Promise<readonly unknown[]> => {
-    const { files, notes } = await packageOf("draw", { ...limits, data: [file], set, column }, folder);
-    return [new TextDecoder().decode([...files.values()][1]), notes];
+    const { files, tables } = await packageOf("draw", { ...limits, data: [file], set, column, header: "1" }, folder);
+    return [new TextDecoder().decode([...files.values()][1]), tables?.[0]?.used];
   };
-  assert.deepEqual(await draw("klasse.csv"), [
-    "name\nMia\n",
-    ['klasse.csv: the column "Schüler" is read as "name", in a copy with a SHA-256 of its own.'],
-  ]);
+  assert.deepEqual(await draw("klasse.csv"), ["name\nMia\n", [{ column: "Schüler", as: "name" }]]);
   const { message } = await assertCode(draw("klassen.csv"), "USAGE_PROGRAM");
-  assert.match(message, /no column "name".*--column 'name=Klasse' or --column 'name=Schüler'/);
+  assert.match(message, /Which column is "name".*--column 'name=Klasse'.*--column 'name=Schüler'/s);
   assert.equal((await draw("klassen.csv", ["name=Schüler"]))[0], "name\nMia\n");
   await assertCode(draw("klassen.csv", ["name=Kind"]), "USAGE_PROGRAM");
 });
@@ -147,7 +144,7 @@ test("--sheet and --encoding say how a file is read, and without them an own pro
   const textOf = ({ files }: Package, name: string): string => new TextDecoder().decode(files.get(name));
 
   const draw = { ...limits, data: ["book.xlsx"], set };
-  assert.match((await assertCode(packageOf("draw", draw, folder), "USAGE_FILE")).message, /--sheet May.*--sheet June/);
+  assert.match((await assertCode(packageOf("draw", draw, folder), "USAGE_FILE")).message, /--sheet May.*--sheet June/s);
   assert.equal(textOf(await packageOf("draw", { ...draw, sheet: "June" }, folder), "book.csv"), "name\nBela\n");
   assert.deepEqual((await readTasks({ each: "book.xlsx", sheet: "May" })).rows, [{ name: "Ada" }]);
 

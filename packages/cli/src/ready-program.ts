@@ -1,7 +1,6 @@
-import { isUtf8 } from "node:buffer";
 import { statSync } from "node:fs";
 import { basename } from "node:path";
-import { FatalError, isQuorateError, isSafeFileName, type Package, shellWord, utf8 } from "@quorate/core";
+import { FatalError, isSafeFileName, type Package, utf8 } from "@quorate/core";
 import {
   argumentsOf,
   markTypedSeed,
@@ -10,21 +9,13 @@ import {
   settingsOf,
   settingsProblem,
 } from "@quorate/programs";
-import {
-  type ColumnChoice,
-  doubtfulColumns,
-  isSameColumn,
-  matchColumns,
-  readOfficeTable,
-  sentColumns,
-  type Table,
-  tableFor,
-} from "@quorate/tables";
 import { interpreterOf, type PackageOptions, packageFromFiles } from "./job-files.ts";
 import { findAnyProgram } from "./own-programs.ts";
 import { withAskedCopies } from "./own-tables.ts";
 import { findProject, optionsOfProject, staleBuild } from "./project.ts";
-import { answersTo, readingOf, type TableOptions } from "./table-options.ts";
+import { withPreparedTables } from "./ready-tables.ts";
+import type { Ask, FileReport } from "./table-doubts.ts";
+import type { TableOptions } from "./table-options.ts";
 
 /** Options of a package whose program may be a ready one. */
 export type ProgramOptions = PackageOptions &
@@ -38,8 +29,10 @@ export type ProgramOptions = PackageOptions &
 export type ReadyPackage = Package & {
   /** It has stand-ins for what may only come once the table is fixed: {@link withNumber} puts it in. */
   readonly isRehearsal?: true;
-  /** How its table was understood, for people to read. */
+  /** What people should know about its files. */
   readonly notes?: readonly string[];
+  /** What was read of its tables. */
+  readonly tables?: readonly FileReport[];
 };
 
 /** A number that nobody could know before, and where it comes from. */
@@ -100,6 +93,7 @@ export async function refuseKnownNumber(program: string, { set = [] }: ProgramOp
  * @param options - Data, settings, limits.
  * @param home - State folder, which has programs of others.
  * @param mayRehearse - Whether a number that comes later may still be missing: a rehearsal is nothing to pay for.
+ * @param ask - Settles what a table leaves open. Without it, that is refused.
  * @throws FatalError `USAGE_PROGRAM`, and those of {@link packageFromFiles}
  */
 export async function packageOf(
@@ -107,11 +101,12 @@ export async function packageOf(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean = false,
+  ask?: Ask,
 ): Promise<ReadyPackage> {
   const project = findProject(program);
   if (project !== undefined) {
     const found = optionsOfProject(program, project, options);
-    const pkg = await packageOf(found.program, found.options, home, mayRehearse);
+    const pkg = await packageOf(found.program, found.options, home, mayRehearse, ask);
     const notes = [...staleBuild(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
@@ -134,6 +129,7 @@ export async function packageOf(
     return withAskedCopies(
       packageFromFiles(program, options, undefined, await interpreterOf(program, options)),
       options,
+      ask,
     );
   }
   if (isFile) {
@@ -150,64 +146,8 @@ export async function packageOf(
     : [];
   const all = { ...options, set: [...(options.set ?? []), ...standIns] };
   const packed = packageFromFiles(`${ready.name}.js`, optionsOf(ready, all), utf8(await ready.source()));
-  const pkg = await withPlainTables(packed, ready, options);
+  const pkg = await withPreparedTables(packed, ready, options, ask);
   return isRehearsal ? { ...pkg, isRehearsal } : pkg;
-}
-
-/**
- * Ready programs read CSV in UTF-8 with their own names of columns. Such a file stays as it is: its hash may be known to others. Other
- * tables are made into that.
- */
-async function withPlainTables(
-  { manifest, files }: Package,
-  program: Program,
-  { data = [], column = [], ...options }: ProgramOptions,
-): Promise<ReadyPackage> {
-  const notes: string[] = [];
-  const reading = readingOf(options);
-  const isTold = Object.keys(reading).length > 0;
-  const plain = [...files].map(async ([name, bytes]): Promise<[string, Uint8Array]> => {
-    if (name === manifest.program) return [name, bytes];
-    const path = data.length === 1 ? `${data[0]}` : name;
-    const isText = !isTold && isUtf8(bytes) && !bytes.includes(0);
-    const table = await readOfficeTable(path, bytes, reading, answersTo).catch((error: unknown) => {
-      if (!isQuorateError(error, "TABLE_UNREADABLE")) throw error;
-      // The program says what it can't read.
-      if (isText) return undefined;
-      throw new FatalError("USAGE_FILE", error.message, { cause: error });
-    });
-    if (table === undefined) return [name, bytes];
-    const names = table.columns.map((one) => one.trim().toLowerCase());
-    const isPlain = program.columns.every((needed) => needed.isOptional === true || names.includes(needed.name));
-    if (isText && isPlain && column.length === 0 && table.understood.headerLine === 1) return [name, bytes];
-    const choice = chooseColumns(path, program, table, column);
-    for (const [own, of] of Object.entries(choice))
-      if (!isSameColumn(own, of))
-        notes.push(`${path}: the column "${of}" is read as "${own}", in a copy with a SHA-256 of its own.`);
-    const sent = sentColumns(table, choice, manifest.args.join("\n"));
-    return [name.replace(/(\.\w+)?$/, ".csv"), utf8(tableFor(table, sent))];
-  });
-  return { manifest, files: new Map(await Promise.all(plain)), ...(notes.length === 0 ? {} : { notes }) };
-}
-
-/** Finds the program's columns in a table. Nobody looks at the choice before it's paid for, so in doubt somebody says which. */
-function chooseColumns(path: string, program: Program, table: Table, typed: readonly string[]): ColumnChoice {
-  const refuse = (why: string): never => {
-    throw new FatalError("USAGE_PROGRAM", why);
-  };
-  const listed = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");
-  const said = settingsOf(typed);
-  for (const [own, of] of Object.entries(said)) {
-    if (!program.columns.some(({ name }) => name === own))
-      refuse(`${program.name} has no column "${own}", only ${listed(program.columns.map(({ name }) => name))}.`);
-    if (!table.columns.includes(of)) refuse(`${path} has no column "${of}", only ${listed(table.columns)}.`);
-  }
-  const choice = matchColumns(program.columns, table, said);
-  const [doubt] = Object.entries(doubtfulColumns(choice, table)).filter(([own]) => !Object.hasOwn(said, own));
-  if (doubt === undefined) return choice;
-  const [own, fitting] = doubt;
-  const ways = fitting.slice(0, 5).map((of) => `--column ${shellWord(`${own}=${of}`)}`);
-  return refuse(`${path} has no column "${own}". Say which one is meant: ${ways.join(" or ")}`);
 }
 
 function optionsOf(program: Program, { set = [], ...options }: ProgramOptions): PackageOptions {

@@ -3,10 +3,12 @@ import { FatalError } from "@quorate/core";
 import type { ImportSource } from "@quorate/domain";
 import type { Command } from "commander";
 import { given } from "./given.ts";
-import { readingOf, withTableOptions } from "./table-options.ts";
+import { readingOf, type TableOptions, withTableOptions } from "./table-options.ts";
 
 /** Options that say where records come from, and how they're written. */
-export type SourceOptions = { readonly [O in keyof Decided | "format" | "query"]?: string };
+export type SourceOptions = TableOptions & {
+  readonly [O in "list" | "timestamps" | "timeZone" | "format" | "query"]?: string;
+};
 
 /** What a file may leave open, and a mapping keeps once it was said. */
 export type Decided = {
@@ -34,14 +36,12 @@ export function withSourceOptions(command: Command): Command {
  *
  * @param options - Of the command.
  */
-export function decidedOf({ list, decimal, dates, timestamps, timeZone, ...table }: SourceOptions): Decided {
-  if (decimal !== undefined && !/^[.,]$/.test(decimal))
-    throw new FatalError("USAGE_FORMAT", `--decimal ${decimal} isn't valid. Use a point or a comma.`);
-  if (dates !== undefined && !/^(dmy|mdy)$/.test(dates))
-    throw new FatalError("USAGE_FORMAT", `--dates ${dates} isn't valid. Use dmy if the day comes first, or mdy.`);
+export function decidedOf({ list, timestamps, timeZone, ...table }: SourceOptions): Decided {
   if (timestamps !== undefined && !/^(days|days-exclusive|exact)$/.test(timestamps))
     throw new FatalError("USAGE_FORMAT", `--timestamps ${timestamps} isn't valid. Use days, days-exclusive or exact.`);
-  return { ...readingOf(table), ...given({ list, decimal, dates, timestamps, timeZone }) };
+  // Next month's file has other lines.
+  const { keepLines, skipLines, hiddenRows, ...lasting } = readingOf(table);
+  return given({ ...lasting, list, timestamps, timeZone });
 }
 
 /**
@@ -52,9 +52,9 @@ export function decidedOf({ list, decimal, dates, timestamps, timeZone, ...table
  */
 export function sourceOf(path: string, options: SourceOptions): ImportSource {
   const format = options.format ?? formatOf(path);
-  const { encoding, delimiter, sheet, header, list } = decidedOf(options);
-  if (format === "csv") return { format, path, ...given({ encoding, delimiter, sheet, header }) };
-  if (format === "json") return { format, path, ...given({ encoding, list }) };
+  const { decimal, dates, ...table } = readingOf(options);
+  if (format === "csv") return { format, path, ...table };
+  if (format === "json") return { format, path, ...given({ encoding: table.encoding, list: options.list }) };
   if (format !== "sqlite" && format !== "postgres") {
     throw new FatalError("USAGE_FORMAT", `--format ${format} isn't valid. Use one of ${FORMATS.join(", ")}.`);
   }

@@ -1,3 +1,4 @@
+import { isSameColumn } from "./internal/cellShapes.ts";
 import type { Table } from "./types.ts";
 import { writeTable } from "./writeTable.ts";
 
@@ -19,28 +20,12 @@ export type ColumnChoice = Readonly<Record<string, string>>;
 const NUMBERS = new Set(["amount", "value", "reading", "price", "quantity"]);
 
 /**
- * Tells whether two names of columns differ in capitals, spaces or signs alone.
- *
- * @param a Name.
- * @param b Another one.
- */
-export function isSameColumn(a: string, b: string): boolean {
-  return plain(a) === plain(b);
-}
-
-function plain(name: string): string {
-  return name
-    .normalize("NFKC")
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}#]/gu, "");
-}
-
-/**
  * Finds the columns that a program needs in somebody's table: by their names, then by what stands in them.
  *
  * @param needed Columns of the program.
  * @param table The table.
  * @param said What somebody chose.
+ * @deprecated It guesses. Use `prepareTable`, which reports a doubt instead.
  */
 export function matchColumns(needed: readonly NeededColumn[], table: Columns, said: ColumnChoice = {}): ColumnChoice {
   const choice = new Map(Object.entries(said));
@@ -95,6 +80,7 @@ function freeIn({ columns }: Columns, taken: ReadonlyMap<string, string>): reado
  * @param choice From {@link matchColumns}.
  * @param table The table.
  * @returns By the program's name, all that fit, the found one too; nothing for a column that has that name.
+ * @deprecated Use the doubts of `prepareTable`.
  */
 export function doubtfulColumns(choice: ColumnChoice, table: Columns): Readonly<Record<string, readonly string[]>> {
   const pairs = Object.entries(choice);
@@ -145,6 +131,7 @@ function words(text: string): string {
  *
  * @param table The table.
  * @param sent From {@link sentColumns}.
+ * @deprecated Use `prepareTable`.
  */
 export function tableFor(
   { columns, rows }: Pick<Table, "columns" | "rows">,

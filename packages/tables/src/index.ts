@@ -1,12 +1,13 @@
+export { type Answers, type AnyDoubt, toFlag, withAnswer } from "./answers.ts";
 export {
   type ColumnChoice,
   doubtfulColumns,
-  isSameColumn,
   matchColumns,
   type NeededColumn,
   sentColumns,
   tableFor,
 } from "./columns.ts";
+export { isSameColumn } from "./internal/cellShapes.ts";
 export { type DateOrder, type DateReadings, dateReadings, hasDots } from "./internal/dates.ts";
 export { createEvidence, type Notation } from "./internal/evidence.ts";
 export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./internal/numbers.ts";
@@ -14,7 +15,27 @@ export type { Bytes } from "./internal/source.ts";
 export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/splitCsv.ts";
 export { type OpenText, openText } from "./internal/text.ts";
 export { type OpenTable, openTable } from "./openTable.ts";
+export {
+  expectTable,
+  neededColumns,
+  type PreparedTable,
+  type PrepareOptions,
+  prepareTable,
+  type TableProgram,
+} from "./prepareTable.ts";
 export { readOfficeTable } from "./readOfficeTable.ts";
-export { readTable } from "./readTable.ts";
-export type { ColumnKind, DecidingOption, Doubt, LeftOut, ReadOptions, Table, Understood } from "./types.ts";
+export { type Cells, interpretCells, readCells, readTable } from "./readTable.ts";
+export { describeReport, type TableReport } from "./report.ts";
+export { selectColumns } from "./selectColumns.ts";
+export type {
+  ColumnKind,
+  DecidingOption,
+  Doubt,
+  Expected,
+  LeftOut,
+  ReadOptions,
+  Table,
+  Tally,
+  Understood,
+} from "./types.ts";
 export { writeForSpreadsheets, writeTable } from "./writeTable.ts";

@@ -1,10 +1,10 @@
 import { createBody } from "./internal/body.ts";
 import { openCsv } from "./internal/csvSource.ts";
-import { findLayout, type Layout } from "./internal/layout.ts";
+import { findLayout } from "./internal/heading.ts";
 import { openSheet } from "./internal/sheetSource.ts";
 import type { Bytes, Source } from "./internal/source.ts";
 import { type RawRow, TableProblem } from "./internal/splitCsv.ts";
-import type { Aside, Doubt, LeftOut, ReadOptions, Understood } from "./types.ts";
+import type { Aside, Doubt, LeftOut, ReadOptions, Tally, Understood } from "./types.ts";
 
 /** A table whose columns are known, and whose rows come as they are asked for. */
 export type OpenTable = {
@@ -15,6 +15,10 @@ export type OpenTable = {
   /** What stands above the names of the columns. */
   readonly titles: readonly string[];
   readonly doubts: readonly Doubt[];
+  /** Doubts about single lines and hidden rows; complete once the rows were read to their end. Don't use the rows while there is one. */
+  readonly rowDoubts: readonly Doubt[];
+  /** Complete once the rows were read to their end. */
+  readonly tally: Tally;
   /** Lines that are no part of the table; complete once the rows were read to their end. */
   readonly leftOut: readonly LeftOut[];
   /** The last of them that are totals and remarks, with their cells. */
@@ -32,28 +36,44 @@ export type OpenTable = {
  */
 export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
   const source = await openSource(bytes, options);
-  const layout = findLayout(source.head, options.header);
+  const layout = findLayout(source.head, options);
   if (layout.names.length === 0) throw new TableProblem("it holds no table");
+  // Which line is the heading can't be asked before the sheet and the delimiter are known.
+  const isSplit = source.doubts.every(({ option }) => option === "encoding");
+  const doubts = [...source.doubts, ...(isSplit && layout.doubt !== undefined ? [layout.doubt] : [])];
+  const isTentative = !isSplit || layout.doubt !== undefined;
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
+  const rowDoubts: Doubt[] = [];
+  const tally: Tally = { blankLines: 0, keptLines: [], hiddenLines: [] };
   return {
     known: { ...source.known, headerLine: layout.headerLine },
     evidence: source.evidence,
     names: layout.names,
     titles: source.head
-      .filter(({ line }) => line < layout.headerLine)
+      .filter(({ line }) => layout.leading.has(line))
       .flatMap(({ cells }) => cells.filter((cell) => cell.trim() !== "")),
-    doubts: [...source.doubts, ...headerDoubt(layout, source.head)],
+    doubts,
+    rowDoubts,
     leftOut,
     asides,
+    tally,
     async *rows() {
-      const body = createBody(layout);
+      const body = createBody(layout, options, isTentative);
       for await (const rows of source.rows()) yield body.take(rows);
-      body.end();
-      leftOut.splice(0, leftOut.length, ...body.leftOut);
-      asides.splice(0, asides.length, ...body.asides);
+      const end = body.end();
+      refill(leftOut, end.leftOut);
+      refill(asides, end.asides);
+      refill(rowDoubts, isTentative ? [] : end.doubts);
+      Object.assign(tally, end.tally);
+      if (end.rows.length > 0) yield end.rows;
     },
   };
+}
+
+function refill<T>(list: T[], items: readonly T[]): void {
+  list.length = 0;
+  for (const item of items) list.push(item);
 }
 
 async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
@@ -90,21 +110,4 @@ async function wholeFile(bytes: Bytes): Promise<Uint8Array> {
     at += piece.length;
   }
   return whole;
-}
-
-function headerDoubt({ doubtfulLine }: Layout, rows: readonly RawRow[]): readonly Doubt[] {
-  if (doubtfulLine === undefined) return [];
-  const { cells = [] } = rows.find(({ line }) => line === doubtfulLine) ?? {};
-  const names = cells.slice(0, 5).join(", ").slice(0, 200);
-  return [
-    {
-      option: "header",
-      question: `Does line ${doubtfulLine} hold the names of the columns?`,
-      line: doubtfulLine,
-      readings: [
-        { value: 0, meaning: "It's data, and the columns have no names." },
-        { value: doubtfulLine, meaning: `The columns are called ${names}.` },
-      ],
-    },
-  ];
 }

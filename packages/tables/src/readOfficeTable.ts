@@ -11,6 +11,7 @@ import type { Doubt, ReadOptions, Table } from "./types.ts";
  * @param options - What is known of it.
  * @param advise - Says how a doubt is answered, where there's a way.
  * @throws FatalError `TABLE_UNREADABLE`, also when nobody can tell which sheet or line is meant.
+ * @deprecated It drops doubts about numbers and dates. Use `readTable`, and settle all of its doubts.
  */
 export async function readOfficeTable(
   name: string,

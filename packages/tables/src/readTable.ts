@@ -3,7 +3,7 @@ import { type DateOrder, dateReadings } from "./internal/dates.ts";
 import { createEvidence, type Notation } from "./internal/evidence.ts";
 import { type DecimalMark, numberIn } from "./internal/numbers.ts";
 import { type RawRow, TableProblem } from "./internal/splitCsv.ts";
-import { openTable } from "./openTable.ts";
+import { type OpenTable, openTable } from "./openTable.ts";
 import type { ReadOptions, Table } from "./types.ts";
 
 /**
@@ -15,8 +15,32 @@ import type { ReadOptions, Table } from "./types.ts";
  * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table.
  */
 export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
+  return interpretCells(await readCells(bytes, options), options);
+}
+
+/** A table whose cells are still as they stand in the file. */
+export type Cells = {
+  /** The whole file. */
+  readonly bytes: Uint8Array;
+  /** Each one different. */
+  readonly columns: readonly string[];
+  readonly rows: readonly RawRow[];
+  readonly source: OpenTable;
+};
+
+/**
+ * Finds a table's heading and rows, and leaves its numbers and dates alone.
+ *
+ * @param bytes The whole file.
+ * @param options What is known of it.
+ * @throws FatalError `TABLE_UNREADABLE`
+ */
+export async function readCells(bytes: Uint8Array, options: ReadOptions = {}): Promise<Cells> {
   try {
-    return await read(bytes, options);
+    const source = await openTable(() => [bytes], options);
+    const rows: RawRow[] = [];
+    for await (const piece of source.rows()) for (const row of piece) rows.push(row);
+    return { bytes, columns: uniqueNames(source.names), rows, source };
   } catch (error) {
     if (error instanceof TableProblem || error instanceof TypeError) throw unreadable(options.name, error);
     throw error;
@@ -25,17 +49,18 @@ export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): P
 
 const MAYBE_TEXT = /%$|^\d{1,3}([., ])\d{2,3}(\1\d{2,3})+$/;
 
-async function read(bytes: Uint8Array, options: ReadOptions): Promise<Table> {
-  const source = await openTable(() => [bytes], options);
-  const columns = uniqueNames(source.names);
+/**
+ * Reads the numbers and dates of a table.
+ *
+ * @param cells From {@link readCells}.
+ * @param options What is known of their notation.
+ */
+export function interpretCells(
+  { columns, rows: raw, source }: Cells,
+  options: Pick<ReadOptions, "decimal" | "dates">,
+): Table {
   const evidence = createEvidence(columns);
-  const raw: RawRow[] = [];
-  for await (const rows of source.rows()) {
-    for (const row of rows) {
-      evidence.see(row);
-      raw.push(row);
-    }
-  }
+  for (const row of raw) evidence.see(row);
   const notation = evidence.end(options);
   const decimal = notation.decimal.find((mark) => mark !== undefined);
   const dates = notation.dates.find((order) => order !== undefined);
@@ -58,7 +83,8 @@ async function read(bytes: Uint8Array, options: ReadOptions): Promise<Table> {
       kinds: notation.kinds,
     },
     leftOut: source.leftOut,
-    doubts: [...source.doubts, ...notation.doubts],
+    tally: source.tally,
+    doubts: [...source.doubts, ...source.rowDoubts, ...notation.doubts],
   };
 }
 

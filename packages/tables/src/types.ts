@@ -18,9 +18,29 @@ export type ReadOptions = {
   readonly dates?: DateOrder | undefined;
   /** Line with the names of the columns; 0 if there is none. */
   readonly header?: number | undefined;
+  /** Lines that are data, although they look like titles, totals or remarks. */
+  readonly keepLines?: readonly number[] | undefined;
+  /** Lines that aren't data. Naming a line that looks like any other row is an error, so next month's file can't lose one. */
+  readonly skipLines?: readonly number[] | undefined;
+  /** Whether the rows that a workbook hides count. */
+  readonly hiddenRows?: "keep" | "skip" | undefined;
+  /** What the consumer knows about its table. It settles doubts that the file alone leaves open. */
+  readonly expected?: Expected | undefined;
 };
 
-/** An option that decides a doubt. */
+/** What a program or mapping expects of a table. */
+export type Expected = {
+  /** Column names. A line that has one is the heading. */
+  readonly columns: readonly string[];
+  /** Rows with a single cell are ordinary in ranked `ballots`, and in `lists` of different lengths. */
+  readonly shape?: "ballots" | "lists" | undefined;
+  /** Accept CSV as typed by hand: rows without their last, empty text cells, and quotes inside an unquoted cell. */
+  readonly isLenient?: boolean | undefined;
+  /** No line is a total, whatever its label. */
+  readonly hasNoTotals?: boolean | undefined;
+};
+
+/** An option that decides how a file is written. */
 export type DecidingOption = "encoding" | "delimiter" | "sheet" | "decimal" | "dates" | "header";
 
 /** How a table was read. */
@@ -54,10 +74,14 @@ export type ColumnKind = {
 
 /** Something that can mean two things, and the option that decides. Until then the cells stay as they are in the file. */
 export type Doubt = {
-  readonly option: DecidingOption;
+  /** `lines` is decided by `keepLines` or `skipLines`, and `column` by `columns`. `withAnswer` applies any answer. */
+  readonly option: DecidingOption | "lines" | "hiddenRows" | "column";
   /** What is in doubt, in words that hold no value of the table. */
   readonly question: string;
   readonly line?: number;
+  /** All lines that the answer applies to, for `lines` and `hiddenRows`. */
+  readonly lines?: readonly number[];
+  /** The table's column, or the program's for the option `column`. */
   readonly column?: string;
   /** As it stands in the file: for whoever may see the table, not for logs. */
   readonly text?: string;
@@ -80,9 +104,21 @@ export type Table = {
   readonly understood: Understood;
   readonly leftOut: readonly LeftOut[];
   readonly doubts: readonly Doubt[];
+  /** What else accounts for the file's lines. */
+  readonly tally?: Tally;
   /** The first cell of each column whose number may have been meant as text: it lost a `%`, or may be a list like `64,128,256`. */
   readonly rewritten?: readonly { readonly column: string; readonly from: string; readonly to: string }[];
 };
 
 /** A total or a remark among the rows, or below them. */
 export type Aside = RawRow & { readonly isTotal: boolean };
+
+/** Lines that are neither ordinary rows nor left out. */
+export type Tally = {
+  /** Empty lines before the last line with content. */
+  readonly blankLines: number;
+  /** Rows that look like titles, totals or remarks, and count because `keepLines` says so. */
+  readonly keptLines: readonly number[];
+  /** Rows that count although the workbook hides them. */
+  readonly hiddenLines: readonly number[];
+};

@@ -491,7 +491,8 @@ test("a program is published and run for each line of a table, stopped, resumed 
   begun.child.kill("SIGINT");
   assert.match((await begun.ended()).stderr, /Stopped\..*job map --resume/);
   const jobs = jobsOfMap();
-  const { cost, ...mapped } = await ok(["job", "map", "--resume"], user);
+  const { cost, tables, ...mapped } = await ok(["job", "map", "--resume"], user);
+  assert.equal((tables as { rows: number }[])[0]?.rows, 4);
   assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1 });
   assert.ok(BigInt(cost as string) > 0n);
   assert.deepEqual(jobsOfMap(), { 0: jobs[0] }, "the job is paid for once");

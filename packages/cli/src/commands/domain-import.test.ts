@@ -142,7 +142,7 @@ for (const [format, text] of Object.entries({
     writeFileSync(file, Buffer.from(text, "latin1"));
     lines.push("9", "2", "1", "2", "n");
     await assert.rejects(take(), { code: "USAGE_CONFIRM" });
-    assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(macintosh\)/);
+    assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(--encoding macintosh\)/);
     assert.match(printed.logged, /Encoding: macintosh .*name: Müller · born: 1990-04-03 .* income: 58200\n/s);
     lines.push("2", "1", "2", "y");
     assert.match(await take(), /1 added/);

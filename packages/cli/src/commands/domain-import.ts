@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { ImportMapping, ImportPreview, ImportReport, StateSummary } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
+import { type Answers, withAnswer } from "@quorate/tables";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
@@ -13,6 +14,7 @@ import { confirm } from "../job/panel.ts";
 import { readTextFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
 import { type Decided, decidedOf, type SourceOptions, sourceOf, withSourceOptions } from "../records-source.ts";
+import { createAsk } from "../table-doubts.ts";
 import { answersTo } from "../table-options.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { PROPOSAL_OPTIONS, type ProposalOptions, propose, SOON_MS, withProposalOptions } from "./domain-mapping.ts";
@@ -41,8 +43,6 @@ export function importCommand(command: Command): void {
     .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
     .option("--attribute <name>", "propose a new mapping for this attribute");
   withSourceOptions(withProposalOptions(take))
-    .option("--decimal <mark>", "decimal mark: . or ,")
-    .option("--dates <order>", "date order: dmy for day first, mdy for month first")
     .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
     .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
@@ -79,14 +79,18 @@ export async function importRecords(context: Context, path: string, options: Imp
   const dataset = datasetOf(datasets, options.dataset);
   const { definition } = dataset;
   const answers = decidedOf(options);
-  const isAsking = process.stdin.isTTY === true && !output.json && options.yes !== true && options.dryRun !== true;
+  const ask = options.dryRun === true ? undefined : createAsk(context, options);
+  const isAsking = ask !== undefined;
   /** Asks until the file leaves nothing open. */
   const settle = async <T extends Pick<ImportPreview, "doubts">>(look: () => Promise<T>): Promise<T> => {
     for (;;) {
       const seen = await look();
-      if (!isAsking || seen.doubts.length === 0) return seen;
-      Object.assign(answers, await askAbout(context, seen));
-      source = { ...source, ...answers } as typeof source;
+      const [doubt] = seen.doubts;
+      if (ask === undefined || doubt === undefined) return seen;
+      const value = doubt.option === "timeZone" ? await askTimeZone(context, doubt) : await ask(path, doubt);
+      source = withAnswer(source as Answers, doubt, value) as typeof source;
+      // A mapping keeps how the file is written, not what single lines are.
+      if (doubt.option !== "lines" && doubt.option !== "hiddenRows") Object.assign(answers, { [doubt.option]: value });
     }
   };
 
@@ -173,6 +177,7 @@ export async function importRecords(context: Context, path: string, options: Imp
     countsOf(report),
     ...peopleIn(report),
     ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
+    ...((report.leftOut?.length ?? 0) > 10 ? ["More lines were left out. --json lists all of them."] : []),
     ...(report.subjects === 0 ? [] : ["Next: give each new person a code with quorate domain register REFERENCE."]),
     "Your server publishes changes by itself. If it isn't running, start it with quorate domain start.",
   ]);
@@ -262,6 +267,7 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
     tell("Encoding", known.encoding, evidence.encoding);
     tell("Delimiter", known.delimiter === "\t" ? "tabs" : known.delimiter, evidence.delimiter);
     tell("Sheet", known.sheet, evidence.sheet);
+    tell("Hidden sheets", known.hiddenSheets?.join(", "), undefined);
     tell("Column names", known.headerLine ? `line ${known.headerLine}` : undefined, undefined);
     tell("Decimal mark", decimal.join(" and "), evidence.decimal);
     tell(
@@ -300,33 +306,18 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
   return lines;
 }
 
-/** Asks what the file leaves open. */
-async function askAbout({ output, signal }: Context, { doubts }: Pick<ImportPreview, "doubts">): Promise<Decided> {
-  const answers: Record<string, string> = {};
-  const ask = (prompt: string): Promise<string> =>
-    askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
-  for (const { option, question, text, readings } of doubts) {
-    if (answers[option] !== undefined) continue;
-    if (option === "header")
-      throw new FatalError(
-        "USAGE_FORMAT",
-        "The first line looks like data. Add a line of column names above it, or name that line with --header.",
-      );
-    output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
-    readings.forEach(({ meaning, value }, n) => {
-      output.step(`  ${n + 1}: ${meaning} (${value === "\t" ? "tab" : value})`);
-    });
-    while (option === "timeZone" && answers[option] === undefined) {
-      const typed = (await ask("Time zone, such as Europe/Berlin, or UTC for the days as written: ")).trim();
-      if ((await loadDomain()).isTimeZone(typed)) answers[option] = typed;
-    }
-    while (answers[option] === undefined) {
-      const typed = await ask("Number: ");
-      const chosen = readings[Number(typed) - 1];
-      if (chosen !== undefined) answers[option] = String(chosen.value);
-    }
+/** Asks which time zone an export's days are from. */
+async function askTimeZone(
+  { output, signal }: Context,
+  { question, text }: ImportPreview["doubts"][number],
+): Promise<string> {
+  output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
+  const { isTimeZone } = await loadDomain();
+  for (;;) {
+    const prompt = "Time zone, such as Europe/Berlin, or UTC for the days as written: ";
+    const typed = (await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal)).trim();
+    if (isTimeZone(typed)) return typed;
   }
-  return answers;
 }
 
 /** Saves a mapping with what was said of its file, for next month's. The records are stored, whether that works or not. */

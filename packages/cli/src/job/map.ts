@@ -11,6 +11,8 @@ import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
+import { createAsk, tellTables } from "../table-doubts.ts";
+import { withoutTableOptions } from "../table-options.ts";
 import { chooseToken, inTokens, type Token } from "../token.ts";
 import { parseDuration } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
@@ -57,18 +59,20 @@ const LONGEST_S = 600;
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const { output, home } = context;
   const options = findFiles(typed);
-  const work = await readTasks(options, (text) => output.warn(text));
+  const ask = createAsk(context, options);
+  const { tables, ...work } = await readTasks(options, (text) => output.warn(text), ask);
+  tellTables(output, tables);
   const { arg: _, ...rest } = options;
   // Where a table names the tasks, that's the one which these options are about.
-  const { encoding, delimiter, sheet, header, ...plain } = rest;
-  const others = options.each === undefined ? rest : plain;
+  const others = options.each === undefined ? rest : withoutTableOptions(rest);
   // The arguments that a folder names are those of one run; here each task has its own.
   const project = findProject(program);
   const longest = Math.min(LONGEST_S, Math.floor(parseDuration(options.commitWindow, "--commit-window") / 2));
   const timed = { ...others, wallTime: options.wallTime ?? project?.wallTime ?? `${longest}s` };
   const isAlone = work.args.length === 0 && project === undefined;
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
-  const pkg = await packageOf(pinned, isAlone ? timed : { ...timed, arg: work.args }, home);
+  const pkg = await packageOf(pinned, isAlone ? timed : { ...timed, arg: work.args }, home, false, ask);
+  tellTables(output, pkg.tables);
   for (const text of warningsOf(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
   const wishes = wishesOf(options, token);

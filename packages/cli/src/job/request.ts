@@ -23,6 +23,7 @@ import { unsetValues, warningsOf } from "../job-files.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
+import { createAsk, tellTables } from "../table-doubts.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
 import {
@@ -95,7 +96,8 @@ export async function draftJob(
   }
   // Said before anything runs here.
   callbackOf(options);
-  const pkg = await packageOf(program, options, context.home, true);
+  const pkg = await packageOf(program, options, context.home, true, createAsk(context, options));
+  tellTables(output, pkg.tables);
   checkDrawOptions(pkg, options);
   for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) output.warn(text);
   // Whoever mends a list after it was fixed would draw a second time.

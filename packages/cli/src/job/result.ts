@@ -6,6 +6,7 @@ import type { Context } from "../context.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
 import { EMPTY_RESULT, tryProgram } from "../preview.ts";
 import { type ProgramOptions, packageOf } from "../ready-program.ts";
+import { createAsk, tellTables } from "../table-doubts.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
 import { costLine } from "./terms.ts";
@@ -22,7 +23,8 @@ export async function previewJob(
 ): Promise<Uint8Array> {
   const { output: out } = context;
   requireRoom(options);
-  const pkg = await packageOf(program, options, context.home, true);
+  const pkg = await packageOf(program, options, context.home, true, createAsk(context, options));
+  tellTables(out, pkg.tables);
   for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) out.warn(text);
   if (pkg.isRehearsal) {
     out.warn(

@@ -49,7 +49,7 @@ test("each file is a task that finds it by a name of its own", async () => {
 test("a table that could be misread is refused with its cause", async () => {
   const cases: readonly [string, RegExp, (readonly string[])?][] = [
     ["rate\n", /has only one line/],
-    ["a,b\n1\n", /line 2 has 1 cell, line 1 names 2 columns/],
+    ["id,b\n1\n", /line 2 has 1 cell, line 1 names 2 columns/],
     ["Ada,1\nLou,2\n", /Does line 1 hold the names of the columns/],
     ['a,b\n1,"2\n', /quote/],
     ["id\n1\n", /no such column. The columns are: id/, ["{idd}"]],
@@ -85,4 +85,20 @@ test("a list or percentage that becomes a number is pointed out, and an apostrop
     warnings.map((text) => /gets (.*?)\. /.exec(text)?.[1]),
     ["64,128,256 as 64128256", "5% as 5"],
   );
+});
+
+test("a list without a heading loses no task: a person is asked, and a script is told the option", async () => {
+  const each = file("words.txt", "alpha\nbeta\ngamma\n");
+  assert.match((await assertCode(readTasks({ each }), "USAGE_TASKS")).message, /--header 0 .*--header 1 /s);
+  assert.equal((await readTasks({ each, header: "0" })).tasks.length, 3);
+  const asked = await readTasks({ each }, undefined, async (_, { readings }) => readings[0]?.value ?? assert.fail());
+  assert.deepEqual([asked.tasks.length, asked.tables?.[0]?.headerLine], [3, 0]);
+  assert.equal((await readTasks({ each, arg: ["{alpha}"] })).tasks.length, 2);
+});
+
+test("a number with two readings is in doubt only in a column that the tasks get", async () => {
+  const each = file("pay.csv", "name;pay\nAda;1.250\n");
+  assert.match((await assertCode(readTasks({ each }), "USAGE_TASKS")).message, /--decimal/);
+  assert.deepEqual((await readTasks({ each, decimal: "," })).rows, [{ name: "Ada", pay: "1250" }]);
+  assert.deepEqual((await readTasks({ each, arg: ["{name}"] })).rows, [{ name: "Ada", pay: "1.250" }]);
 });

@@ -1,9 +1,17 @@
 import { readFileSync, statSync } from "node:fs";
-import { FatalError, isQuorateError } from "@quorate/core";
-import { rowsOfTable, type TaskRow, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
-import { readOfficeTable } from "@quorate/tables";
+import { FatalError } from "@quorate/core";
+import {
+  columnsInArguments,
+  rowsOfTable,
+  type TaskRow,
+  type Tasks,
+  tasksOfFiles,
+  tasksOfRows,
+} from "@quorate/sdk/tasks";
+import { readCells, selectColumns } from "@quorate/tables";
 import { filesIn, isFolder, isPattern, matching } from "../find-files.ts";
-import { answersTo, readingOf, type TableOptions } from "../table-options.ts";
+import { type Ask, type FileReport, type Settling, settleDoubts } from "../table-doubts.ts";
+import { readingOf, type TableOptions } from "../table-options.ts";
 
 export type TaskOptions = TableOptions & {
   readonly each?: string;
@@ -37,14 +45,19 @@ export function findFiles<T extends TaskOptions>(options: T): T {
  * Reads the tasks of a command: the lines of a table, or files.
  *
  * @param options - As typed.
- * @param warn - Is told of lines that become no task, and of cells that may have changed their meaning.
+ * @param warn - Is told of cells that may have changed their meaning.
+ * @param ask - Settles what the table leaves open. Without it, that is refused.
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(
   { each, eachFile, arg = [], ...table }: TaskOptions,
   warn: (text: string) => void = () => {},
-): Promise<Tasks> {
-  if (each !== undefined && eachFile === undefined) return tasksOfRows(await readRows(each, table, warn), arg);
+  ask?: Ask,
+): Promise<Tasks & { readonly tables?: readonly FileReport[] }> {
+  if (each !== undefined && eachFile === undefined) {
+    const { rows, report } = await readRows(each, table, arg, warn, ask);
+    return { ...tasksOfRows(rows, arg), tables: [report] };
+  }
   if (each === undefined && eachFile !== undefined)
     return tasksOfFiles(
       eachFile.map((name) => ({ name, bytes: readFile(name) })),
@@ -59,22 +72,29 @@ export async function readTasks(
 async function readRows(
   path: string,
   options: TableOptions,
+  args: readonly string[],
   warn: (text: string) => void,
-): Promise<readonly TaskRow[]> {
-  const refuse = (why: string, cause?: unknown): FatalError => new FatalError("USAGE_TASKS", why, { cause });
+  ask: Ask | undefined,
+): Promise<{ readonly rows: readonly TaskRow[]; readonly report: FileReport }> {
+  const refuse: Settling["refuse"] = (why, more) => new FatalError("USAGE_TASKS", why, more);
   // Standard input has no size before it's read.
   const bytes = sizeOf(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
   if (bytes === undefined || bytes.length > MAX_TABLE_BYTES)
-    throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`);
-  const table = await readOfficeTable(path, bytes, readingOf(options), answersTo).catch((error: unknown) => {
-    throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, error) : error;
-  });
-  for (const { line, why } of table.leftOut) warn(`Line ${line} of ${path} is left out: ${why}.`);
+    throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`, {});
+  const named = columnsInArguments(args);
+  const { table, report } = await settleDoubts(
+    { file: path, answers: readingOf(options), ask, refuse },
+    async (answers) => {
+      const known = { ...answers, name: path, expected: { columns: named } };
+      const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
+      return { ...read, doubts: read.table.doubts };
+    },
+  );
   for (const { column, from, to } of table.rewritten ?? [])
     warn(
       `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. To keep such cells as they are, put an apostrophe before them: '${from}`,
     );
-  return rowsOfTable(path, table);
+  return { rows: rowsOfTable(path, table), report: { file: path, isCopy: true, ...report } };
 }
 
 function sizeOf(path: string): number {

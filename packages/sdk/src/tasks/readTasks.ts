@@ -67,6 +67,19 @@ function refuse(message: string): FatalError {
 
 const PLACE = /\{([\p{L}\p{N} _.%€()/-]+)\}/u;
 
+/**
+ * The columns that arguments name as `{column}`.
+ *
+ * @param args As {@link tasksOfRows} takes them.
+ */
+export function columnsInArguments(args: readonly string[]): readonly string[] {
+  return [
+    ...new Set(
+      args.flatMap((text) => Array.from(text.matchAll(new RegExp(PLACE, "gu")), ([, name]) => name as string)),
+    ),
+  ];
+}
+
 function fill(text: string, row: TaskRow): string {
   return text.replace(new RegExp(PLACE, "gu"), (_, name: string) => {
     const cell = Object.hasOwn(row, name) ? row[name] : undefined;

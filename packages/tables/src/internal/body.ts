@@ -1,100 +1,192 @@
-import type { Aside, LeftOut } from "../types.ts";
-import { filledIn, type Layout } from "./layout.ts";
+import type { Aside, Doubt, LeftOut, ReadOptions, Tally } from "../types.ts";
+import { type Layout, lineAfter } from "./heading.ts";
+import { filledIn } from "./layout.ts";
+import { nameLines } from "./lineNumbers.ts";
+import { createRowJudge, type Role, type Verdict } from "./rowJudge.ts";
 import { type RawRow, TableProblem } from "./splitCsv.ts";
 
-const TOTAL =
-  /^(grand |sub)?(total|totals|sum)\b|^(gesamt|zwischen|end)?(summe|summen|insgesamt|gesamt)\b|^(sous-)?total|^somme\b|^suma\b|^totale?\b|^totaal\b|^summa\b|^toplam\b|^razem\b|^celkem\b|^итого|^gesamtergebnis$/iu;
-const TOTAL_ALONE =
-  /^(grand |sub)?(totals?|sum|summe|gesamt|gesamtergebnis|insgesamt|somme|suma|totale|totaal|summa|toplam|razem|celkem)\s*:?$/i;
+const MAX_ASIDES = 1_000;
+/** Rows that wait to see whether the table goes on. A footer has fewer. */
+const MAX_HELD = 50;
+/** Lines that are asked about one by one. */
+const MAX_QUESTIONS = 5;
 
-/** What spreadsheets call the subtotal of a group. */
-const SUBTOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal)$/i;
-/** No person or company is called so, as one may be called Total. */
-const NAMED_SUBTOTAL = /^(sub-?total|grand total|sous-total|(zwischen|gesamt)?summe):? \S/i;
-
-const MOST_ASIDES = 1_000;
-
-/**
- * Keeps the rows of a table, and notes what stands among and below them: totals, remarks, names of columns once more.
- *
- * @param layout Of the file.
- */
-export function createBody({ headerLine, names }: Layout): {
-  /** @throws TableProblem for a row with too few or too many cells. */
-  take(rows: readonly RawRow[]): RawRow[];
-  /** Call it behind the last row. */
-  end(): void;
+/** What is known once the last row was read. */
+type End = {
+  /** The rows that were still waiting. */
+  readonly rows: readonly RawRow[];
   readonly leftOut: readonly LeftOut[];
   /** The last totals and remarks. */
   readonly asides: readonly Aside[];
+  readonly doubts: readonly Doubt[];
+  readonly tally: Tally;
+};
+
+type Kind = "title" | "total" | "remark";
+
+/**
+ * Accounts for every line of a file: it's the heading, a row, blank, left out with a reason, or in doubt.
+ *
+ * @param layout Of the file.
+ * @param options What is known.
+ * @param isTentative Whether the layout is in doubt, so rows that don't fit it are no error yet.
+ */
+export function createBody(
+  { headerLine, names, leading }: Layout,
+  { keepLines, skipLines, hiddenRows, expected }: ReadOptions,
+  isTentative: boolean,
+): {
+  /** @throws TableProblem for a row with too few or too many cells. */
+  take(rows: readonly RawRow[]): RawRow[];
+  /** Call it after the last row. */
+  end(): End;
 } {
+  const [keep, skip] = [new Set(keepLines), new Set(skipLines)];
+  const both = [...keep].find((line) => skip.has(line));
+  if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
+  const judge = createRowJudge(names, expected);
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
-  const putAside = (row: RawRow, isTotal: boolean, why: string): void => {
-    leftOut.push({ line: row.line, why });
-    if (asides.push({ ...row, isTotal }) > MOST_ASIDES) asides.shift();
-  };
-  /** Remarks that are below the table unless another row follows. */
-  let held: RawRow[] = [];
-  let above: readonly string[] = [];
-  const mostFilled = names.filter((name) => name !== "").length || names.length;
-  const shapeOf = (cells: readonly string[]): "empty" | "names" | "total" | "remark" | "row" => {
-    const filled = filledIn(cells);
-    if (filled === 0) return "empty";
-    if (headerLine > 0 && filled > 1 && names.every((name, n) => (cells[n] ?? "").trim() === name)) return "names";
-    const first = cells.find((cell) => cell.trim() !== "")?.trim() ?? "";
-    const [, group] = SUBTOTAL.exec(first) ?? [];
-    if (mostFilled > 1 && group !== undefined && above.includes(group)) return "total";
-    // SAP marks its totals with asterisks.
-    if (/^\*+$/.test(first) && mostFilled > 1) return "total";
-    if (filled < mostFilled && mostFilled > 1 && TOTAL.test(first)) return "total";
-    if (mostFilled > 1 && NAMED_SUBTOTAL.test(first)) return "total";
-    // Excel names a subtotal after its group.
-    if (filled <= mostFilled / 2 && filled > 1 && / (Ergebnis|Total)$/.test(first)) return "total";
-    // What could be a row after all is one if another row follows.
-    if (mostFilled > 1 && (TOTAL_ALONE.test(first) || (filled === 1 && /\p{L}.*\s/u.test(first)))) return "remark";
-    return "row";
-  };
+  const doubtful: { readonly line: number; readonly text: string; readonly kind: Kind }[] = [];
+  const [keptLines, hiddenLines]: [number[], number[]] = [[], []];
+  let blankLines = 0;
+  let next = 1;
+  let kept: RawRow[] = [];
+  let held: { readonly row: RawRow; readonly verdict: Verdict }[] = [];
+
+  function accept(row: RawRow): void {
+    if (!isTentative) checkWidth(row);
+    judge.accept(row);
+    if (row.isHidden) hiddenLines.push(row.line);
+    kept.push(row);
+  }
+
+  function settle(row: RawRow, role: Role | "title" | "title?"): void {
+    const { line, cells } = row;
+    const kind = role.replace("?", "") as Kind | "data";
+    if (kind === "data" || keep.has(line)) {
+      if (keep.has(line)) keptLines.push(line);
+      accept(row);
+    } else if (role.endsWith("?") && !skip.has(line)) {
+      const text = cells.filter((cell) => cell.trim() !== "").join(", ");
+      doubtful.push({ line, kind, text: text.slice(0, 200) });
+    } else {
+      leftOut.push({ line, why: role.endsWith("?") ? "you said so" : WHY[kind] });
+      if (kind !== "title" && asides.push({ ...row, isTotal: kind === "total" }) > MAX_ASIDES) asides.shift();
+    }
+  }
+
+  function release(place: 0 | 1): void {
+    for (const { row, verdict } of held) settle(row, verdict[skip.has(row.line) ? 1 : place]);
+    held = [];
+  }
+
+  function see(row: RawRow): void {
+    const isAfterGap = row.line > next;
+    blankLines += row.line - next;
+    next = lineAfter(row);
+    if (row.line === headerLine) return;
+    const lead = leading.get(row.line);
+    if (lead !== undefined) {
+      if (keep.has(row.line)) judge.count(row);
+      settle(row, lead === "title" ? "title" : "title?");
+    } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: "it's hidden" });
+    else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
+    else seeRow(row, judge.judge(row, isAfterGap));
+  }
+
+  function seeRow(row: RawRow, verdict: Verdict): void {
+    const [inside, atEnd] = verdict;
+    if (atEnd === "data" && skip.has(row.line) && !isTentative)
+      throw new TableProblem(
+        `line ${row.line} should be skipped, but it looks like any other row; to leave it out, delete it from the file`,
+      );
+    if (keep.has(row.line) || (inside === "data" && !skip.has(row.line))) judge.count(row);
+    if (atEnd === "data" || inside === "total" || held.length === MAX_HELD) release(0);
+    held.push({ row, verdict });
+    if (atEnd === "data" || inside === "total") release(0);
+  }
+
+  function repeatsHeading({ line, cells }: RawRow): boolean {
+    if (headerLine === 0 || keep.has(line) || filledIn(names) < 2) return false;
+    // A ballot for the candidates 1 and 2 only looks like its heading.
+    return names.every((name, n) => (cells[n] ?? "").trim() === name) && !/^[\d,]*$/.test(names.join());
+  }
+
+  function checkWidth({ line, cells, typed }: RawRow): void {
+    const used = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+    // A spreadsheet leaves out what is empty at the end; in text, a line may have broken.
+    const isShort =
+      typed === undefined &&
+      cells.length < names.length &&
+      (expected?.isLenient !== true ||
+        (expected.shape === undefined && names.some((_, n) => n >= cells.length && judge.isNumeric(n))));
+    if (!isShort && used <= names.length) return;
+    const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
+    throw new TableProblem(
+      `line ${line} has ${counted(isShort ? cells.length : used, "cell")}, ${headerLine === 0 ? "the first row" : `line ${headerLine}`} names ${counted(names.length, "column")}`,
+    );
+  }
+
   return {
-    leftOut,
-    asides,
     take(rows) {
-      const kept: RawRow[] = [];
-      for (const row of rows) {
-        if (row.line <= headerLine) {
-          if (row.line < headerLine && filledIn(row.cells) > 0)
-            leftOut.push({ line: row.line, why: "it stands above the names of the columns" });
-          continue;
-        }
-        const shape = shapeOf(row.cells);
-        if (shape === "empty") continue;
-        if (shape === "names") leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
-        else if (shape === "total") putAside(row, true, "it's a total");
-        else if (shape === "remark") held.push(row);
-        else {
-          for (const remark of held) kept.push(checked(remark));
-          held = [];
-          kept.push(checked(row));
-          above = row.cells;
-        }
-      }
+      kept = [];
+      for (const row of rows) if (filledIn(row.cells) > 0) see(row);
       return kept;
     },
     end() {
-      for (const row of held) putAside(row, filledIn(row.cells) > 1, "it's a remark or a total below the table");
-      held = [];
+      kept = [];
+      release(1);
+      const isMany = doubtful.length > MAX_QUESTIONS;
+      const groups = isMany
+        ? (["title", "total", "remark"] as const).map((kind) => doubtful.filter((one) => one.kind === kind))
+        : doubtful.map((one) => [one]);
+      const doubts = groups.flatMap(([first, ...others]) =>
+        first === undefined ? [] : lineDoubt(first, [first.line, ...others.map(({ line }) => line)]),
+      );
+      return {
+        rows: kept,
+        leftOut: leftOut.sort((a, b) => a.line - b.line),
+        asides,
+        doubts: hiddenRows === undefined && hiddenLines.length > 0 ? [hiddenDoubt(hiddenLines), ...doubts] : doubts,
+        tally: { blankLines, keptLines, hiddenLines },
+      };
     },
   };
+}
 
-  function checked(row: RawRow): RawRow {
-    const used = row.cells.findLastIndex((cell) => cell.trim() !== "") + 1;
-    // A spreadsheet leaves out what is empty at the end; in text, a line may have broken.
-    const isShort = row.typed === undefined && row.cells.length < names.length;
-    if (!isShort && used <= names.length) return row;
-    const count = isShort ? row.cells.length : used;
-    const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
-    throw new TableProblem(
-      `line ${row.line} has ${counted(count, "cell")}, ${headerLine === 0 ? "the first row" : `line ${headerLine}`} names ${counted(names.length, "column")}`,
-    );
-  }
+const WHY: Readonly<Record<Kind, string>> = {
+  title: "it's a title",
+  total: "it's a total",
+  remark: "it's a remark below the table",
+};
+
+function lineDoubt(
+  { line, text, kind }: { readonly line: number; readonly text: string; readonly kind: Kind },
+  lines: readonly number[],
+): Doubt {
+  const isOne = lines.length === 1;
+  return {
+    option: "lines",
+    question: isOne ? `Is line ${line} a ${kind}, or data?` : `Are ${nameLines(lines)} ${kind}s, or data?`,
+    line,
+    lines,
+    text,
+    readings: [
+      { value: "skip", meaning: isOne ? `It's a ${kind}, so leave it out.` : `They're ${kind}s, so leave them out.` },
+      { value: "keep", meaning: isOne ? "It's data, so count it." : "They're data, so count them." },
+    ],
+  };
+}
+
+function hiddenDoubt(lines: readonly number[]): Doubt {
+  return {
+    option: "hiddenRows",
+    question: `The workbook hides ${nameLines(lines)}. Do hidden rows count?`,
+    lines,
+    readings: [
+      { value: "keep", meaning: "Count them." },
+      { value: "skip", meaning: "Leave them out." },
+    ],
+  };
 }

@@ -23,9 +23,10 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
   const delimiters = isList
     ? ["|"]
     : options.delimiter === undefined
-      ? findDelimiters(text, isWhole)
+      ? findDelimiters(text, isWhole, options.expected)
       : [options.delimiter];
   const delimiter = delimiters[0] as string;
+  const isLenient = options.expected?.isLenient;
   const plain = (rows: readonly RawRow[]): RawRow[] => (isList ? unruled(rows) : rows.filter(isNoDirective));
   return {
     known: { format: "csv", encoding, delimiter },
@@ -34,9 +35,9 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
       delimiter: options.delimiter === undefined ? "every row has the same number of cells with it" : "as you said",
     },
     doubts: [...source.doubts, ...delimiterDoubt(delimiters, text)],
-    head: plain(new CsvSplitter(delimiter).push(text, isWhole)),
+    head: plain(new CsvSplitter(delimiter, isLenient).push(text, isWhole)),
     async *rows() {
-      const splitter = new CsvSplitter(delimiter);
+      const splitter = new CsvSplitter(delimiter, isLenient);
       let isEnded = true;
       for await (const piece of source.pieces()) {
         if (piece !== "") isEnded = /[\r\n"]/.test(piece.slice(-1));

@@ -35,11 +35,16 @@ export class TableProblem extends Error {}
  */
 export class CsvSplitter {
   readonly #delimiter: string;
+  readonly #allowsBareQuotes: boolean;
   #text = "";
   #line = 1;
 
-  /** @param delimiter One character. */
-  constructor(delimiter: string) {
+  /**
+   * @param delimiter One character.
+   * @param allowsBareQuotes Whether a quote inside an unquoted cell is an ordinary character.
+   */
+  constructor(delimiter: string, allowsBareQuotes = false) {
+    this.#allowsBareQuotes = allowsBareQuotes;
     this.#delimiter = delimiter;
   }
 
@@ -110,9 +115,11 @@ export class CsvSplitter {
       } else {
         end = at;
         while (end < text.length && text[end] !== this.#delimiter && !isLineEnd(text[end])) {
-          if (text[end] === '"' && text.slice(at, end).trim() !== "") throw within(this.#line + breaks);
-          if (text[end] === '"') at = end;
-          if (text[end] === '"') break;
+          if (text[end] === '"' && text.slice(at, end).trim() === "") {
+            at = end;
+            break;
+          }
+          if (text[end] === '"' && !this.#allowsBareQuotes) throw within(this.#line + breaks);
           end += 1;
         }
         if (text[end] === '"') continue;

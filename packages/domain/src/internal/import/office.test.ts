@@ -286,7 +286,7 @@ describe("a file of an office", () => {
       "Employee ID,File #,Gross\nE1,1,5\n",
       /no column "id"\. The columns are "Employee ID", "File #", "Gross"/,
     ],
-    ["that has people where names belong", "E1,Ada\nE2,Lou\n", /no column "id"\. The file's first line has none/],
+    ["that has people where names belong", "E1,Ada\nE2,Lou\n", /first line looks like data.*--header/],
     ["without names of columns", "E1,58217\nE2,5\n", /first line looks like data.*--header/],
     ["with a comma in a name without quotes", "id,name,income\nE1,Low, Mia,5\n", /line 2 has 4 cells, line 1 names 3/],
     ["with a quote in a name", 'id,name,income\nE1,Ada "Addie" Low,5\n', /line 2 has a quote within a cell/],
@@ -419,12 +419,15 @@ describe("a file of an office", () => {
 it("what may be lost is noted: a wrong total, empty values, rows within a cell, people who are gone", async () => {
   await within(async ({ dataDir, account }) => {
     const source = { format: "csv", path: join(dir, "noted.csv") } as const;
-    const notesOf = async (rows: string): Promise<string> => {
+    const notesOf = async (rows: string, said = {}): Promise<string> => {
       writeFileSync(source.path, `id,income,note\n${rows}\n`);
-      return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
+      const order = { dataDir, account, source: { ...source, ...said }, mapping, mode: "correct" } as const;
+      return (await importRecords(order)).notes?.join("\n") ?? "";
     };
     assert.equal(await notesOf("A,500,\nB,600,\nC,700,\nTotal,1800,"), "");
-    const notes = await notesOf('A,,\nB,600,"left\nC,700,27"\nTotal,1800,');
+    const damaged = 'A,,\nB,600,"left\nC,700,27"\nTotal,1800,';
+    await assert.rejects(notesOf(damaged), /Is line 5 a total, or data\? .*--skip-lines 5 or --keep-lines 5/);
+    const notes = await notesOf(damaged, { skipLines: [5] });
     assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*stay valid: C\./);
     assert.doesNotMatch(notes, /00/);
   });

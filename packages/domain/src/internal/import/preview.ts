@@ -169,6 +169,7 @@ export async function previewRecords(
     for await (const page of table.rows()) for (const row of page) see(rowOfTable(row, table, looked.notation));
     return looked;
   });
+  if (table.rowDoubts.length > 0) return result({ doubts: table.rowDoubts, leftOut: table.leftOut });
   return result({ ...understood(table.known, table.evidence, seen), leftOut: table.leftOut });
 }
 

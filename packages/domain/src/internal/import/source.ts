@@ -4,7 +4,7 @@ import type { Row } from "./row.ts";
 /** Where records come from. */
 export type ImportSource =
   /** A table: CSV as anybody saves it, or a workbook (.xlsx, .ods). What the options leave out is found out. */
-  | ({ readonly format: "csv"; readonly path: string } & Omit<ReadOptions, "name">)
+  | ({ readonly format: "csv"; readonly path: string } & Omit<ReadOptions, "name" | "expected">)
   /** A list of objects, also within others, or one object a line. */
   | {
       readonly format: "json";

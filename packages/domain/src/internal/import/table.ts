@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import {
   createEvidence,
   type DateOrder,
+  type DecidingOption,
   type DecimalMark,
   type Doubt,
   isSameColumn,
@@ -10,6 +11,7 @@ import {
   type RawRow,
   type ReadOptions,
   TableProblem,
+  toFlag,
 } from "@quorate/tables";
 import { columnsOf } from "./columns.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -30,6 +32,7 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
   refuseDoubts(table.doubts);
   watcher.onColumns?.(namesOf(table), table.titles);
   const { notation } = await lookThrough(table, source);
+  refuseDoubts(table.rowDoubts);
   watcher.onAsides?.(
     [...table.titles, ...table.asides.flatMap(({ cells, isTotal }) => (isTotal ? [] : cells))],
     table.asides.filter(({ isTotal }) => isTotal).map((row) => rowOfTable(row, table, notation)),
@@ -65,7 +68,9 @@ export function withHabits(source: ImportSource, mapping: ImportMapping): Import
  * @param source File, and what is known of it.
  */
 export async function openFile(source: TableSource): Promise<OpenTable> {
-  const { habits = {}, ...options } = source;
+  const { habits = {}, ...said } = source;
+  // Hidden rows are people like any other, and a note names them.
+  const options = { ...said, hiddenRows: said.hiddenRows ?? "keep", expected: { columns: habits.columns ?? [] } };
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
   const table = await openTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
@@ -79,6 +84,8 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
     if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
   }
   const open = decided.length === 0 ? table : await openTable(bytes, { ...options, ...Object.fromEntries(decided) });
+  if (open.known.headerLine === 0 && options.header === undefined && open.doubts.length === 0)
+    throw new TableProblem(NO_HEADING);
   const names =
     options.header === 0 ? open.names.map((_, n) => `Column ${n + 1}`) : spelledAs(habits.columns ?? [], open.names);
   return { ...open, names };
@@ -120,17 +127,26 @@ export function spelledAs(wanted: readonly string[], names: readonly string[]): 
  */
 export function refuseDoubts([doubt]: readonly Doubt[]): void {
   if (doubt === undefined) return;
-  if (doubt.option === "header")
+  if (doubt.option === "header") {
+    const lines = doubt.readings.flatMap(({ value }) => (value === 0 ? [] : `--header ${value}`));
+    throw new TableProblem(`${NO_HEADING}, such as ${lines.join(" or ")}`);
+  }
+  if (doubt.option === "lines" || doubt.option === "hiddenRows" || doubt.option === "column") {
+    const flags = doubt.readings.map(({ value }) => toFlag(doubt, value)).join(" or ");
     throw new TableProblem(
-      "its first line looks like data; put the names of the columns above it, or say with --header in which line they are (0: there are none)",
+      `a line is in doubt. ${doubt.question} Say which with ${flags} (in code: the options \`skipLines\` and \`keepLines\`)`,
     );
+  }
   const values = doubt.readings.map(({ value }) => JSON.stringify(value)).join(" or ");
   throw new TableProblem(
     `${WHAT[doubt.option]} can be ${values}; say which with --${doubt.option} (in code: the option \`${doubt.option}\`)`,
   );
 }
 
-const WHAT: Readonly<Record<Exclude<Doubt["option"], "header">, string>> = {
+const NO_HEADING =
+  "its first line looks like data; put the names of the columns above it, or say with --header in which line they are (0: there are none)";
+
+const WHAT: Readonly<Record<Exclude<DecidingOption, "header">, string>> = {
   encoding: "its encoding",
   delimiter: "what divides its columns",
   sheet: "the sheet",

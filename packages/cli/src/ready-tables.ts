@@ -1,0 +1,74 @@
+import { FatalError, type Package } from "@quorate/core";
+import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
+import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
+import { type Ask, type FileReport, type Settling, settleDoubts } from "./table-doubts.ts";
+import { readingOf, type TableOptions } from "./table-options.ts";
+
+const refuse: Settling["refuse"] = (message, options, doubt) =>
+  doubt?.option === "column"
+    ? new FatalError("USAGE_PROGRAM", message, options)
+    : new FatalError("USAGE_FILE", message, options);
+
+/**
+ * Gives a ready program its tables in the form that it reads.
+ *
+ * @param pkg - With the files as they are.
+ * @param program - The ready one.
+ * @param options - As typed.
+ * @param ask - Without it, a doubt is refused.
+ * @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`
+ */
+export async function withPreparedTables(
+  { manifest, files }: Package,
+  program: Program,
+  options: TableOptions & { readonly data?: readonly string[]; readonly column?: readonly string[] | undefined },
+  ask: Ask | undefined,
+): Promise<Package & { readonly notes?: readonly string[]; readonly tables?: readonly FileReport[] }> {
+  const { data = [], column = [] } = options;
+  const settings = settingsOf(manifest.args);
+  const typed: Answers = { ...readingOf(options), columns: settingsOf(column) };
+  const extras = extraFiles(program, settings).map(({ file }) => file);
+  const prepared = new Map<string, Uint8Array>();
+  const notes: string[] = [];
+  const tables: FileReport[] = [];
+  let added: Readonly<Record<string, string>> = {};
+  for (const [name, bytes] of files) {
+    if (name === manifest.program || program.columns.length === 0 || nativeFormat(program, name, bytes) !== undefined) {
+      prepared.set(name, bytes);
+      continue;
+    }
+    const file = data.length === 1 ? `${data[0]}`.replace(/^table\.csv=/, "") : name;
+    // Options describe the main table. Last month's list has other lines, and may have other columns.
+    const isExtra = extras.includes(name);
+    const headings = program.columns.flatMap((one) => (one.isOptional ? [] : one.name)).join(",");
+    const advice = isExtra
+      ? `Run this in a terminal to answer, or save the file as CSV with the heading ${headings}, plain numbers and no other lines.`
+      : undefined;
+    const { input } = await settleDoubts(
+      { file, answers: isExtra ? {} : typed, ask, refuse, advice },
+      async (answers) => {
+        const cells = await readCells(bytes, { ...answers, name: file, expected: expectTable(program, settings) });
+        return prepareTable(cells, program, { ...answers, name: file, settings });
+      },
+    );
+    if (input === undefined) throw new Error("A table without doubts has an input.");
+    const { isCopy, report } = input;
+    const own = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
+    prepared.set(files.has(own) ? name : own, input.bytes);
+    tables.push({ file, isCopy, ...report });
+    added = { ...added, ...input.settings };
+    if (isCopy)
+      notes.push(
+        `The program gets a copy of ${file} with only the lines and columns used. It has its own SHA-256 and line numbers.`,
+      );
+    else if (report.unused.length > 0)
+      notes.push(`${file} is sent as it is, so providers also see the columns that aren't used.`);
+  }
+  const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
+  return {
+    manifest: { ...manifest, args: [...manifest.args, ...argumentsOf(missing)] },
+    files: prepared,
+    ...(notes.length === 0 ? {} : { notes }),
+    ...(tables.length === 0 ? {} : { tables }),
+  };
+}

@@ -1,0 +1,41 @@
+import { shellWord } from "@quorate/core";
+import type { ColumnChoice } from "./columns.ts";
+import { toRanges } from "./internal/lineNumbers.ts";
+import type { Doubt, ReadOptions } from "./types.ts";
+
+/** Everything that somebody has said about a table. */
+export type Answers = Omit<ReadOptions, "name" | "expected"> & {
+  /** The table's column for each of a program's; an empty text for none. */
+  readonly columns?: ColumnChoice | undefined;
+};
+
+/** A doubt about a table, or one that a consumer adds with an option of its own. */
+export type AnyDoubt = Omit<Doubt, "option"> & { readonly option: string };
+
+/**
+ * Adds the answer to a doubt. Read the table again with the result.
+ *
+ * @param answers So far.
+ * @param doubt What was asked.
+ * @param value Of one of its readings.
+ */
+export function withAnswer<T extends Answers>(answers: T, doubt: AnyDoubt, value: string | number): T {
+  const { option, lines = [], column = "" } = doubt;
+  if (option === "column") return { ...answers, columns: { ...answers.columns, [column]: value } };
+  if (option !== "lines") return { ...answers, [option]: value };
+  const name = value === "keep" ? "keepLines" : "skipLines";
+  return { ...answers, [name]: [...(answers[name] ?? []), ...lines] };
+}
+
+/**
+ * The command-line option that gives an answer, such as `--skip-lines 9`.
+ *
+ * @param doubt What was asked.
+ * @param value Of one of its readings.
+ */
+export function toFlag({ option, lines = [], column }: AnyDoubt, value: string | number): string {
+  if (option === "lines") return `--${value}-lines ${toRanges(lines).join(",")}`;
+  if (option === "column") return `--column ${shellWord(`${column}=${value}`)}`;
+  const name = option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return `--${name} ${shellWord(value === "\t" ? "\\t" : String(value))}`;
+}

@@ -1,0 +1,91 @@
+import { dateReadings } from "./dates.ts";
+import { numberIn } from "./numbers.ts";
+
+/** What a cell looks like. `address` covers accounts, email addresses and URLs, and `other` is text that reads like a sentence. */
+export type Shape = "empty" | "number" | "date" | "address" | "name" | "other";
+
+const ADDRESS = /^(?:0x[\da-f]{8,}|[^\s@]+@[^\s@]+\.[^\s@]+|@\w+|[a-z]+:\/\/\S+|[\w.-]+\.eth)$/i;
+/** Lowercase words within the names of people and companies. */
+const PARTICLE = /^(?:van|von|de[lnr]?|d[aiou]s?|l[ae]|te[nr]|zu|bin|bint|ibn|al|el|y|&|[a-z]{1,2}['’-]\p{Lu}.*)$/u;
+
+/** @param text A trimmed cell. */
+export function shapeOf(text: string): Shape {
+  if (text === "") return "empty";
+  if (text.length > 300) return "other";
+  if (ADDRESS.test(text)) return "address";
+  if (numberIn(text) !== undefined) return "number";
+  if (Object.keys(dateReadings(text)).length > 0) return "date";
+  const words = text.split(/\s+/);
+  if (words.length > 5 || /[:!?()=*#©]|\b(19|20)\d\d\b/.test(text) || !/[\p{L}\p{N}]/u.test(text)) return "other";
+  return words.length === 1 || words.every((word) => !/^\p{Ll}/u.test(word) || PARTICLE.test(word)) ? "name" : "other";
+}
+
+/** Whether a shape is that of a value, which no title or heading has as a rule. */
+export function isValue(shape: Shape): boolean {
+  return shape === "number" || shape === "date" || shape === "address";
+}
+
+/** Headings that aren't anybody's name. */
+const HEADING =
+  /^(?:names?|namen|(?:sur|nick|user|file|first|last|full|vor|nach|familien|kunden)name|nom|nombre|naam|e?mail|id|nr|address(?:es)?|adresse|accounts?|wallets?|participants?|entrants?|attendees?|recipients?|teilnehmer(?:innen)?|amount|betrag|url|(?:personal|kunden)(?:nummer|nr))$/;
+/** Words that headings are made of, but that may also stand in a row. */
+const HEADING_PART =
+  /^(?:e|first|second|last|full|given|family|group|gruppe|team|class|klasse|person|member|employee|student|customer|candidate|voter|donor|bidder|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|street|phone|telefon|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
+
+function wordsOf(text: string): readonly string[] {
+  return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+}
+
+/** Whether a cell says by itself that it's a heading: `Name`, `E-mail address`, `first_name`. */
+export function isHeadingWord(text: string): boolean {
+  return isMadeOfHeadingWords(text) && wordsOf(text).some((word) => HEADING.test(word));
+}
+
+/** Whether a cell could be a heading by its words: `Price` could, although it's also a surname. */
+export function isMadeOfHeadingWords(text: string): boolean {
+  if (text.length > 60 || text.includes("@")) return false;
+  const words = wordsOf(text);
+  return words.length > 0 && words.every((word) => HEADING.test(word) || HEADING_PART.test(word));
+}
+
+const ORDINALS = [
+  /^(?:first|erste?)$/,
+  /^(?:second|zweite?)$/,
+  /^(?:third|dritte?)$/,
+  /^(?:fourth|vierte?)$/,
+  /^(?:fifth|fünfte?)$/,
+  /^sixth$/,
+  /^seventh$/,
+  /^eighth$/,
+  /^ninth$/,
+  /^tenth$/,
+];
+const CHOICE = /^(?:choice|preference|pref|rank|ranking|pick|vote|wahl|wunsch|präferenz|rang|choix|opción|keuze)$/;
+
+/** The rank that a ballot's column stands for: 2 for `2`, `Choice 2`, `2nd preference` or `Second choice`. */
+export function rankOf(heading: string): number | undefined {
+  if (/^[1-9]\d{0,2}$/.test(heading)) return Number(heading);
+  const words = heading.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
+  const ranks = words
+    .map((word) => (/^\d+$/.test(word) ? Number(word) : ORDINALS.findIndex((ordinal) => ordinal.test(word)) + 1))
+    .filter((rank) => rank > 0);
+  const isChoice = words.some((word) => CHOICE.test(word)) || /^\d+(?:st|nd|rd|th|\.)$/i.test(heading);
+  return isChoice && ranks.length === 1 ? ranks[0] : undefined;
+}
+
+/**
+ * Tells whether two names of columns differ in capitals, spaces or signs alone.
+ *
+ * @param a Name.
+ * @param b Another one.
+ */
+export function isSameColumn(a: string, b: string): boolean {
+  return plain(a) === plain(b);
+}
+
+function plain(name: string): string {
+  return name
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}#]/gu, "");
+}

@@ -1,0 +1,243 @@
+import type { Doubt, Expected, ReadOptions } from "../types.ts";
+import {
+  isHeadingWord,
+  isMadeOfHeadingWords,
+  isSameColumn,
+  isValue,
+  rankOf,
+  type Shape,
+  shapeOf,
+} from "./cellShapes.ts";
+import { filledIn } from "./layout.ts";
+import { type RawRow, TableProblem } from "./splitCsv.ts";
+
+/** Where the table stands in a file. */
+export type Layout = {
+  /** Line with the names of the columns; 0 if there is none. */
+  readonly headerLine: number;
+  /** By their place; empty for a column without a name. */
+  readonly names: readonly string[];
+  /** The lines before the table: titles, and those that may as well be rows. */
+  readonly leading: ReadonlyMap<number, "title" | "doubt">;
+  /** Set if the heading is only a guess. */
+  readonly doubt?: Doubt;
+};
+
+/** A row that isn't empty. */
+type Line = {
+  readonly line: number;
+  readonly texts: readonly string[];
+  /** Equal for equal rows. */
+  readonly key: string;
+  readonly shapes: readonly Shape[];
+  readonly filled: number;
+  /** It has about as many cells as the table's widest row. */
+  readonly isFull: boolean;
+  readonly isBeforeGap: boolean;
+};
+
+/** Rows that are looked at. */
+const HEAD = 200;
+/** A title has no more lines that are as wide as the table. */
+const MAX_TITLE_LINES = 4;
+/** What people type for a missing number or address. */
+const PLACEHOLDER = /^(?:n\/?a|none|null|nan|tb[ad]|unknown|missing|absent|pending|keine?|k\.? ?a\.?|[-–—?]+)$/i;
+
+/** The line after a row, whose quoted cells may span several. */
+export function lineAfter({ line, cells, typed }: RawRow): number {
+  let next = line + 1;
+  if (typed === undefined) for (const cell of cells) next += cell.match(/\r\n|\r|\n/g)?.length ?? 0;
+  return next;
+}
+
+/**
+ * Finds the heading, below whatever title there is. A line is the heading only if its words say so, or if it has text above numbers,
+ * dates or addresses. Anything else is a doubt.
+ *
+ * @param head First rows of a file, empty ones too.
+ * @param options What is known.
+ */
+export function findLayout(head: readonly RawRow[], { header, expected }: ReadOptions): Layout {
+  const rows = head.filter(({ cells }) => filledIn(cells) > 0);
+  if (rows.length === 0) return { headerLine: 0, names: [], leading: new Map() };
+  if (header !== undefined && header > 0) {
+    const row = rows.find(({ line }) => line === header);
+    if (row === undefined) throw new TableProblem(`line ${header} is none of its first lines with cells`);
+    const titles = rows.filter(({ line }) => line < header).map(({ line }) => [line, "title"] as const);
+    return { headerLine: header, names: namesOf(row.cells), leading: new Map(titles) };
+  }
+  const lines = describe(rows.slice(0, HEAD));
+  const first = lines.find(({ isFull }) => isFull) as Line;
+  const headless = (): Layout => withoutHeading(rows, lines, expected);
+  if (header === 0) return headless();
+  const found = findByWords(lines, expected) ?? findByValues(lines);
+  if (found !== undefined) return withHeading(found, lines);
+  if (first.shapes.includes("address")) return headless();
+  if (lines.length === 1 && isText(first)) return withHeading(first, lines);
+  return { ...(isText(first) ? withHeading(first, lines) : headless()), doubt: headingDoubt(first, lines) };
+}
+
+function describe(rows: readonly RawRow[]): readonly Line[] {
+  const most = Math.max(...rows.map(({ cells }) => filledIn(cells)));
+  return rows.map((row, n) => {
+    const texts = row.cells.map((cell) => cell.trim());
+    const filled = filledIn(texts);
+    const isBeforeGap = (rows[n + 1]?.line ?? 0) > lineAfter(row);
+    return {
+      line: row.line,
+      texts,
+      key: texts.join(),
+      shapes: texts.map(shapeOf),
+      filled,
+      isFull: filled >= most * 0.6,
+      isBeforeGap,
+    };
+  });
+}
+
+/** Whether a line has only text, and perhaps years, which may be column names. */
+function isText({ texts, shapes }: Line): boolean {
+  return (
+    texts.every((text, n) => /^(19|20)\d{2}$/.test(text) || !isValue(shapes[n] as Shape)) &&
+    texts.some((text) => /\p{L}/u.test(text))
+  );
+}
+
+function below(row: Line, lines: readonly Line[]): readonly Line[] {
+  return lines.filter(({ line, key }) => line > row.line && key !== row.key);
+}
+
+function findByWords(lines: readonly Line[], expected: Expected | undefined): Line | undefined {
+  const isExpected = (text: string): boolean =>
+    /\p{L}/u.test(text) && (expected?.columns.some((name) => isSameColumn(name, text)) ?? false);
+  const candidates = lines.filter((row) => {
+    const texts = row.texts.filter((text) => text !== "");
+    if (hasRanks(row, lines, expected)) return true;
+    if (!isText(row)) return false;
+    if (texts.every(isExpected)) return true;
+    const isWorded =
+      texts.some((text) => isExpected(text) || isHeadingWord(text)) ||
+      (texts.length > 1 && texts.filter(isMadeOfHeadingWords).length > texts.length / 2);
+    if (!row.isFull || !isWorded) return false;
+    // What returns in its own column is a value, such as a role.
+    return !below(row, lines).some((other) => row.texts.some((text, n) => text !== "" && other.texts[n] === text));
+  });
+  // "Participants" above "name" is a title.
+  return candidates.slice(0, 2).find(({ texts }) => texts.some(isExpected)) ?? candidates[0];
+}
+
+/** Whether a line names the ranks of a ballot. `1,2,3` doesn't if the candidates are numbers too. */
+function hasRanks(row: Line, lines: readonly Line[], expected: Expected | undefined): boolean {
+  const ranks = row.texts.map(rankOf);
+  const places = ranks.flatMap((rank, n) => (rank === undefined ? [] : [n]));
+  const others = row.texts.filter((text, n) => text !== "" && ranks[n] === undefined);
+  if (!ranks.includes(1) || new Set(places.map((n) => ranks[n])).size < places.length) return false;
+  if (others.some((text) => isValue(shapeOf(text)))) return false;
+  if (expected?.shape !== "ballots" && places.some((n) => row.shapes[n] === "number")) return false;
+  if (others.some((text) => isSameColumn(text, "ballots"))) return true;
+  if (places.length === 1 && !others.every(isMadeOfHeadingWords)) return false;
+  const isRanked = ({ line, texts }: Line): boolean =>
+    line > row.line
+      ? places.some((n) => rankOf(texts[n] ?? "") !== undefined)
+      : places.every((n) => rankOf(texts[n] ?? "") !== undefined);
+  return !lines.some((other) => other.key !== row.key && isRanked(other));
+}
+
+/** The shape of most cells of a column, if they're values. */
+function valueShape(rows: readonly Line[], column: number): Shape | undefined {
+  const shapes = rows.filter((row) => row.isFull || !isText(row)).map(({ shapes }) => shapes[column] ?? "empty");
+  const filled = shapes.filter((shape) => shape !== "empty");
+  return (["number", "date", "address"] as const).find(
+    (shape) => filled.filter((other) => other === shape).length > filled.length / 2,
+  );
+}
+
+function findByValues(lines: readonly Line[]): Line | undefined {
+  const start = lines.findIndex(({ isFull }) => isFull);
+  const full = lines.filter((row, n) => row.isFull || (n > start && !isText(row)));
+  const firstData = full.findIndex((row) => !isText(row) || row.shapes.includes("number"));
+  // A heading may have years; then it's the first line with a number.
+  const at = firstData === 0 && isText(full[0] as Line) ? 0 : firstData - 1;
+  const [row, before] = [full[at], full[at - 1]];
+  if (row === undefined) return undefined;
+  if (before !== undefined && !lines.some((one) => one.line >= before.line && one.line < row.line && one.isBeforeGap))
+    return undefined;
+  // Text before a gap may be a row without its number.
+  if (before !== undefined && at > MAX_TITLE_LINES) return undefined;
+  const rest = below(row, lines);
+  const isAboveValues = row.texts.some(
+    (text, n) =>
+      text !== "" &&
+      !isValue(row.shapes[n] as Shape) &&
+      !PLACEHOLDER.test(text) &&
+      !/^\W*\d/.test(text) &&
+      valueShape(rest, n) !== undefined &&
+      !rest.some(({ texts }) => texts[n] === text),
+  );
+  return isAboveValues ? row : undefined;
+}
+
+function withHeading(heading: Line, lines: readonly Line[]): Layout {
+  const rest = below(heading, lines);
+  const above = lines.filter(({ line }) => line < heading.line);
+  const isLong = above.filter(({ filled }) => filled >= heading.filled).length > MAX_TITLE_LINES;
+  // Sorting a sheet can move its heading down among the rows.
+  const mayBeRow = (row: Line): boolean => {
+    if (row.filled < heading.filled * 0.6 || row.texts.some((text) => text.endsWith(":"))) return false;
+    const values = heading.texts.map((_, n) => valueShape(rest, n));
+    if (values.some((shape, n) => shape !== undefined && row.shapes[n] !== shape)) return false;
+    if (isLong || row.shapes.includes("address") || values.some((shape) => shape !== undefined)) return true;
+    const isSetOff = above.some(({ line, isBeforeGap }) => line >= row.line && isBeforeGap);
+    const isProse = row.shapes.includes("other") && !rest.slice(0, 2).some(({ shapes }) => shapes[0] === "other");
+    return !isSetOff && !isProse && !row.texts.some(isHeadingWord);
+  };
+  const leading = new Map(above.map((row) => [row.line, mayBeRow(row) ? "doubt" : "title"] as const));
+  return { headerLine: heading.line, names: namesOf(heading.texts), leading };
+}
+
+function withoutHeading(rows: readonly RawRow[], lines: readonly Line[], expected: Expected | undefined): Layout {
+  const start = lines.findIndex(({ isFull }) => isFull);
+  const leading = new Map<number, "title" | "doubt">();
+  const width = rows.slice(start).reduce((most, { cells }) => Math.max(most, namesOf(cells).length), 0);
+  for (const row of lines.slice(0, start)) {
+    const text = row.texts.find((one) => one !== "") as string;
+    const isProse = shapeOf(text) === "other";
+    const isSetOff = lines.slice(0, start).some(({ line, isBeforeGap }) => line >= row.line && isBeforeGap);
+    if (row.shapes.includes("address") || lines.slice(start).some(({ texts }) => texts.includes(text))) continue;
+    if (expected?.shape !== undefined && !isProse && !isSetOff) continue;
+    leading.set(row.line, row.filled === 1 && isProse && (isSetOff || row.texts.length < width) ? "title" : "doubt");
+  }
+  return { headerLine: 0, names: Array.from({ length: width }, () => ""), leading };
+}
+
+function headingDoubt(first: Line, lines: readonly Line[]): Doubt {
+  const at = lines.indexOf(first);
+  const top = lines.slice(at, at + MAX_TITLE_LINES);
+  // A title may stand above the heading: before a gap, in prose, or where the rows have values.
+  const last = Math.max(
+    top.findLastIndex(({ isBeforeGap, shapes }) => isBeforeGap || shapes.includes("other")) + 1,
+    top.findIndex((row) => !isText(row)) - 1,
+  );
+  const above = lines[at - 1];
+  const candidates = [
+    ...(above !== undefined && !above.isBeforeGap && !isText(first) ? [above] : []),
+    ...lines.slice(at, at + last + 1).filter((row) => row === first || (row.isFull && isText(row))),
+  ];
+  const show = ({ texts }: Line): string => namesOf(texts).slice(0, 5).join(", ").slice(0, 200);
+  return {
+    option: "header",
+    question: `Does line ${first.line} hold the names of the columns?`,
+    line: first.line,
+    text: show(first),
+    readings: [
+      { value: 0, meaning: "It's data, and the columns have no names." },
+      ...candidates.map((row) => ({ value: row.line, meaning: `The data begins below "${show(row)}".` })),
+    ],
+  };
+}
+
+function namesOf(cells: readonly string[]): readonly string[] {
+  const names = cells.map((cell) => cell.trim());
+  // Spreadsheets write delimiters for columns that were emptied.
+  return names.slice(0, names.findLastIndex((name) => name !== "") + 1);
+}

@@ -1,0 +1,90 @@
+import { nameLines } from "./internal/lineNumbers.ts";
+import type { Cells } from "./readTable.ts";
+import type { LeftOut, Table, Tally, Understood } from "./types.ts";
+
+/** What was read of a file. Each of its lines is the heading, one of `rows`, blank, or in `leftOut`. */
+export type TableReport = Omit<Understood, "evidence" | "kinds"> &
+  Tally & {
+    /** Lines of data. */
+    readonly rows: number;
+    /** The table's columns that count, each with the name under which the program reads it. */
+    readonly used: readonly { readonly column: string; readonly as: string }[];
+    readonly unused: readonly string[];
+    readonly hiddenColumns: readonly string[];
+    readonly leftOut: readonly LeftOut[];
+  };
+
+/**
+ * Accounts for the lines and columns of a table.
+ *
+ * @param cells As they stand in the file.
+ * @param table The columns that count, as they were read.
+ * @param used Their names in the file and in the program.
+ */
+export function createReport(
+  { columns, rows, source }: Cells,
+  { understood: { decimal, dates } }: Table,
+  used: TableReport["used"],
+): TableReport {
+  const shown = rows.find(({ isHidden }) => isHidden !== true);
+  return {
+    ...source.known,
+    ...(decimal === undefined ? {} : { decimal }),
+    ...(dates === undefined ? {} : { dates }),
+    rows: rows.length,
+    used,
+    unused: columns.filter((name) => !used.some(({ column }) => column === name)),
+    hiddenColumns: columns.filter((_, n) => shown?.hidden?.[n] === true),
+    leftOut: source.leftOut,
+    ...source.tally,
+  };
+}
+
+/**
+ * Says what was read: `6 lines, 3 columns used, column "tickets" not used, line 9 left out as a total`.
+ *
+ * @param report Of a table.
+ */
+export function describeReport(report: TableReport): string {
+  const { rows, used, unused, leftOut, headerLine, blankLines, keptLines, hiddenLines, hiddenColumns } = report;
+  const { sheet, sheets = [], hiddenSheets = [], decimal, dates, encoding = "utf-8" } = report;
+  const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
+  const named = (what: string, names: readonly string[], rest: string): readonly string[] =>
+    names.length === 0 ? [] : [`${what}${names.length === 1 ? "" : "s"} ${names.map(quoted).join(", ")} ${rest}`];
+  const reasons = new Map<string, number[]>();
+  for (const { line, why } of leftOut) reasons.get(why)?.push(line) ?? reasons.set(why, [line]);
+  const isOther = (name: string): boolean => name !== sheet;
+  return [
+    counted(rows, "line"),
+    `${counted(used.length, "column")} used`,
+    ...used.flatMap(({ column, as }) =>
+      column.toLowerCase() === as.toLowerCase() ? [] : `${quoted(column)} read as ${quoted(as)}`,
+    ),
+    ...named("column", unused, "not used"),
+    headerLine === 0 ? "no heading" : `heading in line ${headerLine}`,
+    ...[...reasons].map(([why, lines]) => `${nameLines(lines)} left out ${REASONS[why] ?? `because ${why}`}`),
+    ...(keptLines.length === 0 ? [] : [`${nameLines(keptLines)} counted as you said`]),
+    ...(blankLines === 0 ? [] : [counted(blankLines, "blank line")]),
+    ...(hiddenLines.length === 0 ? [] : [`hidden ${nameLines(hiddenLines)} counted`]),
+    ...named("column", hiddenColumns, "hidden in the workbook"),
+    ...named("sheet", sheets.filter(isOther), "not read"),
+    ...named("hidden sheet", hiddenSheets.filter(isOther), "not read"),
+    ...(encoding === "utf-8" ? [] : [`encoding ${encoding}`]),
+    ...(decimal === "," ? ["decimal commas"] : []),
+    ...(dates === undefined ? [] : [`dates with the ${dates === "dmy" ? "day" : "month"} first`]),
+  ].join(", ");
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  "it's a title": "as a title",
+  "it's a total": "as a total",
+  "it's a remark below the table": "as a remark",
+  "it's hidden": "as hidden",
+  "you said so": "as you said",
+  "it repeats the names of the columns": "as a repeated heading",
+  "it's empty in the columns that are used": "as empty in the columns used",
+};
+
+function quoted(name: string): string {
+  return `"${name}"`;
+}
