@@ -10,15 +10,14 @@ import { arrive, looks } from "./support/newcomer.ts";
 import { AGREED, TRUSTED } from "./support/request-form.ts";
 
 /** Numbers as text, as they come out of many programs. */
-const READINGS = Buffer.from(
-  workbookOf([
-    ["Straße", "Zähler", "Stand"],
-    ["Am Ufer 1", "A", "5,5"],
-    ["Am Ufer 1", "A", "9"],
-    ["Mühlweg 2", "B", "1.204,25"],
-    ["Mühlweg 2", "B", "1.205,00"],
-  ]),
-);
+const ROWS = [
+  ["Straße", "Stand", "Zähler"],
+  ["Am Ufer 1", "5,5", "A"],
+  ["Am Ufer 1", "9", "A"],
+  ["Mühlweg 2", "1.204,25", "B"],
+  ["Mühlweg 2", "1.205,00", "B"],
+];
+const READINGS = Buffer.from(workbookOf(ROWS.map((row) => row.slice(0, 2))));
 const WRONG = Buffer.from("meter;reading\nA;5\nA;4\n");
 
 for (const look of looks({ size: "phone", colorScheme: "light" })) {
@@ -48,7 +47,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await expect(page.getByRole("region", { name: "Your table" }).getByText("1204.25")).toBeVisible();
     await press("button", "Totals by group");
     await expect(total).toBeVisible();
-    await expect(page.getByText("Not sent to anybody: Zähler.")).toBeVisible();
+    await expect(page.getByText("Used: 4 lines, 2 columns.")).toBeVisible();
     await sees("table");
 
     await press("button", "Next: the price");
@@ -80,7 +79,10 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await drop(page, "wrong.csv", WRONG);
   await page.getByRole("textbox", { name: "Price per unit" }).fill("2");
   await expect(page.getByText("wrong.csv, line 3: A shows less than in wrong.csv, line 2.")).toBeVisible();
-  await drop(page, "Zähler im Mai.xlsx", READINGS);
+  await drop(page, "Zähler im Mai.xlsx", Buffer.from(workbookOf(ROWS)));
+  await expect(page.getByText("Which column is “meter”?")).toBeVisible();
+  await page.getByRole("button", { name: "Zähler (A, A)" }).click();
+  await expect(page.getByText("Not sent to anybody: Straße.")).toBeVisible();
   await expect(page.getByRole("region", { name: "Result: meters" }).getByText("7.00").first()).toBeVisible();
 
   const name = await publish(market);

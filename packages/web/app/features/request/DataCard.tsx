@@ -2,11 +2,13 @@ import { FileText } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { count } from "../../lib/format.ts";
 import { Card, ErrorNote, FileDrop, Note } from "../../ui/index.ts";
-import { addFiles, engineNameOf, limitsFor, once } from "./draft.ts";
+import { addFiles, type DraftFile, engineNameOf, limitsFor, once } from "./draft.ts";
 import { FileRow, readFile } from "./FileRow.tsx";
+import { whatWasRead } from "./table/howRead.ts";
 import { OwnTables } from "./table/OwnTables.tsx";
 import { filesForOwn, type Prepared } from "./table/prepare.ts";
 import { SheetView } from "./table/SheetView.tsx";
+import type { Sheet } from "./table/sheet.ts";
 import type { StoredDraft } from "./useDraft.ts";
 
 /** Takes whatever somebody brings, and shows how it was understood. */
@@ -22,23 +24,35 @@ export function DataCard({
   const { draft, files, latest, change, changeFiles } = stored;
   const [said, setSaid] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<unknown>();
+  const [pair, setPair] = useState<{
+    readonly lists: readonly DraftFile[];
+    readonly place: number;
+    readonly sheet: Sheet;
+  }>();
+  const join = async (lists: readonly DraftFile[]): Promise<void> => {
+    const joined = await (await import("./table/sheet.ts")).sideBySide(lists);
+    setPair("sheet" in joined ? { lists, ...joined } : undefined);
+    if ("sheet" in joined) return;
+    changeFiles({ ...latest().files, data: [joined.file] });
+    change({ columns: joined.columns, reading: { header: 1, delimiter: "," } });
+    setSaid([
+      "Your two files are now side by side in one table.",
+      ...joined.reports.map((report, n) => `${lists[n]?.name}: ${whatWasRead(report).join(" ")}`),
+    ]);
+  };
   const take = async (dropped: readonly File[]): Promise<void> => {
     setFailure(undefined);
+    setPair(undefined);
     const given = await Promise.all(dropped.map(readFile));
     const program = given.find(({ name }) => engineNameOf(name) !== undefined);
     const { draft, files } = latest();
     const isReady = draft.source === "ready";
     const lists =
       given.length === 1 && files.data[0]?.name !== "lists.csv" && files.data[0]?.name !== given[0]?.name
-        ? [...files.data, ...given]
+        ? [...files.data.map((file) => ({ ...file, reading: draft.reading })), ...given]
         : given;
-    if (program === undefined && isReady && draft.example?.startsWith("compare@") && lists.length === 2) {
-      const { file, columns } = await (await import("./table/sheet.ts")).sideBySide(lists);
-      changeFiles({ ...files, data: [file] });
-      change({ columns, reading: { header: 1, delimiter: "," } });
-      setSaid(["Your two files are now side by side in one table."]);
-      return;
-    }
+    if (program === undefined && isReady && draft.example?.startsWith("compare@") && lists.length === 2)
+      return join(lists);
     if (program === undefined && (isReady || files.program === undefined)) {
       // One table, by any name: what will read it is chosen next.
       changeFiles({ ...files, data: given.slice(0, 1) });
@@ -108,21 +122,27 @@ export function DataCard({
             ))}
           </ul>
         )}
-        {prepared.problem === undefined ? undefined : (
+        {prepared.problem === undefined || pair !== undefined ? undefined : (
           <Note tone="bad">
             <p>{prepared.problem}</p>
           </Note>
         )}
-        {prepared.sheet === undefined ? undefined : (
+        {pair !== undefined ? (
+          <SheetView
+            label={`Your table ${pair.lists[pair.place]?.name}`}
+            sheet={pair.sheet}
+            answers={pair.lists[pair.place]?.reading}
+            onRead={(reading) =>
+              void join(pair.lists.map((file, n) => (n === pair.place ? { ...file, reading } : file))).catch(setFailure)
+            }
+          />
+        ) : prepared.sheet === undefined ? undefined : (
           <SheetView
             label="Your table"
             sheet={prepared.sheet}
-            onRead={(option, value) =>
-              change({
-                reading: { ...draft.reading, [option]: value },
-                // Other answers change what the columns are called.
-                ...(option !== "decimal" && option !== "dates" && draft.source === "ready" && { columns: {} }),
-              })
+            answers={{ ...draft.reading, columns: draft.columns }}
+            onRead={({ columns, ...reading }) =>
+              change({ reading, ...(draft.source === "ready" && { columns: columns ?? {} }) })
             }
           />
         )}

@@ -1,6 +1,6 @@
 import type { Program, ProgramColumn } from "@quorate/programs";
 import { argumentsOf, markTypedSeed } from "@quorate/programs";
-import { matchColumns, sentColumns } from "@quorate/tables";
+import { neededColumns } from "@quorate/tables";
 import { type ReactNode, useEffect } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { settingTitle } from "../../parts/programWords.ts";
@@ -8,7 +8,7 @@ import { Button, Disclosure, Note, Select, TextField } from "../../ui/index.ts";
 import { settingsOfExample } from "./fixedList.ts";
 import { LaterNumber } from "./LaterNumber.tsx";
 import styles from "./request.module.css";
-import { ranksIn, withNextRank } from "./table/ballots.ts";
+import { withNextRank } from "./table/ballots.ts";
 import type { Prepared } from "./table/prepare.ts";
 import type { StoredDraft } from "./useDraft.ts";
 import type { Ready } from "./useReady.ts";
@@ -29,13 +29,13 @@ export default function ReadyProgram({
 }): ReactNode {
   const { draft, change } = stored;
   const { program, author, settings, isFixed } = ready;
-  const { sheet } = prepared;
+  const { sheet, choice = {} } = prepared;
   const { columns } = draft;
-  // A table that has just come: its columns are looked for once, and stay as somebody changes them.
-  const isNew = sheet !== undefined && (columns === undefined || Object.keys(columns).length === 0);
+  // Once a table's columns are settled they're stored, and stay as somebody changes them.
+  const isNew = sheet?.report !== undefined && Object.keys(choice).some((name) => columns?.[name] === undefined);
   useEffect(() => {
-    if (isNew) change({ columns: matchColumns(program.columns, sheet, ranksIn(program.columns, sheet.columns)) });
-  }, [isNew, program, sheet, change]);
+    if (isNew) change({ columns: { ...columns, ...choice } });
+  }, [isNew, columns, choice, change]);
   const set = (name: string, value: string): void =>
     change({ args: argumentsOf({ ...settings, [name]: value }).join("\n") });
   const options = program.options.filter(({ comesLater }) => comesLater === undefined);
@@ -69,14 +69,16 @@ export default function ReadyProgram({
         </Note>
       )}
       {sheet === undefined ? (
-        <Example stored={stored} program={program} />
+        prepared.files?.data.length ? undefined : (
+          <Example stored={stored} program={program} />
+        )
       ) : (
         <Columns
-          needed={withNextRank(program.columns, columns ?? {})}
-          chosen={columns ?? {}}
+          needed={withNextRank(neededColumns(program, settings), choice)}
+          chosen={choice}
           all={sheet.columns}
-          sent={sentColumns(sheet, columns ?? {}, draft.args).map(([, column]) => column)}
-          onChange={(next) => change({ columns: next })}
+          kept={sheet.report?.unused ?? []}
+          onChange={(name, column) => change({ columns: { ...columns, [name]: column } })}
         />
       )}
       {first.length === 0 ? undefined : fields(first)}
@@ -129,16 +131,15 @@ function Columns({
   needed,
   chosen,
   all,
-  sent,
+  kept,
   onChange,
 }: {
   readonly needed: readonly ProgramColumn[];
   readonly chosen: Readonly<Record<string, string>>;
   readonly all: readonly string[];
-  readonly sent: readonly string[];
-  readonly onChange: (chosen: Readonly<Record<string, string>>) => void;
+  readonly kept: readonly string[];
+  readonly onChange: (name: string, column: string) => void;
 }): ReactNode {
-  const kept = all.filter((column) => !sent.includes(column));
   return (
     <div className="stack-tight">
       <div className="grid-2">
@@ -148,10 +149,7 @@ function Columns({
             label={/^\d+$/.test(name) ? `Column for choice ${name}` : `Column for “${name}”`}
             hint={about}
             value={chosen[name] ?? NONE}
-            onChange={(column) => {
-              const { [name]: _, ...others } = chosen;
-              onChange(column === NONE ? others : { ...others, [name]: column });
-            }}
+            onChange={(column) => onChange(name, column === NONE ? "" : column)}
             options={[
               ...(isOptional || chosen[name] === undefined ? [{ id: NONE, label: "None" }] : []),
               ...all.map((column) => ({ id: column, label: column })),

@@ -1,6 +1,5 @@
 import { engines } from "@quorate/sandbox";
 import { MOST_PER_JOB } from "@quorate/sdk/tasks";
-import { sentColumns } from "@quorate/tables";
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import type { Address } from "viem";
@@ -45,7 +44,7 @@ export function RequestForm({
   const known = useTasks(stored);
   const tasks = known.kind === "many" ? known.tasks : undefined;
   const prepared = usePrepared(stored);
-  const ready = useReady(draft, prepared.files?.data[0]?.bytes);
+  const ready = useReady(draft, prepared.files?.data[0]?.bytes, prepared.files?.args);
   const args = tasks === undefined ? (ready?.isTrial ? ready.args : draft.args) : tasks.args.join("\n");
   const later = ready?.isTrial ? undefined : draft.later;
   const built = useMemo(
@@ -61,10 +60,9 @@ export function RequestForm({
   const perJob = trial?.plan?.perJob ?? MOST_PER_JOB;
   const jobs = tasks === undefined ? 1 : Math.ceil(tasks.tasks.length / perJob);
 
-  const { sheet } = prepared;
-  const sent = sheet && ready && draft.columns && sentColumns(sheet, draft.columns, draft.args).map(([, own]) => own);
   const isInDoubt =
-    (sent !== undefined && sheet?.doubts.some(({ column }) => column === undefined || sent.includes(column))) ||
+    (draft.source === "ready" && (prepared.sheet?.doubts.length ?? 0) > 0) ||
+    known.kind === "doubt" ||
     [...stored.files.data, ...(stored.files.each ?? [])].some(({ from }) => from?.isInDoubt);
 
   // What is missing before it can run, and before it can be sent.
@@ -81,7 +79,8 @@ export function RequestForm({
   const stopsAt =
     waitsFor ?? (ready?.isTrial ? "Lock the list first. The number that decides comes after that." : undefined);
 
-  const isReading = known.kind === "reading" || (parts !== undefined && key === undefined) || built === undefined;
+  const isReading =
+    known.kind === "reading" || (parts !== undefined && key === undefined) || (built === undefined && !isInDoubt);
   const canPrice = parts !== undefined && tried !== undefined && stopsAt === undefined;
   const wantsPrice = query.get("step") === "price";
   const step = wantsPrice && (canPrice || isReading) ? "price" : "data";

@@ -1,6 +1,7 @@
 import { engineOf, equalBytes, fuelFor, MAX_OUTPUT_BYTES, type Manifest, safeFileNames, utf8 } from "@quorate/core";
 import { languages, runtimeOf } from "@quorate/runtimes";
 import type { MapTask } from "@quorate/sdk";
+import type { Answers } from "@quorate/tables";
 import type { ChosenCompany } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/taskRuns.ts";
 import { wholeNumber } from "../../lib/format.ts";
@@ -8,12 +9,14 @@ import { locale } from "../../lib/locale.ts";
 import { programWords } from "../../parts/programWords.ts";
 import type { Headings } from "../../parts/result.ts";
 import { story, storyTable } from "../../parts/story.ts";
-import { type LaterSettings, settingsForList } from "./fixedList.ts";
+import { type LaterSettings, settingsForList, withTableArgs } from "./fixedList.ts";
 
 /** A file that goes into the package. */
 export type DraftFile = {
   readonly name: string;
   readonly bytes: Uint8Array;
+  /** Answers to its doubts, for a table of tasks or one of two lists. */
+  readonly reading?: RequestDraft["reading"];
   /** The table that it was converted from, which never leaves the browser. */
   readonly from?: {
     readonly file: DraftFile;
@@ -76,7 +79,7 @@ export type RequestDraft = {
   /** Which column of the table a ready program reads as which of its own, by the program's name for it. The table as it is, if absent. */
   readonly columns?: Readonly<Record<string, string>> | undefined;
   /** How a table is read that can be read in several ways, by the option that decides. */
-  readonly reading?: Readonly<Record<string, string | number>> | undefined;
+  readonly reading?: Omit<Answers, "columns"> | undefined;
   /** Companies that may compute this job; those on the trust list if absent. */
   readonly companies?: readonly ChosenCompany[] | undefined;
   /** What the program runs for, one after the other; once if absent. */
@@ -123,6 +126,8 @@ export type DraftFiles = {
   readonly data: readonly DraftFile[];
   /** The table whose lines are tasks, or files that are tasks themselves. */
   readonly each?: readonly DraftFile[] | undefined;
+  /** Settings that a ready program needs to read its table as the page did. Typed ones win. */
+  readonly args?: readonly string[] | undefined;
 };
 
 /** The form before anything was typed. */
@@ -369,7 +374,7 @@ export function buildParts(
       : (programProblem(program) ??
         (engine === undefined ? `This version of the app has no engine for ${program.name}.` : undefined) ??
         (program.bytes.length === 0 ? "The program is empty." : undefined));
-  const typed = draft.args === "" ? [] : draft.args.replace(/\n$/, "").split("\n");
+  const typed = withTableArgs(draft.args === "" ? [] : draft.args.replace(/\n$/, "").split("\n"), files.args);
   const later = Object.entries(settingsForList(draft.later, files.data[0]?.bytes, typed));
   const args = [
     ...typed.filter((arg) => !later.some(([name]) => arg.startsWith(`${name}=`))),

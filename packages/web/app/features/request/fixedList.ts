@@ -37,6 +37,16 @@ export function settingsOfDraw(
   return { ...settingsOfList(list, settings), fixed: othersThan(settings, args) };
 }
 
+/**
+ * Adds the settings that a program needs to read its table as the page did. They're fixed with the list like any other.
+ *
+ * @param typed - The program's arguments, which win.
+ * @param added - Those of its table.
+ */
+export function withTableArgs(typed: readonly string[], added: readonly string[] = []): readonly string[] {
+  return [...typed, ...added.filter((arg) => !typed.some((own) => own.split("=")[0] === arg.split("=")[0]))];
+}
+
 function othersThan(settings: LaterSettings["settings"], args: readonly string[]): string {
   return args.filter((arg) => arg !== "" && !Object.hasOwn(settings, arg.split("=")[0] ?? "")).join("\n");
 }

@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { missingSetting } from "../../parts/programWords.ts";
 import type { RequestDraft } from "./draft.ts";
-import { settingsForList } from "./fixedList.ts";
+import { settingsForList, withTableArgs } from "./fixedList.ts";
 
 /** The ready program of a form. */
 export type Ready = {
@@ -32,11 +32,13 @@ const STAND_INS = { number: "0".repeat(64), source: "a trial, no draw" } as cons
  *
  * @param draft - The form.
  * @param list - Its table as the program gets it.
+ * @param tableArgs - Settings that come with that table.
  * @returns Undefined for other programs, and until it is loaded.
  */
 export function useReady(
   { source, example, published, args, later: fixed }: RequestDraft,
   list: Uint8Array | undefined,
+  tableArgs?: readonly string[],
 ): Ready | undefined {
   const { data } = useQuery({
     queryKey: ["ready program", example, published],
@@ -55,7 +57,7 @@ export function useReady(
     const waiting = program.options.filter(({ comesLater }) => comesLater !== undefined);
     const typed = Object.entries(programs.settingsOf(args.split("\n")));
     const settings = Object.fromEntries(typed.filter(([name]) => !waiting.some((option) => option.name === name)));
-    const later = settingsForList(fixed, list, args.split("\n"));
+    const later = settingsForList(fixed, list, withTableArgs(args.split("\n"), tableArgs));
     const missing = waiting.filter(({ name }) => !later[name]?.trim());
     const standIns = missing.map(({ name, comesLater = "number" }) => [name, STAND_INS[comesLater]]);
     const tried = { ...settings, ...later, ...Object.fromEntries(standIns) };
@@ -70,5 +72,5 @@ export function useReady(
       isFixed: missing.length === 0 && waiting.length > 0 && fixed?.fixed !== undefined,
       args: programs.argumentsOf(tried).join("\n"),
     };
-  }, [source, data, args, fixed, list]);
+  }, [source, data, args, fixed, list, tableArgs]);
 }

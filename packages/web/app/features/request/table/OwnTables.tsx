@@ -22,7 +22,7 @@ export function OwnTables({ stored }: { readonly stored: StoredDraft }): ReactNo
 function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored: StoredDraft }): ReactNode {
   const { from } = file;
   const original = from?.file ?? file;
-  const { sheet, problem } = useSheet(original, from?.reading);
+  const { sheet, problem } = useSheet(original, from?.reading, from !== undefined);
   const shown = useMemo(() => (from === undefined ? asItIs(file, sheet) : sheet), [from, file, sheet]);
   const [failure, setFailure] = useState<unknown>();
   const put = (next: DraftFile): void => {
@@ -63,11 +63,7 @@ function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored:
       ) : undefined}
       {failure === undefined ? undefined : <ErrorNote error={failure} />}
       {shown === undefined ? undefined : (
-        <SheetView
-          label={`Your table ${file.name}`}
-          sheet={shown}
-          onRead={(option, value) => convert({ ...from?.reading, [option]: value })}
-        />
+        <SheetView label={`Your table ${file.name}`} sheet={shown} answers={from?.reading} onRead={convert} />
       )}
     </>
   );

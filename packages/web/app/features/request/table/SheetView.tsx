@@ -1,9 +1,10 @@
+import { type Answers, withAnswer } from "@quorate/tables";
 import type { ReactNode } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Disclosure, Note, Select, Table } from "../../../ui/index.ts";
 import styles from "../request.module.css";
 import { doubtWords } from "./doubtWords.ts";
-import { howRead } from "./howRead.ts";
+import { howRead, listLines, whatWasRead } from "./howRead.ts";
 import type { Sheet } from "./sheet.ts";
 
 const SHOWN_ROWS = 5;
@@ -14,34 +15,38 @@ type SheetRow = { readonly cells: readonly string[]; readonly key: string };
 export function SheetView({
   label,
   sheet,
+  answers = {},
   onRead,
 }: {
   readonly label: string;
   readonly sheet: Sheet;
-  readonly onRead: (option: string, value: string | number) => void;
+  /** What was said about it so far. */
+  readonly answers?: Answers | undefined;
+  readonly onRead: (answers: Answers) => void;
 }): ReactNode {
-  const { columns, rows, understood, doubts, leftOut } = sheet;
+  const { columns, rows, understood, doubts, leftOut, report } = sheet;
   const { kinds, sheets = [] } = understood;
   const read = howRead(sheet);
-  const skipped = leftOut.filter(({ line }) => line > understood.headerLine).map(({ line }) => line);
+  const totals = leftOut.filter(({ why }) => /total|remark/.test(why)).map(({ line }) => line);
+  const hasAnswers = Object.keys(answers).some((option) => option !== "columns");
   return (
     <>
       {sheets.length < 2 ? undefined : (
         <Select
           label="Sheet"
           value={understood.sheet ?? ""}
-          onChange={(name) => onRead("sheet", name)}
+          onChange={(name) => onRead({ sheet: name })}
           options={sheets.map((name) => ({ id: name, label: name }))}
         />
       )}
-      {doubts.map(doubtWords).map(({ option, question, text, readings }) => (
-        <Note key={`${option}${question}`} tone="warn">
+      {doubts.map(doubtWords).map((doubt) => (
+        <Note key={`${doubt.option}${doubt.question}`} tone="warn">
           <p>
-            {question} {text === undefined ? undefined : <code>{text}</code>}
+            {doubt.question} {doubt.text === undefined ? undefined : <code>{doubt.text}</code>}
           </p>
           <div className="row">
-            {readings.map(({ value, meaning }) => (
-              <Button key={value} isSmall onPress={() => onRead(option, value)}>
+            {doubt.readings.map(({ value, meaning }) => (
+              <Button key={value} isSmall onPress={() => onRead(withAnswer(answers, doubt, value))}>
                 {meaning}
               </Button>
             ))}
@@ -64,26 +69,29 @@ export function SheetView({
       {rows.length <= SHOWN_ROWS ? undefined : (
         <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
       )}
-      {skipped.length === 0 ? undefined : (
-        <Note>
-          <p>
-            Left out as totals or remarks: {skipped.length === 1 ? "line" : "lines"} {skipped.join(", ")}. If one is
-            real data, rename its first cell.
-          </p>
-        </Note>
-      )}
-      {read.length + leftOut.length === 0 ? undefined : (
+      {report === undefined ? undefined : <p>{whatWasRead(report).join(" ")}</p>}
+      {read.length + totals.length === 0 && !hasAnswers ? undefined : (
         <Disclosure title="How it was read">
           <ul className="stack-tight">
             {read.map((words) => (
               <li key={words}>{words}</li>
             ))}
-            {leftOut.map(({ line, why }) => (
-              <li key={line}>
-                Line {line} was left out: {why}
-              </li>
-            ))}
           </ul>
+          <div className="row">
+            {totals.length === 0 ? undefined : (
+              <Button
+                isSmall
+                onPress={() => onRead({ ...answers, keepLines: [...(answers.keepLines ?? []), ...totals] })}
+              >
+                Count {listLines(totals)} as data
+              </Button>
+            )}
+            {hasAnswers ? (
+              <Button isSmall onPress={() => onRead({})}>
+                Answer the questions again
+              </Button>
+            ) : undefined}
+          </div>
         </Disclosure>
       )}
     </>

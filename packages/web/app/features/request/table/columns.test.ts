@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { findProgram } from "@quorate/programs";
-import { matchColumns, sentColumns, tableFor } from "@quorate/tables";
 import { emptyDraft } from "../draft.ts";
-import { ranksIn, withNextRank } from "./ballots.ts";
-import { howRead } from "./howRead.ts";
+import { withNextRank } from "./ballots.ts";
+import { howRead, whatWasRead } from "./howRead.ts";
 import { filesForOwn } from "./prepare.ts";
-import { readSheet } from "./sheet.ts";
+import { openSheet, type ReadyTable, readSheet } from "./sheet.ts";
 
 // As a German Windows saves it.
 const bytes = Buffer.from(
@@ -14,29 +13,43 @@ const bytes = Buffer.from(
   "latin1",
 );
 const sheet = await readSheet({ name: "Zähler.csv", bytes });
-const columnsOf = (name: string) => findProgram(name)?.columns ?? [];
 
-it("a program finds its columns by their names, then by what stands in them, and gets no others", () => {
-  const named = { ...sheet, columns: ["Straße", "METER ", "Stand", "Telefon"] };
-  assert.deepEqual(matchColumns(columnsOf("settlement"), named), { meter: "METER ", reading: "Stand" });
-  const choice = matchColumns(columnsOf("settlement"), sheet);
-  assert.deepEqual(choice, { meter: "Straße", reading: "Stand" });
-  const sent = sentColumns(sheet, { ...choice, meter: "Zähler" }, "price=2");
-  assert.equal(tableFor(sheet, sent), 'meter,reading\n"A, links",10.5\nB,\n');
+async function prepare(
+  example: string,
+  text: string | Buffer,
+  columns = {},
+  args = "",
+): Promise<ReadyTable & { text: string }> {
+  const opened = await openSheet({ name: "a.csv", bytes: Buffer.from(text) }, { example });
+  const prepared = opened.prepare(columns, args, []);
+  return { ...prepared, text: new TextDecoder().decode(prepared.sent?.data[0]?.bytes) };
+}
+
+it("nothing is sent while a column is in doubt, and then only the columns that the program uses", async () => {
+  const open = await prepare("settlement", bytes);
+  assert.deepEqual([open.sent, open.sheet?.doubts.map(({ column }) => column)], [undefined, ["meter"]]);
+  assert.equal((await prepare("settlement", bytes, { meter: "Zähler" })).text, 'meter,reading\n"A, links",10.5\nB,\n');
 });
 
-it("columns that a setting names, and numbered choices of a ballot, go along", () => {
-  const bids = { ...sheet, columns: ["Bidder", "Cost", "Quality", "Phone"] };
-  const sent = sentColumns(bids, matchColumns(columnsOf("tender"), bids), "weights=cost 60 lowest, quality 40 of 100");
-  assert.deepEqual(
-    sent.map(([name]) => name),
-    ["bidder", "Cost", "Quality"],
-  );
-  const ballots = { ...sheet, columns: ["1", "2", "3", "Voter"] };
-  assert.deepEqual(
-    sentColumns(ballots, matchColumns(columnsOf("stv"), ballots), "seats=2").map(([name]) => name),
-    ["1", "2", "3"],
-  );
+it("a tender gets the columns that its weights name, also after they change", async () => {
+  const bids = "Bidder,Cost,Quality,Phone\nAda,5,70,123\n";
+  const { text } = await prepare("tender", bids, { size: "Phone" }, "weights=cost 60 lowest, quality 40 of 100");
+  assert.equal(text, "bidder,cost,quality\nAda,5,70\n");
+});
+
+it("the page accounts for lines and columns", async () => {
+  const { sheet } = await prepare("totals", "Hours in May\n\ngroup,amount,note\nAda,10,\nBela,20,\nTotal,30,\n");
+  assert.deepEqual(whatWasRead(sheet?.report ?? assert.fail()), [
+    "Used: 2 lines, 2 columns.",
+    "Not used: note.",
+    "Left out as a title: line 1.",
+    "Left out as a total: line 6.",
+  ]);
+});
+
+it("a BLT file reaches stv as it is", async () => {
+  const blt = '2 1\n3 1 2 0\n1 2 0\n0\n"Ada"\n"Bela"\n"Chair"\n';
+  assert.equal((await prepare("stv", blt)).text, blt);
 });
 
 it("somebody's own program gets the whole table as CSV in UTF-8, under a name that a package can have", async () => {
@@ -56,20 +69,11 @@ it("how a table was read is said by an example, and only where it isn't as usual
   assert.deepEqual(howRead(await readSheet({ name: "a.csv", bytes: Buffer.from("name,n\nAda,1.5\n") })), []);
 });
 
-it("sales are added up by shop, not receipt numbers by day", async () => {
-  const text =
-    "Datum;Beleg;Kunde;Filiale;Menge;Umsatz\n13.05.2026;101;Ada;Köln;3;10,50\n14.05.2026;102;Ben;Köln;1;7,25\n";
-  const sales = await readSheet({ name: "a.csv", bytes: Buffer.from(text) });
-  assert.deepEqual(matchColumns(columnsOf("totals"), sales), { group: "Filiale", amount: "Umsatz" });
-});
-
-it("all choices of a ballot count, whatever their columns are called", () => {
-  const columns = ["Voter", "1st choice", "2nd choice", "Wahl 3"];
-  const ranks = ranksIn(columnsOf("stv"), columns);
-  assert.deepEqual(ranks, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
+it("all choices of a ballot count, whatever their columns are called", async () => {
+  const { choice = {} } = await prepare("stv", "Voter,1st choice,2nd choice,Wahl 3\nEmi,Ada,Bela,Chidi\n");
+  assert.deepEqual(choice, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
   assert.deepEqual(
-    withNextRank(columnsOf("stv"), ranks).map(({ name }) => name),
+    withNextRank(findProgram("stv")?.columns ?? [], choice).map(({ name }) => name),
     ["1", "2", "3", "4", "ballots"],
   );
-  assert.deepEqual(ranksIn(columnsOf("totals"), columns), {});
 });

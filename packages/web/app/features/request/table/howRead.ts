@@ -1,3 +1,5 @@
+import type { TableReport } from "@quorate/tables";
+import { count } from "../../../lib/format.ts";
 import type { Sheet } from "./sheet.ts";
 
 const delimiterWords: Readonly<Record<string, string>> = { ";": "semicolons", "\t": "tabs", "|": "bars" };
@@ -28,4 +30,43 @@ export function howRead({ rows, understood }: Sheet): readonly string[] {
         ]),
     ...(dates === undefined ? [] : [`Dates: the ${dates === "dmy" ? "day" : "month"} comes first.`]),
   ];
+}
+
+/** Lines that a sentence names. */
+const MAX_NAMED = 12;
+
+/** @param lines - Their numbers. */
+export function listLines(lines: readonly number[]): string {
+  const numbers = lines.slice(0, MAX_NAMED).join(", ") + (lines.length > MAX_NAMED ? ", …" : "");
+  return lines.length === 1 ? `line ${numbers}` : `lines ${numbers}`;
+}
+
+/**
+ * Accounts for the lines, columns and sheets of a table.
+ *
+ * @param report - Of the table.
+ * @returns Sentences.
+ */
+export function whatWasRead(report: TableReport): readonly string[] {
+  const { rows, used, unused, leftOut, hiddenLines, hiddenColumns, hiddenSheets = [], sheet } = report;
+  const unread = hiddenSheets.filter((name) => name !== sheet);
+  const reasons = new Map<string, number[]>();
+  for (const { line, why } of leftOut) reasons.get(why)?.push(line) ?? reasons.set(why, [line]);
+  return [
+    `Used: ${count(rows, "line")}, ${count(used.length, "column")}.`,
+    ...(unused.length === 0 ? [] : [`Not used: ${unused.join(", ")}.`]),
+    ...[...reasons].map(([why, lines]) => leftOutWords(why, listLines(lines))),
+    ...(hiddenLines.length === 0 ? [] : [`Hidden in the workbook, but counted: ${listLines(hiddenLines)}.`]),
+    ...(hiddenColumns.length === 0 ? [] : [`Hidden columns: ${hiddenColumns.join(", ")}.`]),
+    ...(unread.length === 0 ? [] : [`Hidden sheets, not read: ${unread.join(", ")}.`]),
+  ];
+}
+
+function leftOutWords(why: string, lines: string): string {
+  if (/title/.test(why)) return `Left out as a title: ${lines}.`;
+  if (/total/.test(why)) return `Left out as a total: ${lines}.`;
+  if (/remark/.test(why)) return `Left out as a remark: ${lines}.`;
+  if (/repeats/.test(why)) return `Left out as a repeated heading: ${lines}.`;
+  if (/empty/.test(why)) return `Left out as empty in the columns used: ${lines}.`;
+  return `Left out as you said: ${lines}.`;
 }

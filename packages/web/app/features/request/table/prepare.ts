@@ -1,5 +1,5 @@
-import { safeFileNames, utf8 } from "@quorate/core";
-import { sentColumns, tableFor, writeTable } from "@quorate/tables";
+import { safeFileNames } from "@quorate/core";
+import { type ColumnChoice, writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import { type DraftFile, type DraftFiles, isTable, plainText, type RequestDraft } from "../draft.ts";
@@ -8,10 +8,12 @@ import type { Sheet } from "./sheet.ts";
 
 /** The files of a form as they are sent. */
 export type Prepared = {
-  /** Undefined while the table is being read, or when it can't be. */
+  /** Undefined while the table is being read, when it can't be, or while something about it is in doubt. */
   readonly files: DraftFiles | undefined;
   /** The table of a ready program. */
   readonly sheet: Sheet | undefined;
+  /** The table's column for each of the program's, as far as that's settled. */
+  readonly choice?: ColumnChoice | undefined;
   /** Why the table can't be read. */
   readonly problem: string | undefined;
 };
@@ -20,14 +22,18 @@ export type Prepared = {
  * Puts the table of a ready program into the columns that it reads.
  *
  * @param form - As it is stored.
- * @returns What is sent; for other programs the files themselves.
+ * @returns What is sent; for other programs, and for a table in doubt, the files themselves.
  */
 export async function prepareFiles({ draft, files }: Draft): Promise<DraftFiles> {
-  const [table] = files.data;
+  const [table, ...others] = files.data;
   if (draft.source !== "ready" || draft.columns === undefined || table === undefined) return files;
-  const { readSheet } = await import("./sheet.ts");
-  const sheet = await readSheet(table, draft.reading);
-  return { ...files, data: [sentFile(table, sheet, sentColumns(sheet, draft.columns, draft.args))] };
+  const { openSheet } = await import("./sheet.ts");
+  const opened = await openSheet(table, draft, totalLineOf(draft));
+  return { ...files, ...opened.prepare(draft.columns, draft.args, others).sent };
+}
+
+function totalLineOf({ args }: RequestDraft): string | undefined {
+  return /^total-line=(.*)$/m.exec(args)?.[1]?.trim();
 }
 
 /**
@@ -55,61 +61,63 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   // People see how their table was understood before they choose a program. `OwnTables` shows those of an own one.
   const [first] = files.data;
   const isWaiting = files.program === undefined && first !== undefined && isTable(first);
-  const table = isReady || isWaiting ? first : undefined;
-  const read = useSheet(table, draft.reading);
-  const { columns, args } = draft;
-  const { sheet, problem } = read;
-  // The table is written again only when other columns are sent, not with each letter of a setting.
-  const sent = isReady && sheet !== undefined && columns !== undefined ? sentColumns(sheet, columns, args) : undefined;
-  const sentKey = JSON.stringify(sent);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the key stands for the columns
+  const plain = useSheet(!isReady && isWaiting ? first : undefined, draft.reading);
+  const table = isReady ? first : undefined;
+  const { example, published, reading, columns, args } = draft;
+  const totalLine = totalLineOf(draft);
+  const open = useMemo(
+    () =>
+      table &&
+      (() =>
+        import("./sheet.ts").then(({ openSheet }) => openSheet(table, { example, published, reading }, totalLine))),
+    [table, example, published, reading, totalLine],
+  );
+  const { value: opened, problem } = useRead(open);
+  const key = opened?.keyOf(args);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the key stands for the settings
   const made = useMemo(
-    () => (table === undefined || sheet === undefined || sent === undefined ? undefined : sentFile(table, sheet, sent)),
-    [table, sheet, sentKey],
+    () => opened?.prepare(columns ?? {}, args, files.data.slice(1)),
+    [opened, columns, key, files.data],
   );
   return useMemo((): Prepared => {
-    if (table === undefined) return { files, sheet: undefined, problem: undefined };
-    if (!isReady) return { files, sheet, problem };
-    if (columns === undefined) return { files: problem === undefined ? files : undefined, sheet, problem };
-    return { files: made && { ...files, data: [made] }, sheet, problem };
-  }, [table, isReady, files, sheet, problem, columns, made]);
+    if (table === undefined) return { files, ...plain };
+    if (made === undefined) return { files: undefined, sheet: undefined, problem };
+    const { sent, ...read } = made;
+    return { files: sent && { ...files, ...sent }, ...read };
+  }, [table, files, plain, made, problem]);
 }
-
-const unread = { sheet: undefined, problem: undefined } as const;
 
 /** Reads a table, and again when it or an answer about it changes. */
 export function useSheet(
   file: DraftFile | undefined,
   reading: RequestDraft["reading"],
+  isSent = false,
 ): Pick<Prepared, "sheet" | "problem"> {
-  const [state, setState] = useState<{
-    readonly reading: RequestDraft["reading"];
-    readonly file: DraftFile;
-    readonly read: Pick<Prepared, "sheet" | "problem">;
-  }>();
+  // The reader comes with the first table.
+  const read = useMemo(
+    () => file && (() => import("./sheet.ts").then(({ readSheet }) => readSheet(file, reading, isSent))),
+    [file, reading, isSent],
+  );
+  const { value: sheet, problem } = useRead(read);
+  return useMemo(() => ({ sheet, problem }), [sheet, problem]);
+}
+
+type Read<T> = { readonly value?: T; readonly problem?: string };
+
+/** What `read` gives; nothing while it runs. */
+function useRead<T>(read: (() => Promise<T>) | undefined): Read<T> {
+  const [state, setState] = useState<Read<T> & { readonly read: unknown }>();
   useEffect(() => {
-    if (file === undefined) return;
     let isHere = true;
-    const settle = (read: Pick<Prepared, "sheet" | "problem">): void => {
-      if (isHere) setState({ file, reading, read });
-    };
-    // The reader comes with the first table.
-    import("./sheet.ts")
-      .then(({ readSheet }) => readSheet(file, reading))
-      .then(
-        (sheet) => settle({ sheet, problem: undefined }),
-        (error: unknown) => settle({ sheet: undefined, problem: explain(error).message }),
-      );
+    read?.().then(
+      (value) => isHere && setState({ read, value }),
+      (error: unknown) => isHere && setState({ read, problem: explain(error).message }),
+    );
     return () => {
       isHere = false;
     };
-  }, [file, reading]);
-  return state !== undefined && state.file === file && state.reading === reading ? state.read : unread;
-}
-
-function sentFile(table: DraftFile, sheet: Sheet, sent: ReturnType<typeof sentColumns>): DraftFile {
-  const [name = "table.csv"] = safeFileNames([`${table.name.replace(/\.\w+$/, "")}.csv`]);
-  return { name, bytes: utf8(tableFor(sheet, sent)) };
+  }, [read]);
+  return state !== undefined && state.read === read ? state : {};
 }
 
 /** A file that goes as it is shows as a table where the program gets what is shown. No answer could change it, so nothing is asked. */

@@ -11,7 +11,7 @@ import { type Reading, readSheet } from "./sheet.ts";
  * @throws FatalError `TABLE_UNREADABLE`.
  */
 export async function converted(file: DraftFile, reading: Reading = {}): Promise<DraftFile> {
-  const { columns, rows, doubts } = await readSheet(file, reading);
+  const { columns, rows, doubts } = await readSheet(file, reading, true);
   const [name = "table.csv"] = safeFileNames([file.name.replace(/\.\w+$/, ".csv")]);
   return { name, bytes: utf8(writeTable([columns, ...rows])), from: { file, reading, isInDoubt: doubts.length > 0 } };
 }

@@ -1,19 +1,32 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { utf8 } from "@quorate/core";
-import { sentColumns, tableFor } from "@quorate/tables";
 import { unzipSync, zipSync } from "fflate";
 import { workbookOf } from "../../../parts/workbook.ts";
 import { converted, readableFile } from "./readable.ts";
-import { readSheet, sideBySide } from "./sheet.ts";
+import { openSheet, readSheet, sideBySide } from "./sheet.ts";
 
 it("two files of different length are compared by the column they share", async () => {
-  const { file, columns } = await sideBySide([
+  const joined = await sideBySide([
     { name: "invited.csv", bytes: utf8("seat;name\n1;Ada\n2;Jörg\n3;Emi\n") },
     { name: "came.csv", bytes: utf8("name,paid\nEmi,5\n") },
   ]);
-  const sheet = await readSheet(file);
-  assert.equal(tableFor(sheet, sentColumns(sheet, columns, "")), "first,second\nAda,Emi\nJörg,\nEmi,\n");
+  assert.ok("file" in joined);
+  const opened = await openSheet(joined.file, { example: "compare", reading: { header: 1 } });
+  const { sent } = opened.prepare(joined.columns, "", []);
+  assert.equal(new TextDecoder().decode(sent?.data[0]?.bytes), "first,second\nAda,Emi\nJörg,\nEmi,\n");
+});
+
+it("two files are joined only once it's clear whether they have headings", async () => {
+  const [invited, came] = ["name\nAda\nBen\n", "Ben\nEmi\n"].map((text, n) => ({
+    name: `${n}.csv`,
+    bytes: utf8(text),
+  }));
+  assert.ok(invited !== undefined && came !== undefined);
+  const open = await sideBySide([invited, came]);
+  assert.deepEqual("sheet" in open && [open.place, open.sheet.doubts[0]?.option], [1, "header"]);
+  const joined = await sideBySide([invited, { ...came, reading: { header: 0 } }]);
+  assert.match("file" in joined ? new TextDecoder().decode(joined.file.bytes) : "", /\nAda,Ben\nBen,Emi\n$/);
 });
 
 it("nobody on a list is taken for its heading without a question", async () => {
@@ -51,7 +64,10 @@ it("a formula that was never calculated isn't read as an empty cell", async () =
     .replace("<v>1</v>", "<f>0+1</f><v>1</v>")
     .replace("<v>2</v>", "<f>B2*2</f><v/>")
     .replace("<c><v>3</v>", '<c t="str"><f>""</f><v></v>');
-  const { rows } = await readSheet({ name: "a.xlsx", bytes: zipSync({ ...files, "xl/sheet.xml": utf8(xml) }) });
+  const { rows } = await readSheet(
+    { name: "a.xlsx", bytes: zipSync({ ...files, "xl/sheet.xml": utf8(xml) }) },
+    { keepLines: [4] },
+  );
   assert.deepEqual(rows.map(String), ["A,1", "B,=B2*2", "C,"]);
 });
 

@@ -1,66 +1,155 @@
-import { utf8 } from "@quorate/core";
-import { type DecidingOption, type Doubt, readOfficeTable, readTable, type Table, writeTable } from "@quorate/tables";
-import type { DraftFile } from "../draft.ts";
+import { safeFileNames, utf8 } from "@quorate/core";
+import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf } from "@quorate/programs";
+import { readProgram } from "@quorate/sdk";
+import {
+  type Answers,
+  type Cells,
+  type ColumnChoice,
+  expectTable,
+  interpretCells,
+  neededColumns,
+  prepareTable,
+  readCells,
+  selectColumns,
+  type Table,
+  type TableReport,
+  writeTable,
+} from "@quorate/tables";
+import { explain } from "../../../lib/explain.ts";
+import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 
-/** A table as it was understood. */
-export type Sheet = Table;
+/** A table as it was understood, with its report once nothing is in doubt. */
+export type Sheet = Table & { readonly report?: TableReport | undefined };
 
 /** What somebody said about a table that can be read in several ways. */
-export type Reading = Readonly<Partial<Record<DecidingOption, string | number>>>;
+export type Reading = Omit<Answers, "columns">;
 
 /**
- * Reads a table as offices save it.
+ * Reads a table as offices save it, with all of its columns.
  *
  * @param file - Dropped or chosen.
  * @param reading - Answers to its doubts.
+ * @param isSent - Whether a program gets it. Then it has a report, and a cell without a reliable value is an error.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
-export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}): Promise<Sheet> {
-  const table = await readTable(bytes, { name, ...reading } as Parameters<typeof readTable>[1]);
-  return reading.header === undefined ? { ...table, doubts: [...table.doubts, ...listDoubts(table, reading)] } : table;
+export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}, isSent = false): Promise<Sheet> {
+  const known = { name, ...reading };
+  const cells = await readCells(bytes, known);
+  if (!isSent) return interpretCells(cells, known);
+  const { table, report } = selectColumns(cells, known);
+  return table.doubts.length === 0 ? { ...table, report } : table;
 }
 
-const HEADING = /name\b|\b(names|namen|e-?mail|first|group|choice|wahl|person|participants?|teilnehmer)\b/i;
+/** The table of a ready program, for one choice of columns and settings. */
+export type ReadyTable = {
+  /** Undefined while something is in doubt or wrong. */
+  readonly sent: Pick<DraftFiles, "data" | "args"> | undefined;
+  readonly sheet: Sheet | undefined;
+  readonly choice?: ColumnChoice;
+  readonly problem: string | undefined;
+};
 
-/** In a list of names alone, nothing tells a heading from the first person. A wrong guess would leave that person out. */
-function listDoubts(
-  { columns, understood: { kinds, headerLine, delimiter } }: Table,
-  reading: Reading,
-): readonly Doubt[] {
-  const hasHeading = columns.some((column) => HEADING.test(column) && !column.includes("@"));
-  if (headerLine === 0 || hasHeading || kinds.some(({ kind }) => kind === "number" || kind === "date")) return [];
-  const text = columns.join(", ");
-  if (headerLine === 2 && delimiter === "," && columns.length === 2 && reading.delimiter === undefined) {
-    const readings = [
-      { value: ";", meaning: "One column" },
-      { value: ",", meaning: "Two columns" },
-    ];
-    return [{ option: "delimiter", question: "Is this one column or two?", text, readings }];
+/** The table of a ready program, read once. */
+export type OpenSheet = {
+  /** The settings that change what is sent: the table isn't written again for each letter of the others. */
+  keyOf(args: string): string;
+  prepare(columns: ColumnChoice, args: string, others: readonly DraftFile[]): ReadyTable;
+};
+
+/**
+ * Reads a table for a ready program.
+ *
+ * @param file - Dropped or chosen.
+ * @param form - The program, and the answers to the table's doubts.
+ * @param totalLine - The program's setting `total-line`.
+ * @throws FatalError `TABLE_UNREADABLE`.
+ */
+export async function openSheet(
+  file: DraftFile,
+  { example = "", published, reading }: Pick<RequestDraft, "example" | "published" | "reading">,
+  totalLine = "",
+): Promise<OpenSheet> {
+  const program = published === undefined ? findProgram(example) : await readProgram(published);
+  const rename = (name: string): string => safeFileNames([name])[0] ?? "table.csv";
+  if (program === undefined || program.columns.length === 0 || nativeFormat(program, file.name, file.bytes)) {
+    const sent = { data: [{ ...file, name: rename(file.name) }] };
+    return { keyOf: () => "", prepare: () => ({ sent, sheet: undefined, problem: undefined }) };
   }
-  const readings = [
-    { value: headerLine, meaning: "It's a heading" },
-    { value: 0, meaning: "It's part of the list" },
-  ];
-  return [{ option: "header", question: "Is the first line a heading?", text, readings }];
+  const known = { ...reading, name: file.name };
+  const cells = await readCells(file.bytes, { ...known, expected: expectTable(program, { "total-line": totalLine }) });
+  const shown = interpretCells(cells, known);
+  const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
+  return {
+    keyOf(args) {
+      const settings = settingsOf(args.split("\n"));
+      const parts = [neededColumns(program, settings), extraFiles(program, settings), settings.decimal];
+      return isDescribed ? JSON.stringify(parts) : args;
+    },
+    prepare(chosen, args, others) {
+      const settings = settingsOf(args.split("\n"));
+      const needed = neededColumns(program, settings);
+      // A choice may be left from other settings, or from another way to read the file.
+      const columns = Object.fromEntries(
+        Object.entries(chosen).filter(
+          ([name, column]) =>
+            (column === "" || cells.columns.includes(column)) &&
+            needed.some((one) => one.name === name || Number(name) <= (one.seriesUpTo ?? 0)),
+        ),
+      );
+      try {
+        const { choice, doubts, input } = prepareTable(cells, program, {
+          ...known,
+          columns,
+          settings,
+          alwaysCopy: true,
+        });
+        const extras = others.filter(({ name }) => extraFiles(program, settings).some((extra) => extra.file === name));
+        const sent = input && {
+          data: [{ name: rename(`${file.name.replace(/\.\w+$/, "")}.csv`), bytes: input.bytes }, ...extras],
+          args: argumentsOf(input.settings),
+        };
+        return { sent, sheet: { ...shown, doubts, report: input?.report }, choice, problem: undefined };
+      } catch (error) {
+        return { sent: undefined, sheet: { ...shown, doubts: [] }, choice: columns, problem: explain(error).message };
+      }
+    },
+  };
 }
+
+/** Two tables side by side, or the one that somebody has to say more about. */
+export type SideBySide =
+  | { readonly place: number; readonly sheet: Sheet }
+  | { readonly file: DraftFile; readonly columns: ColumnChoice; readonly reports: readonly TableReport[] };
 
 /**
  * Puts two tables side by side, for a program that compares a column of each.
  *
- * @param files - Both of them.
- * @returns One table, and a column of each to start with: one they have in common, or else their first.
+ * @param files - Both of them, each with the answers to its doubts.
+ * @returns One table, with the columns to compare where each file has only one, or both share only one.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
-export async function sideBySide(
-  files: readonly DraftFile[],
-): Promise<{ readonly file: DraftFile; readonly columns: Readonly<Record<string, string>> }> {
-  const tables = await Promise.all(files.map(({ name, bytes }) => readOfficeTable(name, bytes)));
-  const titleOf = (column: string | undefined, n: number): string => `${column} (${n + 1}: ${files[n]?.name})`;
+export async function sideBySide(files: readonly DraftFile[]): Promise<SideBySide> {
+  const tables: Cells[] = [];
+  for (const [place, { name, bytes, reading }] of files.entries()) {
+    const cells = await readCells(bytes, { ...reading, name });
+    // Numbers and dates are copied as they're written.
+    const { table } = selectColumns(cells, { name }, []);
+    if (table.doubts.length > 0) return { place, sheet: table };
+    tables.push(cells);
+  }
+  const titleOf = (column: string, n: number): string => `${column} (${n + 1}: ${files[n]?.name})`;
   const names = tables.flatMap(({ columns }, n) => columns.map((column) => titleOf(column, n)));
   const lines = Array.from({ length: Math.max(...tables.map(({ rows }) => rows.length)) }, (_, line) =>
-    tables.flatMap(({ columns, rows }) => rows[line] ?? columns.map(() => "")),
+    tables.flatMap(({ columns, rows }) => columns.map((_, n) => rows[line]?.cells[n]?.trim() ?? "")),
   );
-  const common = tables[0]?.columns.find((column) => tables[1]?.columns.includes(column));
-  const [first = "", second = ""] = tables.map(({ columns }, n) => titleOf(common ?? columns[0], n));
-  return { file: { name: "lists.csv", bytes: utf8(writeTable([names, ...lines])) }, columns: { first, second } };
+  const common = tables[0]?.columns.filter((column) => tables[1]?.columns.includes(column)) ?? [];
+  const columns = tables.flatMap((table, n) => {
+    const [only, other] = table.columns.length === 1 ? table.columns : common;
+    return only === undefined || other !== undefined ? [] : [[n === 0 ? "first" : "second", titleOf(only, n)]];
+  });
+  return {
+    file: { name: "lists.csv", bytes: utf8(writeTable([names, ...lines])) },
+    columns: Object.fromEntries(columns),
+    reports: tables.map((cells, n) => selectColumns(cells, { name: files[n]?.name }).report),
+  };
 }

@@ -5,6 +5,7 @@ import { Button, Choices, FileDrop, Note, Select } from "../../../ui/index.ts";
 import { type Each, isTable } from "../draft.ts";
 import { FileRow, readFile } from "../FileRow.tsx";
 import styles from "../request.module.css";
+import { SheetView } from "../table/SheetView.tsx";
 import type { StoredDraft } from "../useDraft.ts";
 import type { KnownTasks } from "./useTasks.ts";
 
@@ -80,6 +81,14 @@ export function HowOften({ stored, known }: { readonly stored: StoredDraft; read
             Take them out
           </Button>
         </div>
+      ) : undefined}
+      {"sheet" in known && known.sheet !== undefined && table !== undefined ? (
+        <SheetView
+          label={`Your table ${table.name}`}
+          sheet={known.sheet}
+          answers={table.reading}
+          onRead={(reading) => changeFiles({ ...files, each: [{ ...table, reading }] })}
+        />
       ) : undefined}
       {known.kind === "refused" ? (
         <Note tone="bad">

@@ -1,6 +1,7 @@
-import { rowsOfTable, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
-import { readOfficeTable } from "@quorate/tables";
+import { columnsInArguments, rowsOfTable, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
+import { readCells, selectColumns } from "@quorate/tables";
 import type { DraftFile, Each, RequestDraft } from "../draft.ts";
+import type { Sheet } from "../table/sheet.ts";
 
 /**
  * Reads what the program of a form runs for.
@@ -8,16 +9,21 @@ import type { DraftFile, Each, RequestDraft } from "../draft.ts";
  * @param each - Lines of a table, or files.
  * @param files - The table, or the files.
  * @param form - Arguments as typed, and the one column that the program gets.
+ * @returns No tasks while the table is in doubt.
  * @throws FatalError `USAGE_TASKS`, `TABLE_UNREADABLE`.
  */
 export async function readTasks(
   each: Each,
   files: readonly DraftFile[],
   { column, args }: Pick<RequestDraft, "column" | "args">,
-): Promise<Tasks> {
+): Promise<{ readonly tasks?: Tasks; readonly sheet?: Sheet }> {
   const typed = args === "" ? [] : args.replace(/\n$/, "").split("\n");
-  if (each === "files") return tasksOfFiles(files, typed);
-  const [{ name, bytes }] = files as readonly [DraftFile];
-  const rows = rowsOfTable(name, await readOfficeTable(name, bytes));
-  return tasksOfRows(rows, column === undefined ? typed : [...typed, `{${column}}`]);
+  if (each === "files") return { tasks: tasksOfFiles(files, typed) };
+  const [{ name, bytes, reading }] = files as readonly [DraftFile];
+  const all = column === undefined ? typed : [...typed, `{${column}}`];
+  const named = columnsInArguments(all);
+  const known = { ...reading, name, expected: { columns: named } };
+  const { table, report } = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
+  if (table.doubts.length > 0) return { sheet: table };
+  return { tasks: tasksOfRows(rowsOfTable(name, table), all), sheet: { ...table, report } };
 }

@@ -25,6 +25,6 @@ export async function tryAgain(run: TaskRun, { work, rows }: TaskResults, failed
   const each =
     draft.each === "files"
       ? own.flatMap(({ files = {} }) => Object.entries(files).map(([name, bytes]) => ({ name, bytes }) as DraftFile))
-      : [{ name: "failed.csv", bytes: new TextEncoder().encode(table) }];
+      : [{ name: "failed.csv", bytes: new TextEncoder().encode(table), reading: { header: 1, delimiter: "," } }];
   await storeDraft({ draft: { ...draft, again: { id: run.id, numbers: failed } }, files: { ...files, each } });
 }

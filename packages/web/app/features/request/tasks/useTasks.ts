@@ -1,13 +1,15 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
+import type { Sheet } from "../table/sheet.ts";
 import type { StoredDraft } from "../useDraft.ts";
 
 /** What the program of the form runs for. */
 export type KnownTasks =
   | { readonly kind: "once" | "reading" }
   | { readonly kind: "missing" | "refused"; readonly problem: string }
-  | { readonly kind: "many"; readonly tasks: Tasks };
+  | { readonly kind: "doubt"; readonly sheet: Sheet | undefined }
+  | { readonly kind: "many"; readonly tasks: Tasks; readonly sheet: Sheet | undefined };
 
 const missing = { lines: "Drop the table whose lines your program runs for.", files: "Drop the files it runs for." };
 
@@ -33,7 +35,7 @@ export function useTasks({ draft, files }: StoredDraft): KnownTasks {
     import("./readTasks.ts")
       .then(({ readTasks }) => readTasks(kind, inputs, of.typed))
       .then(
-        (tasks) => settle({ kind: "many", tasks }),
+        ({ tasks, sheet }) => settle(tasks === undefined ? { kind: "doubt", sheet } : { kind: "many", tasks, sheet }),
         (error: unknown) => settle({ kind: "refused", problem: explain(error).message }),
       );
     return () => {
