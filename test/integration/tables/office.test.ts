@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import { describeReport } from "@quorate/tables";
+import { type Outcome, preview } from "./preview.ts";
+import { xlsx } from "./workbooks.ts";
+
+const DRAW = ["seats=1", `seed=${"7".repeat(64)}`, "from=a test"];
+const split = (text: string): string[][] => text.split("|").map((line) => line.split(","));
+
+function resultOf(outcome: Outcome): Record<string, unknown> {
+  return JSON.parse("result" in outcome ? outcome.result : assert.fail(outcome.refusal));
+}
+
+function summaryOf(outcome: Outcome): string {
+  return describeReport(("report" in outcome ? outcome.report : undefined) ?? assert.fail(JSON.stringify(outcome)));
+}
+
+function adviceOf(outcome: Outcome): readonly string[] {
+  return "advice" in outcome ? outcome.advice.map((pair) => pair.join(" ")) : assert.fail(outcome.result);
+}
+
+it("the last ballots of a workbook count, although they name only one candidate", async () => {
+  const rows = split("1,2|Ada Lund,Bela Roth|Ada Lund,Bela Roth|Bela Roth,Ada Lund|Bela Roth|Bela Roth|Bela Roth");
+  for (const flags of [[], ["--header", "1"]]) {
+    const { ballots, elected } = resultOf(await preview("stv", xlsx({ rows }), ["seats=1"], flags));
+    assert.deepEqual([ballots, elected], [6, ["Bela Roth"]]);
+  }
+});
+
+it("entrants without an email address take part, whatever their names", async () => {
+  const rows = split("name,email|Ada Lund,a@a.org|Sum Wai Chan|Bela Roth,b@b.org|Chidi Obi");
+  assert.equal(resultOf(await preview("draw", xlsx({ rows }), DRAW)).names, 4);
+});
+
+it("1.250 is in doubt in every form of a file, and each answer gives its sum", async () => {
+  const text = "group;amount\nMüller;1.250\nMüller;980\nWeiß;2.400\n";
+  const rows = text.split("\n").map((line) => line.split(";"));
+  for (const file of [
+    text,
+    Buffer.from(text, "latin1"),
+    `Sales\n\n${text}`,
+    text.replaceAll(";", ","),
+    xlsx({ rows }),
+  ]) {
+    assert.deepEqual(adviceOf(await preview("totals", file)), ["--decimal .", "--decimal ,"]);
+    assert.equal(resultOf(await preview("totals", file, [], ["--decimal", ","])).total, "4630");
+    assert.equal(resultOf(await preview("totals", file, ["decimal=comma"])).total, "4630");
+    assert.equal(resultOf(await preview("totals", file, [], ["--decimal", "."])).total, "983.65");
+  }
+});
+
+it("second choices count under the headings Choice 1 and Choice 2", async () => {
+  const file = `Choice 1,Choice 2\n${"Ada,Bela\n".repeat(4)}${"Bela,Chidi\n".repeat(3)}${"Chidi,Bela\n".repeat(2)}`;
+  for (const flags of [[], ["--column", "1=Choice 1"]])
+    assert.deepEqual(resultOf(await preview("stv", file, ["seats=1"], flags)).elected, ["Bela"]);
+});
+
+it("a blank ballot doesn't make the next one a heading", async () => {
+  const file = "1,2\nAda,Bela\nAda,Bela\n,\nBela,Ada\nAda,Chidi\n";
+  assert.deepEqual(resultOf(await preview("stv", file, ["seats=1"])).elected, ["Ada"]);
+});
+
+it("neither a title nor a heading takes part in a draw, and the first person of a bare list does", async () => {
+  assert.equal(resultOf(await preview("draw", "May raffle\n\nname\nAda\nBela\n", DRAW)).names, 2);
+  const list = "Ada\nBen\nChloe\nDev\n";
+  assert.deepEqual(adviceOf(await preview("draw", list, DRAW)), ["--header 0", "--header 1"]);
+  assert.equal(resultOf(await preview("draw", list, DRAW, ["--header", "0"])).names, 4);
+});
+
+it("a draw says which columns don't count, and asks about numbers that may be tickets", async () => {
+  const list = "name,tickets\nAda,50\nBen,1\n";
+  assert.match(summaryOf(await preview("draw@1.0", list, DRAW)), /column "tickets" not used/);
+  assert.match(summaryOf(await preview("draw", list.replace("tickets", "points"), DRAW)), /column "points" not used/);
+  assert.deepEqual(adviceOf(await preview("draw", list.replace("tickets", "entries"), DRAW)), [
+    "--column tickets=entries",
+    "--column tickets=",
+  ]);
+});
+
+it("a total isn't added to the sum, unless somebody says that it's data", async () => {
+  const file = "group,amount\nAda,10\nBela,20\nTotal,30\n";
+  const outcome = await preview("totals", file);
+  assert.equal(resultOf(outcome).total, "30");
+  assert.match(summaryOf(outcome), /line 4 left out as a total/);
+  assert.equal(resultOf(await preview("totals", file, [], ["--keep-lines", "4"])).total, "60");
+});
+
+it("rewards with decimal commas have the root of those with points", async () => {
+  const [a, b] = ["1", "2"].map((digit) => `0x${digit.repeat(40)}`);
+  for (const program of ["reward-root", "reward-root@1.0"]) {
+    const [commas, points] = await Promise.all(
+      [`account;amount\n${a};12,5\n${b};30\n`, `account,amount\n${a},12.5\n${b},30\n`].map((file) =>
+        preview(program, file, ["decimals=18"]),
+      ),
+    );
+    assert.ok(commas !== undefined && points !== undefined && "result" in commas && "result" in points);
+    assert.equal(commas.result, points.result);
+  }
+});
+
+it("hidden rows are in doubt, and hidden sheets are pointed out", async () => {
+  const rows = split("name|Ada|Ben|Chloe");
+  const file = xlsx({ rows, hiddenLines: [3] }, { name: "Old", rows, isHidden: true });
+  assert.deepEqual(adviceOf(await preview("draw", file, DRAW)), ["--hidden-rows keep", "--hidden-rows skip"]);
+  const kept = await preview("draw", file, DRAW, ["--hidden-rows", "keep"]);
+  const skipped = await preview("draw", file, DRAW, ["--hidden-rows", "skip"]);
+  assert.deepEqual([resultOf(kept).names, resultOf(skipped).names], [3, 2]);
+  assert.match(summaryOf(kept), /hidden line 3 counted, hidden sheet "Old" not read/);
+  assert.match(summaryOf(skipped), /line 3 left out as hidden/);
+});
