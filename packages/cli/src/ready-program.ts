@@ -9,6 +9,7 @@ import {
   settingsOf,
   settingsProblem,
 } from "@quorate/programs";
+import { withExtraFiles } from "./extra-files.ts";
 import { interpreterOf, type PackageOptions, packageFromFiles } from "./job-files.ts";
 import { findAnyProgram } from "./own-programs.ts";
 import { withAskedCopies } from "./own-tables.ts";
@@ -144,9 +145,9 @@ export async function packageOf(
   const standIns = isRehearsal
     ? later.map(({ name, comesLater = "number" }) => `${name}=${STAND_INS[comesLater]}`)
     : [];
-  const all = { ...options, set: [...(options.set ?? []), ...standIns] };
+  const all = withExtraFiles(ready, { ...options, set: [...(options.set ?? []), ...standIns] });
   const packed = packageFromFiles(`${ready.name}.js`, optionsOf(ready, all), utf8(await ready.source()));
-  const pkg = await withPreparedTables(packed, ready, options, ask);
+  const pkg = await withPreparedTables(packed, ready, all, ask);
   return isRehearsal ? { ...pkg, isRehearsal } : pkg;
 }
 

@@ -22,7 +22,7 @@ export async function rewardOf(list: string, account: string, args: readonly str
   try {
     return runOn(await import("./generated/run-reward-root-1.1.ts"), list, settings);
   } catch (refusal) {
-    // People can still claim by a root of version 1.0, which took lists that are refused today. Where both take a list, they agree.
+    // People can still claim by a root of version 1.0, which took lists that are refused today.
     const first = await import("./generated/run-reward-root-1.0.ts");
     try {
       return runOn(first, list, settings);

@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { packageOf } from "./ready-program.ts";
+
+test("sends the previous list of reward-root, also when both lists have the same file name", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate lists "));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const list = (amount: number): string => `account,amount\n0x${"1".repeat(40)},${amount}\n`;
+  const [april = "", may = ""] = ["april", "may"].map((month, index) => {
+    mkdirSync(join(folder, month));
+    writeFileSync(join(folder, month, "rewards.csv"), list(index + 1));
+    return join(folder, month, "rewards.csv");
+  });
+  for (const data of [[may], [april, may]]) {
+    const options = { output: "1M", data, set: [`previous=${april}`] };
+    const { manifest, files } = await packageOf("reward-root", options, folder);
+    const text = (name: string): string => new TextDecoder().decode(files.get(name));
+    assert.deepEqual([manifest.args, files.size], [["previous=previous.csv"], 3]);
+    assert.deepEqual([text("previous.csv"), text("rewards.csv")], [list(1), list(2)]);
+  }
+});
