@@ -26,7 +26,8 @@ test("a ready program is packed by its name, with settings as arguments and a ta
   writeFileSync("my liste.csv", "name\nAda\n");
   for (const [name, version] of Object.entries({ draw: "1.1", "draw@1.0": "1.0" })) {
     const { manifest, files } = await packageOf(name, { ...limits, data: ["my liste.csv"], set }, folder);
-    const args = [...set.slice(0, 2), "from=typed by the organizer, not checked: block 7 = the last one"];
+    const mark = version === "1.0" ? "" : "typed by the organizer, not checked: ";
+    const args = [...set.slice(0, 2), `from=${mark}block 7 = the last one`];
     assert.deepEqual([manifest.program, manifest.engine.name, manifest.args], ["draw.js", "quickjs", args]);
     assert.deepEqual([...files.keys()], ["draw.js", "table.csv"]);
     assert.match(new TextDecoder().decode(files.get("draw.js")), new RegExp(`^// Fair draw ${version}`));
