@@ -1,14 +1,15 @@
-// Starts an interpreter in the sandbox and makes the memory that it writes the module's own: snapshot.ts MODULE TARGET FILES…
+// Starts an interpreter in the sandbox and makes the memory that it writes the module's own: snapshot.ts ENGINE MODULE TARGET FILES…
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { newestEngine, runPackage } from "@quorate/sandbox";
+import { runPackage } from "@quorate/sandbox";
 
 /** Shorter gaps are cheaper to write than to leave out. */
 const GAP_BYTES = 256;
 
-const [source = "", target = "", ...files] = process.argv.slice(2);
+const [version = "", source = "", target = "", ...files] = process.argv.slice(2);
 const module = readFileSync(source);
-const engine = newestEngine("wasi-p1");
+// The sandbox's random bytes depend on the engine's version, and they end up in the memory.
+const engine = { name: "wasi-p1", version } as const;
 const limits = { fuel: 2 ** 40, memoryBytes: 2 ** 28, outputBytes: 2 ** 28, wallTimeMs: 600_000 };
 const result = await runPackage({
   manifest: { version: 1, engine, program: "program.wasm", args: [], env: {}, limits },

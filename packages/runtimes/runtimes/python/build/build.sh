@@ -1,11 +1,12 @@
 #!/bin/sh
 # Builds Python for the sandbox from Debian's sources, alone and with pandas, the same bytes each time: build.sh [FOLDER]
 #
-# It takes half an hour, 2 GB in FOLDER, and python3.11, tcl and bzip2 too.
+# It takes half an hour, 2 GB in FOLDER, and python3.11, tcl and bzip2 too. Released jobs name its results by hash: changes
+# that Python code can make belong in `layer/`, which has its own recipe.
 . "$(dirname "$0")/../../../scripts/begin.sh"
 
 sources python3.11 zlib bzip2 sqlite3 python-wasm@0.28.1
-(cd sqlite3-3.40.1 && ./configure --disable-tcl > /dev/null && make sqlite3.c > /dev/null)
+(cd sqlite3-3.40.1 && CC=clang-14 ./configure --disable-tcl > /dev/null && make CC=clang-14 sqlite3.c > /dev/null)
 
 export CPP="clang-14 --target=wasm32-wasi -E" CXX=false AR=llvm-ar-14 RANLIB=llvm-ranlib-14
 mkdir -p include lib
@@ -69,7 +70,7 @@ start() { # MODULE TARGET SOURCES…
   shift 2
   /usr/bin/wasm-opt -O2 $(printf -- '--enable-%s ' $features) "$module" -o started-twice.wasm
   PYTHONHASHSEED=0 /usr/bin/python3.11 -S -s -X no_debug_ranges "$here/library.py" Python-3.11.2/Lib "$@" library
-  node "$here/../../../scripts/snapshot.ts" started-twice.wasm "$here/../../$target" library modules
+  node "$here/../../../scripts/snapshot.ts" 1.1.0 started-twice.wasm "$here/../../$target" library modules
 }
 mkdir -p start && cp "$here/_program.py" start
 head -c 4 /dev/zero > modules
@@ -77,5 +78,4 @@ start python-linked.wasm python/python-3.11.2.wasm start
 cp "$here/_packages.py" packages
 node "$here/modules.ts" join pandas-linked.wasm packages pandas-joined.wasm modules
 start pandas-joined.wasm python-pandas/python-pandas-1.5.3.wasm start packages
-for name in python python-pandas; do cp "$here/start.py" "$here/../../$name/python-start"; done
 node "$here/../../../scripts/generate.ts"

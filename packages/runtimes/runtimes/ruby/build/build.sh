@@ -10,5 +10,5 @@ $CC -O2 -DOWN_DATA=$own_data -c "$here/main.c" -o main.o
 $CC -nostdlib main.o -lc -Wl,--no-entry -Wl,--import-memory -Wl,--global-base=$own_data -z stack-size=16384 -Wl,--strip-debug \
   -o main.wasm
 node "$here/merge.ts" ruby+stdlib.wasm main.wasm merged.wasm
-node "$here/../../../scripts/snapshot.ts" merged.wasm "$here/../ruby-3.4.1.wasm" "$here/program.rb" "$here/unused.rb"
+node "$here/../../../scripts/snapshot.ts" 1.2.0 merged.wasm "$here/../ruby-3.4.1.wasm" "$here/program.rb" "$here/unused.rb"
 node "$here/../../../scripts/generate.ts"
