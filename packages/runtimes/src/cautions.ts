@@ -1,4 +1,5 @@
 import { ownFiles, type Package } from "@quorate/core";
+import { findPythonCautions } from "./pythonCautions.ts";
 
 /**
  * What works differently than at home, where the script's own run wouldn't tell why.
@@ -11,15 +12,7 @@ export function cautionsOf(pkg: Package): readonly string[] {
       .filter((name) => ending.test(name))
       .map((name) => new TextDecoder().decode(pkg.files.get(name)))
       .join("\n");
-  const python = textOf(/\.py$/);
-  const cautions: string[] = [];
-  // Whoever names the type knows of it.
-  if (/\bnumpy\b/.test(python) && !/\bu?int64\b/.test(python))
-    cautions.push(
-      'numpy\'s own whole numbers have 32 bits here, and wrap around above 2,147,483,647. Write dtype="int64" where that could happen.',
-    );
-  if (python.includes("\0"))
-    cautions.push("A script seems to be saved as UTF-16, which Python can't read. Save it as UTF-8.");
+  const cautions = findPythonCautions(pkg);
   if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
     cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
   for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
