@@ -70,7 +70,7 @@ export function garbledTexts(pkg: Package): readonly string[] {
   // Other languages can be told the encoding.
   const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
   const own = ownFiles(pkg);
-  const readsWorkbooks = own.some((name) => name.startsWith("openpyxl"));
+  const readsWorkbooks = own.some((name) => /(^|\/)openpyxl/.test(name));
   return own.flatMap((name) => {
     if (WORKBOOK.test(name) && !readsWorkbooks)
       return `${name} is a workbook, and the program gets it as it is. To give it one sheet as CSV, add --sheet NAME.`;

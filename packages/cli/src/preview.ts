@@ -200,6 +200,8 @@ function missingModule(said: string): string {
     return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
   const instead = INSTEAD.find(([names]) => names.split(" ").includes(name))?.[1];
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
+  // The interpreter has said what helps.
+  if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
   return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;
 }
 

@@ -85,13 +85,13 @@ test("the example of each ready program goes as it is", async () => {
 test("a script is packed beside its interpreter, which jobs share, with limits that suit it", async () => {
   writeFileSync("analysis.py", "print(1)");
   const { manifest, files } = await packageOf("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
-  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["/python-start", "analysis.py", "x"]]);
-  assert.deepEqual(Object.keys(manifest.shared ?? {}), [manifest.program, "python-start"]);
-  assert.deepEqual([...files.keys()], ["analysis.py", manifest.program, "python-start"]);
+  assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["/python-start-2", "analysis.py", "x"]]);
+  assert.deepEqual(Object.keys(manifest.shared ?? {}), [manifest.program, "python-start-2", "python-layer-2"]);
+  assert.deepEqual([...files.keys()], ["analysis.py", manifest.program, "python-start-2", "python-layer-2"]);
   assert.deepEqual([manifest.limits.fuel, manifest.limits.memoryBytes], [50_000_000_000, 536_870_912]);
   writeFileSync("analysis", "print(1)");
   assert.deepEqual((await packageOf("./analysis", { ...limits, runtime: "python" }, folder)).manifest.args, [
-    "/python-start",
+    "/python-start-2",
     "analysis",
   ]);
 });

@@ -17,7 +17,7 @@ apt() {
     -o Dir::State::Lists="$work/apt/lists" -o Dir::Cache="$work/apt/cache" -o Debug::NoLocking=1 "$@"
 }
 
-sources() { # DEBIAN SOURCE PACKAGES…, and PACKAGE@VERSION of npm
+sources() { # DEBIAN SOURCE PACKAGES…, PACKAGE@VERSION of npm, PACKAGE==VERSION of PyPI
   if ! sha256sum --status --check "$here/sources.sha256" 2> /dev/null; then
     mkdir -p apt/lists/partial apt/cache/archives/partial
     echo "deb-src http://deb.debian.org/debian bookworm main" > apt/sources.list
@@ -25,6 +25,7 @@ sources() { # DEBIAN SOURCE PACKAGES…, and PACKAGE@VERSION of npm
     for source in "$@"; do
       case $source in
         *@*) npm pack --silent "$source" ;;
+        *==*) pip download --quiet --no-deps --only-binary :all: "$source" ;;
         *) apt source --download-only "$source" ;;
       esac
     done

@@ -12,23 +12,12 @@ import type { Runtime } from "../src/runtime.ts";
 
 const folder = new URL("../runtimes/", import.meta.url);
 const described: Runtime[] = [];
-const locations: string[] = [];
+const locations = new Set<string>();
 for (const name of readdirSync(folder).sort()) {
   const description = new URL(`${name}/runtime.json`, folder);
   const runtime = JSON.parse(readFileSync(description, "utf8")) as Runtime;
-  const files = Object.keys(runtime.files).map((file) => {
-    const built = new URL(`${name}/${file}`, folder);
-    const stored = new URL(`${name}/${file}.br`, folder);
-    if (existsSync(built)) {
-      writeFileSync(stored, compress(readFileSync(built)));
-      rmSync(built);
-    }
-    const content = brotliDecompressSync(readFileSync(stored));
-    locations.push(`  "${name}/${file}": () => new URL("../../runtimes/${name}/${file}.br", import.meta.url),\n`);
-    const sha256 = createHash("sha256").update(content).digest("hex");
-    return [file, { sha256, ...shareFile(content).shared }] as const;
-  });
-  const whole: Runtime = { ...runtime, files: Object.fromEntries(files) };
+  const earlier = runtime.earlier?.map((release) => ({ ...release, files: describeFiles(name, release.files) }));
+  const whole: Runtime = { ...runtime, files: describeFiles(name, runtime.files), ...(earlier && { earlier }) };
   writeFileSync(description, `${JSON.stringify(whole, undefined, 2)}\n`);
   described.push(whole);
 }
@@ -42,9 +31,25 @@ export const described: readonly Runtime[] = ${JSON.stringify(described, undefin
 
 /** Where the files are, compressed. */
 export const locations: Readonly<Record<string, () => URL>> = {
-${locations.join("")}};
+${[...locations].join("")}};
 `,
 );
+
+function describeFiles(name: string, files: Runtime["files"]): Runtime["files"] {
+  const entries = Object.keys(files).map((file) => {
+    const built = new URL(`${name}/${file}`, folder);
+    const stored = new URL(`${name}/${file}.br`, folder);
+    if (existsSync(built)) {
+      writeFileSync(stored, compress(readFileSync(built)));
+      rmSync(built);
+    }
+    const content = brotliDecompressSync(readFileSync(stored));
+    locations.add(`  "${name}/${file}": () => new URL("../../runtimes/${name}/${file}.br", import.meta.url),\n`);
+    const sha256 = createHash("sha256").update(content).digest("hex");
+    return [file, { sha256, ...shareFile(content).shared }] as const;
+  });
+  return Object.fromEntries(entries);
+}
 
 function compress(content: Uint8Array): Uint8Array {
   return brotliCompressSync(content, {

@@ -60,14 +60,23 @@ export async function loadRuntime(name: string, keep?: string): Promise<LoadedRu
 }
 
 async function load(runtime: Runtime, keep: string | undefined): Promise<LoadedRuntime> {
-  const files = Object.entries(runtime.files).map(async ([file, described]) => {
-    try {
-      return [file, await read(locations[`${runtime.name}/${file}`]?.() as URL, described, keep)] as const;
-    } catch (cause) {
-      throw new FatalError("RUNTIME_DAMAGED", `${file} is missing or damaged. Install Quorate again.`, { cause });
-    }
-  });
+  const files = Object.entries(runtime.files).map(
+    async ([name, file]) => [name, await loadFile(runtime, name, file, keep)] as const,
+  );
   return { ...runtime, contents: new Map(await Promise.all(files)) };
+}
+
+/**
+ * Reads one of a runtime's files, current or earlier.
+ *
+ * @throws FatalError `RUNTIME_DAMAGED`.
+ */
+export async function loadFile(runtime: Runtime, name: string, file: RuntimeFile, keep?: string): Promise<Uint8Array> {
+  try {
+    return await read(locations[`${runtime.name}/${name}`]?.() as URL, file, keep);
+  } catch (cause) {
+    throw new FatalError("RUNTIME_DAMAGED", `${name} is missing or damaged. Install Quorate again.`, { cause });
+  }
 }
 
 /** Servers say that the file is compressed, so that browsers unpack it. */

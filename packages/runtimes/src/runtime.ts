@@ -26,6 +26,8 @@ export type Runtime = {
   /** What suits most of its programs. */
   readonly limits: Pick<RunLimits, "memoryBytes">;
   readonly files: Readonly<Record<string, RuntimeFile>>;
+  /** How earlier versions of Quorate started it. Their jobs and certificates name these files, so they never change. */
+  readonly earlier?: readonly Pick<Runtime, "args" | "files">[];
 };
 
 /** A runtime with its files. */

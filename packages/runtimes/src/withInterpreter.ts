@@ -1,20 +1,25 @@
 import type { Package } from "@quorate/core";
-import { loadRuntime, runtimes } from "./catalogue.ts";
+import { loadFile, loadRuntime, runtimes } from "./catalogue.ts";
 
 /**
- * Adds the interpreter that a package only names, as certificates and jobs do, where it comes with this version.
+ * Adds the interpreter that a package only names, as certificates and jobs do, if it's from this release or an earlier one.
  *
  * @param pkg - Manifest and files.
  * @returns The package as it was, if nothing is missing or known.
  */
 export async function withInterpreter(pkg: Package): Promise<Package> {
+  const known = runtimes.flatMap((runtime) =>
+    [runtime, ...(runtime.earlier ?? [])].flatMap(({ files }) =>
+      Object.entries(files).map(([name, file]) => ({ runtime, name, file })),
+    ),
+  );
   const files = new Map(pkg.files);
   for (const [name, { cid }] of Object.entries(pkg.manifest.shared ?? {})) {
-    const having = runtimes.filter(({ files: known }) => Object.values(known).some((file) => file.cid === cid));
-    const runtime = having.find(({ program }) => program === pkg.manifest.program) ?? having[0];
-    if (files.has(name) || runtime === undefined) continue;
-    const own = Object.entries(runtime.files).find(([, file]) => file.cid === cid)?.[0] ?? name;
-    files.set(name, (await loadRuntime(runtime.name)).contents.get(own) as Uint8Array);
+    const matches = known.filter(({ file }) => file.cid === cid);
+    const found = matches.find(({ runtime }) => runtime.program === pkg.manifest.program) ?? matches[0];
+    if (files.has(name) || found === undefined) continue;
+    const current = (await loadRuntime(found.runtime.name)).contents.get(found.name);
+    files.set(name, current ?? (await loadFile(found.runtime, found.name, found.file)));
   }
   return { manifest: pkg.manifest, files };
 }

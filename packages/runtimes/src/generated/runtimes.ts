@@ -35,7 +35,7 @@ export const described: readonly Runtime[] = [
     ],
     "program": "python-3.11.2.wasm",
     "args": [
-      "/python-start"
+      "/python-start-2"
     ],
     "env": {},
     "limits": {
@@ -47,12 +47,36 @@ export const described: readonly Runtime[] = [
         "cid": "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y",
         "bytes": 16377291
       },
-      "python-start": {
-        "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
-        "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
-        "bytes": 1294
+      "python-start-2": {
+        "sha256": "7c244e95c76f3bbe7271b3f68bee956f8949b4c27e8636bcf00605cbc1595159",
+        "cid": "bafkreid4erhjlr3pho7he4nt62f65flprfe3jqt6qy3lz4agaxf4cwkrle",
+        "bytes": 373
+      },
+      "python-layer-2": {
+        "sha256": "e5463677769cb63669407fb6689d7a20ae9f02bc891b861e6f82fcfd33f591f7",
+        "cid": "bafkreihfiy3ho5u4wy3gsqd7wzuj26rav2pqfpejdodb434c7t6th5mr64",
+        "bytes": 395322
       }
-    }
+    },
+    "earlier": [
+      {
+        "args": [
+          "/python-start"
+        ],
+        "files": {
+          "python-3.11.2.wasm": {
+            "sha256": "7b784eca0d854aa8df27715cad00300f420d5e015cfb889634f66c4fbcde58cb",
+            "cid": "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y",
+            "bytes": 16377291
+          },
+          "python-start": {
+            "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
+            "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
+            "bytes": 1294
+          }
+        }
+      }
+    ]
   },
   {
     "name": "python-pandas",
@@ -68,7 +92,7 @@ export const described: readonly Runtime[] = [
     ],
     "program": "python-pandas-1.5.3.wasm",
     "args": [
-      "/python-start"
+      "/python-start-2"
     ],
     "env": {},
     "limits": {
@@ -80,12 +104,36 @@ export const described: readonly Runtime[] = [
         "cid": "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e",
         "bytes": 51214317
       },
-      "python-start": {
-        "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
-        "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
-        "bytes": 1294
+      "python-start-2": {
+        "sha256": "7c244e95c76f3bbe7271b3f68bee956f8949b4c27e8636bcf00605cbc1595159",
+        "cid": "bafkreid4erhjlr3pho7he4nt62f65flprfe3jqt6qy3lz4agaxf4cwkrle",
+        "bytes": 373
+      },
+      "python-layer-2": {
+        "sha256": "e5463677769cb63669407fb6689d7a20ae9f02bc891b861e6f82fcfd33f591f7",
+        "cid": "bafkreihfiy3ho5u4wy3gsqd7wzuj26rav2pqfpejdodb434c7t6th5mr64",
+        "bytes": 395322
       }
-    }
+    },
+    "earlier": [
+      {
+        "args": [
+          "/python-start"
+        ],
+        "files": {
+          "python-pandas-1.5.3.wasm": {
+            "sha256": "111bce86984f01602af8085a5416bae85a2522fc255523c0b406dac7db059102",
+            "cid": "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e",
+            "bytes": 51214317
+          },
+          "python-start": {
+            "sha256": "10c1712cd333a2f657403de3d14f3d01ff05d82d982306a04365fea8b3481eed",
+            "cid": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u",
+            "bytes": 1294
+          }
+        }
+      }
+    ]
   },
   {
     "name": "ruby",
@@ -138,8 +186,12 @@ export const locations: Readonly<Record<string, () => URL>> = {
   "lua/lua-5.4.4.wasm": () => new URL("../../runtimes/lua/lua-5.4.4.wasm.br", import.meta.url),
   "python/python-3.11.2.wasm": () => new URL("../../runtimes/python/python-3.11.2.wasm.br", import.meta.url),
   "python/python-start": () => new URL("../../runtimes/python/python-start.br", import.meta.url),
+  "python/python-start-2": () => new URL("../../runtimes/python/python-start-2.br", import.meta.url),
+  "python/python-layer-2": () => new URL("../../runtimes/python/python-layer-2.br", import.meta.url),
   "python-pandas/python-pandas-1.5.3.wasm": () => new URL("../../runtimes/python-pandas/python-pandas-1.5.3.wasm.br", import.meta.url),
   "python-pandas/python-start": () => new URL("../../runtimes/python-pandas/python-start.br", import.meta.url),
+  "python-pandas/python-start-2": () => new URL("../../runtimes/python-pandas/python-start-2.br", import.meta.url),
+  "python-pandas/python-layer-2": () => new URL("../../runtimes/python-pandas/python-layer-2.br", import.meta.url),
   "ruby/ruby-3.4.1.wasm": () => new URL("../../runtimes/ruby/ruby-3.4.1.wasm.br", import.meta.url),
   "sqlite/sqlite-3.40.1.wasm": () => new URL("../../runtimes/sqlite/sqlite-3.40.1.wasm.br", import.meta.url),
 };

@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
+import { utf8 } from "@quorate/core";
 import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
 import { interpretedBy, loadRuntime, runtimeOf } from "../index.ts";
 
 const engine = newestEngine("wasi-p1");
 const limits = { fuel: 20_000_000_000, memoryBytes: 2 ** 28, outputBytes: 2 ** 20, wallTimeMs: 60_000 };
 
-type Options = { readonly args?: readonly string[]; readonly files?: Readonly<Record<string, string>> };
+type Options = {
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+};
 type Scripts = Readonly<Record<"output" | "failure", (script: string, options?: Options) => Promise<string>>>;
 
 /**
@@ -14,12 +19,15 @@ type Scripts = Readonly<Record<"output" | "failure", (script: string, options?: 
  * @param program - Name of their file.
  */
 export function scriptsOf(program: string): Scripts {
-  const run = async (script: string, { args = [], files = {} }: Options = {}): Promise<RunResult> => {
+  const run = async (script: string, { args = [], env = {}, files = {} }: Options = {}): Promise<RunResult> => {
     const contents = new Map(
-      Object.entries({ [program]: script, ...files }).map(([name, text]) => [name, new TextEncoder().encode(text)]),
+      Object.entries({ [program]: script, ...files }).map(([name, data]) => [
+        name,
+        typeof data === "string" ? utf8(data) : data,
+      ]),
     );
     const runtime = await loadRuntime(runtimeOf(program, contents)?.name ?? "");
-    const manifest = { version: 1, engine, program, args, env: { PLACE: "Łódź" }, limits } as const;
+    const manifest = { version: 1, engine, program, args, env: { PLACE: "Łódź", ...env }, limits } as const;
     return await runPackage(interpretedBy(runtime, { manifest, files: contents }));
   };
   return {

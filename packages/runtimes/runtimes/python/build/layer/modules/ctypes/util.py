@@ -1,0 +1,3 @@
+def find_library(name: str) -> None:
+    """The sandbox has no shared libraries."""
+    return None

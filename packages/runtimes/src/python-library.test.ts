@@ -1,0 +1,137 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { makeWheel } from "./testing/makeWheel.ts";
+import { scriptsOf } from "./testing/scriptsOf.ts";
+
+const { output, failure } = scriptsOf("analysis.py");
+
+test("asyncio runs tasks, queues and timeouts, in the order of their timers", async () => {
+  const script = `
+import asyncio
+async def put(queue, delay):
+    await asyncio.sleep(delay)
+    await queue.put(delay)
+async def main():
+    queue = asyncio.Queue()
+    await asyncio.gather(*(put(queue, delay) for delay in (3600, 0.5, 2)))
+    try:
+        await asyncio.wait_for(asyncio.sleep(9), 1)
+    except TimeoutError:
+        return [queue.get_nowait() for _ in range(3)]
+print(asyncio.run(main()), asyncio.run(asyncio.sleep(0, "again")))
+`;
+  assert.equal(await output(script), "[0.5, 2, 3600] again\n");
+  assert.match(await failure("import asyncio\nasyncio.run(asyncio.Event().wait())"), /RuntimeError: Deadlock/);
+});
+
+test("shelve keeps its values, and a shelf that is left open is written", async () => {
+  const script = `
+import shelve
+with shelve.open("/tmp/store") as store:
+    store["a"] = {1: [2]}
+print(shelve.open("/tmp/store", "r")["a"])
+left = shelve.open("left", writeback=True)
+left["list"] = []
+left["list"].append("appended later")
+`;
+  const result = await output(script);
+  for (const text of ["{1: [2]}\n", "appended later", "left.dir"]) assert.ok(result.includes(text), text);
+});
+
+test("a script has an absolute __file__ and a home folder, and lists only its own files", async () => {
+  const script = `
+import os, pathlib
+print(sorted(os.listdir()), pathlib.Path.home(), os.path.expanduser("~/a.txt"))
+os.chdir("/tmp")
+print(__file__, (pathlib.Path(__file__).parent / "data" / "b.txt").read_text(), open(os.path.dirname(__file__) + "/a.txt").read())
+`;
+  assert.equal(
+    await output(script, { files: { "a.txt": "A", "data/b.txt": "B" } }),
+    "['a.txt', 'analysis.py', 'data'] / /a.txt\n/analysis.py B A\n",
+  );
+});
+
+test("a wheel finds its data files and metadata, also from a folder, and adds nothing to the result", async () => {
+  const wheel = await makeWheel(`{
+    "places/__init__.py": "import glob, os; HERE = os.path.dirname(__file__); ALL = [open(f).read() for f in glob.glob(HERE + '/db/*.txt')]",
+    "places/db/pt.txt": "Portugal",
+    "shared/first.py": "N = 1",
+    "places-2.0.data/purelib/extra.py": "N = 3",
+    "places-2.0.dist-info/METADATA": "Name: places\\nVersion: 2.0\\n"}`);
+  const other = await makeWheel('{"shared/second.py": "N = 2"}');
+  const script = `
+import importlib.metadata, importlib.resources, pkgutil
+import extra, places, shared.first, shared.second
+print(places.ALL, importlib.resources.files("places").joinpath("db/pt.txt").read_text(), pkgutil.get_data("places", "db/pt.txt"))
+print(importlib.metadata.version("places"), shared.first.N, shared.second.N, extra.N, "places" in [m.name for m in pkgutil.iter_modules()])
+`;
+  const files = { "places-2.0-py3-none-any.whl": wheel, "wheels/other-1-py3-none-any.whl": other };
+  assert.equal(await output(script, { files }), "['Portugal'] Portugal b'Portugal'\n2.0 1 2 3 True\n");
+});
+
+test("ctypes can be imported and has numbers, but raises where it would need C", async () => {
+  const script = `
+import ctypes, ctypes.util
+from ctypes import c_int32, c_long, c_void_p, sizeof
+class Point(ctypes.Structure):
+    _fields_ = [("x", c_int32 * 2), ("next", ctypes.POINTER(c_long))]
+print(sizeof(c_long), sizeof(c_void_p), c_int32(2**31).value, ctypes.c_uint8(-1).value, ctypes.util.find_library("c"))
+for use in Point, lambda: sizeof(Point), lambda: ctypes.CDLL("libm.so"):
+    try:
+        use()
+    except Exception as error:
+        print(type(error).__name__)
+`;
+  assert.equal(await output(script), "8 8 -2147483648 255 None\nNotImplementedError\nNotImplementedError\nOSError\n");
+});
+
+test("a missing module's error says what helps, and that does help", async () => {
+  assert.match(await failure("import ssl"), /isn't available in the sandbox, and no wheel can add it/);
+  const files = {
+    "sums-1-py3-none-any.whl": await makeWheel('{"sums.py": "import num" "py as np; N = np.ones(2).sum()"}'),
+  };
+  assert.match(await failure("import sums", { files }), /Add `import numpy` to your script/);
+  assert.equal(await output("import numpy, sums; print(sums.N)", { files }), "2.0\n");
+});
+
+test("possessive repeats of groups match what they should", async () => {
+  const script = 'import re; print(re.match("(?:ab?c)*+", "aca").span(), re.fullmatch("(?:ab)++b", "abb").span())';
+  assert.equal(await output(script), "(0, 2) (0, 3)\n");
+});
+
+test("a class without __init__ has a signature, which dataclasses need", async () => {
+  const script = `
+import dataclasses, inspect
+@dataclasses.dataclass(init=False)
+class Point:
+    x: int = 1
+print(Point(), inspect.signature(Point))
+`;
+  assert.equal(await output(script), "Point(x=1) ()\n");
+});
+
+test("a script's own module wins over the standard library's of that name", async () => {
+  const files = {
+    "statistics.py": "def mean(values): return 'mine'",
+    "html/__init__.py": "",
+    "html/parser.py": "N = 7",
+    "json/notes.txt": "",
+  };
+  const script = "import html.parser, json, statistics; print(statistics.mean([1]), html.parser.N, json.dumps(None))";
+  assert.equal(await output(script, { files }), "mine 7 null\n");
+});
+
+test("__del__ runs once for each object that is left at the end", async () => {
+  const script = `
+class Report:
+    def __del__(self): print("closed", end=" ")
+kept, cycle = Report(), Report()
+cycle.itself = cycle
+del cycle
+`;
+  assert.equal(await output(script), "closed closed ");
+});
+
+test("a bad format in a log message doesn't end the script", async () => {
+  assert.equal(await output('import logging; logging.error("%d", "x"); print("goes on")'), "goes on\n");
+});
