@@ -16,6 +16,7 @@ import * as z from "zod";
 import { given } from "../given.ts";
 import { parseFile } from "../json-file.ts";
 import { writeWhole } from "../write-whole.ts";
+import { asReleased } from "./as-released.ts";
 
 /** What a folder of results knows of its jobs: whoever runs the command again goes on from it. */
 export type MapState = MarketDomain & {
@@ -144,7 +145,7 @@ function asFirstHashed({ manifest, files }: Package): Package {
 
 /** Tells whether a later run is for the same: program, data and tasks. */
 export function hashWork(pkg: Package, { tasks }: Tasks): string {
-  const hash = createHash("sha256").update(encodePackage(asFirstHashed(pkg)));
+  const hash = createHash("sha256").update(encodePackage(asFirstHashed(asReleased(pkg))));
   for (const { args, files = {} } of tasks) {
     hash.update(JSON.stringify(args));
     for (const [name, content] of Object.entries(files)) {

@@ -7,6 +7,7 @@ import { type FileLock, lockFile } from "@quorate/service";
 import * as z from "zod";
 import { toJson } from "../output.ts";
 import { writeWhole } from "../write-whole.ts";
+import { asReleased } from "./as-released.ts";
 
 /** Later, the same command means a new job: a daily script mustn't get yesterday's. */
 const KEPT_MS = 12 * 3_600_000;
@@ -33,7 +34,11 @@ export type RunNote = {
 export function takeRunNote(home: string, pkg: Package, terms: unknown, now: number = Date.now()): RunNote {
   const folder = join(home, "runs");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const command = createHash("sha256").update(toJson(terms)).update(encodePackage(pkg)).digest("hex").slice(0, 32);
+  const hash = createHash("sha256").update(toJson(terms));
+  const command = hash
+    .update(encodePackage(asReleased(pkg)))
+    .digest("hex")
+    .slice(0, 32);
   const noted = notesIn(folder).filter((name) => name.startsWith(command));
   for (let number = 0; ; ) {
     const file = join(folder, noted.shift() ?? `${command}-${number++}.json`);

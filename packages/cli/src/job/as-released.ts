@@ -1,0 +1,21 @@
+import type { Package } from "@quorate/core";
+import { runtimes } from "@quorate/runtimes";
+
+/** The newest engines of the first release that kept notes of runs. */
+const ENGINES = { "wasi-p1": "1.2.0", quickjs: "0.32.0+6" } as const;
+
+/**
+ * Returns the package that the first release with resumable runs made of the same files. Only its hash is used: it lets a command
+ * that was interrupted before an update find its jobs, instead of paying again.
+ */
+export function asReleased({ manifest, files }: Package): Package {
+  const engine = { name: manifest.engine.name, version: ENGINES[manifest.engine.name] };
+  const runtime = runtimes.find(({ program, args }) => program === manifest.program && args[0] === manifest.args[0]);
+  const first = runtime?.earlier?.[0];
+  if (runtime === undefined || first === undefined) return { manifest: { ...manifest, engine }, files };
+  const isOwn = ([name]: readonly [string, unknown]): boolean => !Object.hasOwn(runtime.files, name);
+  const interpreter = Object.entries(first.files).map(([name, { cid, bytes }]) => [name, { cid, bytes }] as const);
+  const shared = Object.fromEntries([...Object.entries(manifest.shared ?? {}).filter(isOwn), ...interpreter]);
+  const args = [...first.args, ...manifest.args.slice(runtime.args.length)];
+  return { manifest: { ...manifest, engine, args, shared }, files: new Map([...files].filter(isOwn)) };
+}
