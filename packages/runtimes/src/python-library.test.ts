@@ -135,3 +135,16 @@ del cycle
 test("a bad format in a log message doesn't end the script", async () => {
   assert.equal(await output('import logging; logging.error("%d", "x"); print("goes on")'), "goes on\n");
 });
+
+test("true/false columns and to_numpy(dtype=int) keep large integers", async () => {
+  const script = `
+import pandas as pd
+rows = pd.DataFrame({"senior": [True, False], "cents": [3_000_000_000, 5]})
+print((rows.senior * 1_500_000_000 * 2).tolist(), (2_000_000_000 + rows[["senior"]] + 10**9).senior.tolist())
+print(rows.cents.to_numpy(dtype=int).tolist(), rows.to_numpy("int")[0].tolist(), (rows.senior * True).dtype)
+`;
+  assert.equal(
+    await output(script),
+    "[3000000000, 0] [3000000001, 3000000000]\n[3000000000, 5] [1, 3000000000] bool\n",
+  );
+});

@@ -53,9 +53,9 @@ export const described: readonly Runtime[] = [
         "bytes": 373
       },
       "python-layer-2": {
-        "sha256": "e5463677769cb63669407fb6689d7a20ae9f02bc891b861e6f82fcfd33f591f7",
-        "cid": "bafkreihfiy3ho5u4wy3gsqd7wzuj26rav2pqfpejdodb434c7t6th5mr64",
-        "bytes": 395322
+        "sha256": "37545ed363befce7528b0780d1cafd8a68c883bfcdf77aebdacfbb0f7bc5a683",
+        "cid": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
+        "bytes": 397336
       }
     },
     "earlier": [
@@ -110,9 +110,9 @@ export const described: readonly Runtime[] = [
         "bytes": 373
       },
       "python-layer-2": {
-        "sha256": "e5463677769cb63669407fb6689d7a20ae9f02bc891b861e6f82fcfd33f591f7",
-        "cid": "bafkreihfiy3ho5u4wy3gsqd7wzuj26rav2pqfpejdodb434c7t6th5mr64",
-        "bytes": 395322
+        "sha256": "37545ed363befce7528b0780d1cafd8a68c883bfcdf77aebdacfbb0f7bc5a683",
+        "cid": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
+        "bytes": 397336
       }
     },
     "earlier": [
