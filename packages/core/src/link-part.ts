@@ -15,9 +15,10 @@ export function toLinkPart(json: unknown): string {
  * Packs JSON more tightly, for a QR code: a point, then base64url of its deflated form.
  *
  * @param json Plain JSON.
+ * @param dictionary Text that such JSON usually contains. Readers need the same one.
  */
-export function toDenseLinkPart(json: unknown): string {
-  return `.${toBase64Url(deflateSync(utf8(canonicalJson(json)), { level: 9 }))}`;
+export function toDenseLinkPart(json: unknown, dictionary?: Uint8Array): string {
+  return `.${toBase64Url(deflateSync(utf8(canonicalJson(json)), { level: 9, ...(dictionary && { dictionary }) }))}`;
 }
 
 /**
@@ -39,11 +40,15 @@ const MOST_UNFOLDED = 4 * 1_048_576;
  * Reads what {@link toLinkPart} or {@link toDenseLinkPart} packed.
  *
  * @param part From an address that anybody may have written.
+ * @param dictionary That it was packed with, if any.
  * @throws Error when it is no packed JSON.
  */
-export function fromLinkPart(part: string): unknown {
+export function fromLinkPart(part: string, dictionary?: Uint8Array): unknown {
   const isDense = part.startsWith(".");
   const binary = atob((isDense ? part.slice(1) : part).replaceAll("-", "+").replaceAll("_", "/"));
   const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
-  return readJson(fromUtf8(isDense ? inflateSync(bytes, { out: new Uint8Array(MOST_UNFOLDED) }) : bytes));
+  if (!isDense) return readJson(fromUtf8(bytes));
+  return readJson(
+    fromUtf8(inflateSync(bytes, { out: new Uint8Array(MOST_UNFOLDED), ...(dictionary && { dictionary }) })),
+  );
 }

@@ -105,7 +105,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   test("a stranger with its text and a node learns what was accepted, by whom and when, and gets the same result", async () => {
     const checked = await check(encodeCertificate(everything), { again: true });
     assert.equal(checked.verdict, "accepted");
-    assert.match(checked.sentence, /^Accepted by 2 of 3 providers on \d+ \w+ \d{4}\.$/);
+    assert.match(checked.sentence, /^Accepted by 2 of 3 providers on \d+ \w+ \d{4}, but the program is custom code/);
     assert.deepEqual(
       checked.steps.map(({ id, state }) => [id, state]),
       [
@@ -203,13 +203,35 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     }
   });
 
-  test("blocks that aren't those of the job say nothing of who took part, and the settlement is no less certain", async () => {
+  test("an owner can't hide who took part by naming other blocks, even from a node that searches no ranges", async () => {
     const { blocks } = everything;
+    const honest = await check(everything);
+    const narrow = clientOver((args, send) => {
+      const [{ fromBlock, toBlock } = {}] = (args.params ?? []) as { fromBlock?: Hex; toBlock?: Hex }[];
+      return fromBlock === toBlock ? send(args) : Promise.reject(Object.assign(new Error("rate limit"), { code: 429 }));
+    }, 0);
     for (const wrong of [{ opened: 1 }, { settled: 1 }, { settled: 1e9 }, another.blocks]) {
-      const { verdict, sentence, settlement } = await check({ ...everything, blocks: { ...blocks, ...wrong } });
-      assert.deepEqual([verdict, settlement?.providers, settlement?.settledAt], ["accepted", undefined, undefined]);
-      assert.equal(sentence, "Accepted by 2 of 3 providers.");
+      for (const options of [{}, { client: narrow }]) {
+        const { sentence, settlement } = await check({ ...everything, blocks: { ...blocks, ...wrong } }, options);
+        assert.deepEqual([sentence, settlement?.providers], [honest.sentence, honest.settlement?.providers]);
+      }
     }
+  });
+
+  test("a provider that gave another answer doesn't count as agreeing, and its dissent is said", async () => {
+    const panel = (await check(everything)).settlement?.providers ?? [];
+    const having = (wanted: Verdict) =>
+      panel.filter(({ verdict }) => verdict === wanted).map(({ provider }) => provider);
+    const [agreed, outvoted] = [having(Verdict.Aligned), having(Verdict.Fault)];
+    const { sentence } = await check(everything, { knownProviders: outvoted });
+    assert.match(
+      sentence,
+      /none of the providers that agreed is on your trust list, and a provider on your trust list gave a different answer\.$/,
+    );
+    const requiring = async (providers: readonly Hex[]) =>
+      (await check(everything, { accepts: { ...chain.domain, providers } })).verdict;
+    assert.equal(await requiring(agreed), "accepted");
+    assert.equal(await requiring([...agreed.slice(1), ...outvoted]), "refused");
   });
 
   test("while the chain could take a settlement back, that is said", async () => {
@@ -232,10 +254,15 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   /** A client with something between it and its node. */
-  function clientOver(request: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>): PublicClient {
+  function clientOver(
+    request: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>,
+    retryCount = 3,
+  ): PublicClient {
     const inner = http(chain.rpcUrl)({});
     const send = (args: Call): Promise<unknown> => inner.request(args as never);
-    return createPublicClient({ transport: custom({ request: (args: Call) => request(args, send) }) }) as PublicClient;
+    return createPublicClient({
+      transport: custom({ request: (args: Call) => request(args, send) }, { retryCount }),
+    }) as PublicClient;
   }
 
   test("a page of others shows it with <quorate-result>, from a file", async (t) => {
@@ -280,7 +307,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
       ["", /isn't a certificate file or a link/],
       ["null", /something else/],
       [JSON.stringify({ ...json, type: "receipt" }), /something else/],
-      [JSON.stringify({ ...json, version: 2 }), /Update/],
+      [JSON.stringify({ ...json, version: 3 }), /Update/],
       [JSON.stringify({ ...json, result: "§" }), /result/],
       [JSON.stringify({ ...json, request: {} }), /request/],
       [JSON.stringify({ ...json, "more\nAccepted": 1 }), /^[^\n]*an unknown field\.$/],

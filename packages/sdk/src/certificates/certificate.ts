@@ -1,26 +1,28 @@
 import {
   checkRequest,
   FatalError,
-  fromLinkPart,
   isQuorateError,
   MAX_FILE_NAME,
   MAX_FILES,
   type MarketDomain,
   type Request,
   type ShownParts,
-  toDenseLinkPart,
 } from "@quorate/core";
 import { requestSchema } from "@quorate/wire";
 import type { Hex } from "viem";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../queries/schemas.ts";
+import { packLink, unpackLink } from "./link.ts";
 
 /**
  * An accepted result that others can check: bound to its job on chain, without any key or relay of the requester. It shows what its
  * owner chose to show, and nothing else follows from it.
  */
 export type Certificate = MarketDomain & {
-  readonly version: 1;
+  /** 2 if it has a title or names a ready program by its hash. Others stay 1, which earlier releases read too. */
+  readonly version: 1 | 2;
+  /** Text that nothing checks, and that anyone who passes the certificate on can change. */
+  readonly title?: string | undefined;
   /** What was asked for; the job's id is its digest. */
   readonly request: Request;
   /** Ties the result to the hash that the market settled. */
@@ -28,7 +30,7 @@ export type Certificate = MarketDomain & {
   readonly result: Uint8Array;
   /** The program, or program and data, where its owner shows them. */
   readonly package?: ShownPackage | undefined;
-  /** Where the chain says who took part, and when. */
+  /** Where to look first for the job's events. A check searches for them if they aren't there. */
   readonly blocks: { readonly opened: number; readonly settled: number };
 };
 
@@ -41,7 +43,12 @@ export type CertificateShows = "result" | "program" | "everything";
  */
 export type ShownPackage = ({ readonly contentKey: Hex; readonly bytes: Uint8Array } | ShownParts) & {
   readonly shared?: Readonly<Record<string, Uint8Array>> | undefined;
+  /** SHA-256 of a ready program, in hex. The program's file is left empty, and a check fills it in from its own copy. */
+  readonly ready?: string | undefined;
 };
+
+/** Longest title of a certificate, in characters. */
+export const MAX_CERTIFICATE_TITLE = 100;
 
 /** Of a package with as many files as it may have. */
 const MAX_HASHES = 2 * MAX_FILES;
@@ -60,10 +67,36 @@ const bytes = z.codec(z.base64(), z.instanceof(Uint8Array<ArrayBufferLike>), {
 });
 
 const shared = z.record(z.string().max(MAX_FILE_NAME), bytes).optional();
+const ready = z
+  .string()
+  .regex(/^[0-9a-f]{64}$/)
+  .optional();
+
+/** One line that reads in one direction. */
+const isTitle = (text: string): boolean =>
+  text.length <= MAX_CERTIFICATE_TITLE &&
+  /\S/.test(text) &&
+  text.isWellFormed() &&
+  !/[\p{Cc}\u2028-\u202e\u2066-\u2069]/u.test(text);
+
+/**
+ * Checks a title before anything is fetched for its certificate.
+ *
+ * @param title As its owner typed it.
+ * @throws FatalError `CERTIFICATE_TITLE_INVALID`.
+ */
+export function parseCertificateTitle(title: string): string {
+  if (isTitle(title.trim())) return title.trim();
+  throw new FatalError(
+    "CERTIFICATE_TITLE_INVALID",
+    `A certificate's title has to be one line of 1 to ${MAX_CERTIFICATE_TITLE} characters. Shorten it, or leave it out.`,
+  );
+}
 
 const certificateSchema = z.strictObject({
   type: z.literal("quorate-certificate"),
-  version: z.literal(1),
+  version: z.literal([1, 2]),
+  title: z.string().refine(isTitle).optional(),
   chainId: z.int().min(1),
   market: addressSchema,
   request: requestSchema as z.ZodType<Request, unknown>,
@@ -71,13 +104,14 @@ const certificateSchema = z.strictObject({
   result: bytes,
   package: z
     .union([
-      z.strictObject({ contentKey: hash, bytes, shared }),
+      z.strictObject({ contentKey: hash, bytes, shared, ready }),
       z.strictObject({
         hashes: z.array(hash).max(MAX_HASHES).readonly(),
         parts: z
           .array(z.strictObject({ index: z.int().min(0), salt: hash, name: z.string().max(MAX_FILE_NAME), bytes }))
           .readonly(),
         shared,
+        ready,
       }),
     ])
     .optional(),
@@ -106,7 +140,7 @@ function toJson(certificate: Certificate): unknown {
  * @param certificate From `certifyJob`.
  */
 export function certificateLinkPart(certificate: Certificate): string {
-  return toDenseLinkPart(toJson(certificate));
+  return packLink(toJson(certificate), certificate.version);
 }
 
 /**
@@ -121,16 +155,18 @@ export function parseCertificate(text: string): Certificate {
   if (trimmed.startsWith("<")) throw invalid("it is a web page, so its address may be wrong");
   try {
     const [, part] = /#\/certificate\/(\S+)\s*$/.exec(trimmed) ?? [];
-    json = part === undefined ? JSON.parse(trimmed) : fromLinkPart(part);
+    json = part === undefined ? JSON.parse(trimmed) : unpackLink(part);
   } catch {
     throw invalid("it isn't a certificate file or a link to one");
   }
   const { type, version } = (json ?? {}) as { readonly type?: unknown; readonly version?: unknown };
   if (type !== "quorate-certificate") throw invalid("it is something else");
-  if (version !== 1) throw invalid("this program doesn't know its version. Update, and try again");
+  if (version !== 1 && version !== 2) throw invalid("this program doesn't know its version. Update, and try again");
   const parsed = certificateSchema.safeParse(json);
   if (!parsed.success) throw invalid(fieldsOf(parsed.error));
   const { type: _type, ...certificate } = parsed.data;
+  if (version === 1 && (certificate.title ?? certificate.package?.ready) !== undefined)
+    throw invalid("version 1 has neither a title nor a program by hash");
   try {
     checkRequest(certificate.request, ANY_WINDOW);
   } catch (cause) {

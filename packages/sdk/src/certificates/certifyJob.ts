@@ -1,15 +1,4 @@
-import {
-  derivePackageKeys,
-  deriveResultKey,
-  engineOf,
-  FatalError,
-  hex,
-  type Package,
-  programFileOf,
-  RetryableError,
-  readSharedFile,
-  showParts,
-} from "@quorate/core";
+import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
 import { getAddress, type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "../requester/context.ts";
 import { gone, readBack } from "../requester/fetchPackage.ts";
@@ -17,12 +6,17 @@ import { fetchResult } from "../requester/fetchResult.ts";
 import { requireRecord } from "../requester/findAgain.ts";
 import { findJobLog } from "../requester/jobLogs.ts";
 import type { JobRecord } from "../requester/record.ts";
-import type { Certificate, CertificateShows, ShownPackage } from "./certificate.ts";
+import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
+
+// It knows every ready program, which a page that makes no certificate shouldn't have to load.
+const loadShowPackage = () => import("./showPackage.ts");
 
 /** Options of `Requester.certify`. */
 export type CertifyOptions = {
   /** Whatever is not shown stays secret. Default `result`. */
   readonly shows?: CertificateShows;
+  /** One line of up to 100 characters. Checkers show it as unchecked text. */
+  readonly title?: string | undefined;
   readonly signal?: AbortSignal;
 };
 
@@ -31,15 +25,17 @@ export type CertifyOptions = {
  *
  * @param context The requester's context.
  * @param jobId Job that was settled.
- * @param options What it shows, signal.
+ * @param options What it shows, title, signal.
  * @throws What `fetchResult` throws; RetryableError `PACKAGE_NOT_ON_RELAYS` when program or data have to be shown and are gone;
- * FatalError `PACKAGE_IN_ONE_PIECE` when an earlier version made the package, and the program can't be shown without the data.
+ * FatalError `PACKAGE_IN_ONE_PIECE` when an earlier version made the package, and the program can't be shown without the data;
+ * `CERTIFICATE_TITLE_INVALID`.
  */
 export async function certifyJob(
   context: RequesterContext,
   jobId: Hex,
-  { shows = "result", signal }: CertifyOptions = {},
+  { shows = "result", title, signal }: CertifyOptions = {},
 ): Promise<Certificate> {
+  const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
   const record = await requireRecord(context, jobId);
   const { bytes } = await fetchResult(context, jobId, signal === undefined ? {} : { signal });
   const [opened, settled] = await Promise.all(
@@ -48,29 +44,31 @@ export async function certifyJob(
   if (opened === undefined || settled === undefined) {
     throw new RetryableError("NODE_REFUSED", `The node has no events of job ${jobId}. Ask another one.`);
   }
+  const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
-    version: 1,
+    version: (await loadShowPackage()).certificateVersion({ ...titled, ...shown }),
+    ...titled,
     chainId: context.domain.chainId,
     market: getAddress(context.domain.market),
     request: record.request,
     resultKey: hex(deriveResultKey(hexToBytes(record.packageKey), jobId)),
     result: bytes,
-    ...(shows === "result" ? {} : { package: await showPackage(context, record, shows, signal) }),
+    ...shown,
     blocks: { opened: opened.blockNumber, settled: settled.blockNumber },
   };
 }
 
-async function showPackage(
+async function fetchShown(
   { relays }: RequesterContext,
   record: JobRecord,
   shows: Exclude<CertificateShows, "result">,
   signal: AbortSignal | undefined,
 ): Promise<ShownPackage> {
-  const { bytes, pkg } = await readBack({ relays }, record, signal);
+  const { MAX_SHOWN_SHARED, showPackage } = await loadShowPackage();
+  const { pkg } = await readBack({ relays }, record, signal);
   const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
-  const shown =
-    shows === "everything" ? { contentKey: hex(contentKey), bytes } : showParts(contentKey, pkg, programFiles(pkg));
-  const small = Object.entries(pkg.manifest.shared ?? {}).filter(([, file]) => file.bytes <= MOST_SHOWN_SHARED);
+  const shown = showPackage(contentKey, pkg, shows);
+  const small = Object.entries(pkg.manifest.shared ?? {}).filter(([, file]) => file.bytes <= MAX_SHOWN_SHARED);
   const get = (cid: string): Promise<Uint8Array> => relays.getBlock(cid, signal === undefined ? {} : { signal });
   try {
     const shared = await Promise.all(
@@ -82,16 +80,4 @@ async function showPackage(
     if (cause instanceof FatalError) throw cause;
     throw gone(record.jobId, cause);
   }
-}
-
-/** Shared files that a certificate carries: larger ones are interpreters. Bytes. */
-const MOST_SHOWN_SHARED = 1_048_576;
-
-/** The program, and modules that it may import. */
-function programFiles(pkg: Package): string[] {
-  const main = programFileOf(pkg);
-  const [ending = main] = /\.\w+$/.exec(main) ?? [];
-  return [...pkg.files.keys()].filter(
-    (name) => name === main || name.endsWith(ending) || engineOf(name) === pkg.manifest.engine.name,
-  );
 }

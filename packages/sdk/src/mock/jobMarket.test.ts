@@ -8,7 +8,7 @@ import { mockJobMarket } from "./index.ts";
 test("a check finds of each certificate what its kind says", async () => {
   const market = mockJobMarket();
   const good = await checkCertificate(market.certificate("42\n"), market);
-  assert.match(good.sentence, /^Accepted by 3 of 3 providers on \d+ \w+ \d{4}\.$/);
+  assert.match(good.sentence, /^Accepted by 3 of 3 providers on \d+ \w+ \d{4}, but the program is hidden/);
   assert.equal(new TextDecoder().decode(good.certificate?.result), "42\n");
   const forged = await checkCertificate(market.certificate("42\n", { kind: "forged" }), market);
   assert.match(forged.sentence, /accepted a different result/);

@@ -1,8 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import {
   derivePackageKeys,
-  encodePackage,
-  hex,
   JobStatus,
   jobIdOf,
   type MarketDomain,
@@ -26,7 +24,13 @@ import {
   numberToHex,
   type PublicClient,
 } from "viem";
-import { type Certificate, encodeCertificate, type ShownPackage } from "../certificates/certificate.ts";
+import {
+  type Certificate,
+  type CertificateShows,
+  encodeCertificate,
+  type ShownPackage,
+} from "../certificates/certificate.ts";
+import { certificateVersion, MAX_SHOWN_SHARED, showPackage } from "../certificates/showPackage.ts";
 import { buildRequest } from "../requester/buildRequest.ts";
 import type { PreparedPackage } from "../requester/makePackage.ts";
 
@@ -39,12 +43,19 @@ export type MockCertificateOptions = {
   readonly kind?: "good" | "forged" | "undone" | undefined;
   /** From `makePackage`: program and data, which the certificate shows. Without it the result stands alone. */
   readonly prepared?: PreparedPackage | undefined;
+  /** How much of `prepared` it shows. Default `everything`. */
+  readonly shows?: CertificateShows | undefined;
+  readonly title?: string | undefined;
 };
 
 /** A market of jobs for tests of a site; see {@link mockJobMarket}. */
 export type MockJobMarket = {
   /** For `checkCertificate`, and the element `<quorate-result>`. */
   readonly accepts: MarketDomain;
+  /** Who requests every job, for `accepts.requester`. */
+  readonly requester: Address;
+  /** Who computes every job, for `accepts.providers`. */
+  readonly providers: readonly Address[];
   /** Reads its chain, in place of `rpc`. */
   readonly client: PublicClient;
   /** Serves its chain on this machine, in Node, as long as the process lives: two addresses for `rpc`. */
@@ -53,10 +64,13 @@ export type MockJobMarket = {
   certificate(result: string | Uint8Array, options?: MockCertificateOptions): string;
 };
 
-const shownOf = ({ packageKey, package: pkg }: PreparedPackage): ShownPackage => ({
-  contentKey: hex(derivePackageKeys(packageKey).contentKey),
-  bytes: encodePackage(pkg),
-});
+function show({ packageKey, package: pkg }: PreparedPackage, shows: Exclude<CertificateShows, "result">): ShownPackage {
+  const shown = showPackage(derivePackageKeys(packageKey).contentKey, pkg, shows);
+  const shared = [...pkg.files].filter(
+    ([name, { length }]) => pkg.manifest.shared?.[name] && length <= MAX_SHOWN_SHARED,
+  );
+  return shared.length === 0 ? shown : { ...shown, shared: Object.fromEntries(shared) };
+}
 
 type Settled = { readonly jobId: Hex; readonly request: Request; readonly resultHash: Hex };
 
@@ -71,7 +85,7 @@ function logsOf({
   jobId,
   request,
   resultHash,
-}: Settled): readonly { readonly topics: readonly unknown[]; readonly data: Hex }[] {
+}: Settled): readonly { readonly topics: readonly unknown[]; readonly data: Hex; readonly blockNumber: Hex }[] {
   const [opened, settled] = [
     getAbiItem({ abi: jobMarketAbi, name: "JobOpened" }),
     getAbiItem({ abi: jobMarketAbi, name: "JobSettled" }),
@@ -83,10 +97,12 @@ function logsOf({
     {
       topics: encodeEventTopics({ abi: [opened], args: { jobId, requester: request.requester } }),
       data: encodeAbiParameters(opened.inputs.slice(2), [request, 0, places, []] as never),
+      blockNumber: numberToHex(BLOCKS.opened),
     },
     {
       topics: encodeEventTopics({ abi: [settled], args: { jobId } }),
       data: encodeAbiParameters(settled.inputs.slice(1), ended as never),
+      blockNumber: numberToHex(BLOCKS.settled),
     },
   ];
 }
@@ -139,12 +155,24 @@ export function mockJobMarket(): MockJobMarket {
         return functionName === "jobState" ? readState(args[0]) : undefined;
       }
       case "eth_getLogs": {
-        const { topics } = params[0] as { readonly topics: readonly [Hex, Hex] };
+        const { topics, fromBlock, toBlock } = params[0] as Readonly<{
+          topics: [Hex, Hex];
+          fromBlock: Hex;
+          toBlock: Hex;
+        }>;
+        const isInRange = (block: Hex): boolean =>
+          Number(block) >= Number(fromBlock) && Number(block) <= Number(toBlock);
         const job = jobs.find(({ jobId }) => jobId === topics[1]);
-        return job === undefined ? [] : logsOf(job).filter((log) => log.topics[0] === topics[0]);
+        return job === undefined
+          ? []
+          : logsOf(job).filter((log) => log.topics[0] === topics[0] && isInRange(log.blockNumber));
       }
       case "eth_getBlockByNumber":
-        return { number: params[0], timestamp: numberToHex(Math.floor(Date.now() / 1_000)), transactions: [] };
+        return {
+          number: params[0] === "latest" ? numberToHex(BLOCKS.settled) : params[0],
+          timestamp: numberToHex(Math.floor(Date.now() / 1_000)),
+          transactions: [],
+        };
       default:
         return undefined;
     }
@@ -152,9 +180,11 @@ export function mockJobMarket(): MockJobMarket {
 
   return {
     accepts,
+    requester: MARKET,
+    providers: PROVIDERS,
     client: createPublicClient({ transport: node.transport }) as PublicClient,
     listen: node.listen,
-    certificate(result, { kind = "good", prepared } = {}) {
+    certificate(result, { kind = "good", prepared, shows = "everything", title } = {}) {
       const bytes = typeof result === "string" ? utf8(result) : result;
       const request = buildRequest({
         wishes: { token: MARKET, priceCeiling: 1_000_000n, spares: 0 },
@@ -171,13 +201,17 @@ export function mockJobMarket(): MockJobMarket {
       // Any 32 bytes tie a result to its hash.
       const resultHash = resultHashOf(hexToBytes(jobId), kind === "forged" ? utf8("another result") : bytes);
       if (kind !== "undone") jobs.push({ jobId, request, resultHash });
+      const shown = {
+        ...(title === undefined ? {} : { title }),
+        ...(prepared === undefined || shows === "result" ? {} : { package: show(prepared, shows) }),
+      };
       const certificate: Certificate = {
-        version: 1,
+        version: certificateVersion(shown),
         ...accepts,
         request,
         resultKey: jobId,
         result: bytes,
-        ...(prepared === undefined ? {} : { package: shownOf(prepared) }),
+        ...shown,
         blocks: BLOCKS,
       };
       return encodeCertificate(certificate);

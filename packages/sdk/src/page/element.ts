@@ -36,7 +36,7 @@ declare module "react" {
 
 /** The class of `<quorate-result>`; see {@link defineResultElement}. */
 export type ResultElement = HTMLElement & {
-  /** The market that is trusted, and where its chain is read. Setting other values checks anew. */
+  /** The market that is trusted, what else is required, and where the chain is read. Setting other values checks anew. */
   options: CheckCertificateOptions | undefined;
   /** The certificate, as text or parsed; the attribute `src` loads one. Without any the element asks for a file. */
   certificate: string | Certificate | undefined;
@@ -68,26 +68,26 @@ export function defineResultElement(registry: CustomElementRegistry | undefined 
 /** Longer results are for a file, characters. */
 const MOST_SHOWN = 10_000;
 
-/** The sentence first, then the result, then who and how. */
-function show({ verdict, sentence, steps, settlement, certificate }: CheckedCertificate): readonly Node[] {
-  const box = element("div", { className: `verdict ${verdict === "accepted" ? "yes" : verdict}` });
+/** The verdict first, then the result, then who and how. */
+function show(checked: CheckedCertificate): readonly Node[] {
+  const { verdict, sentence, caveats, explanation, facts, title, settlement, certificate } = checked;
+  const tone = verdict !== "accepted" ? verdict : caveats.length === 0 ? "yes" : "untrusted";
+  const box = element("div", { className: `verdict ${tone}` });
   box.setAttribute("role", verdict === "refused" ? "alert" : "status");
   box.append(element("h2", { textContent: sentence }));
-  // A refused certificate says nothing, so nothing of what it says is repeated.
-  if (verdict === "refused" || certificate === undefined) return [box];
+  // Nobody has said that this is the result, so nothing that the certificate claims is repeated.
+  if (verdict !== "accepted" || certificate === undefined) return [box];
+  box.append(...explanation.map((words) => element("p", { className: "soft", textContent: words })));
   const details = element("details");
   details.append(
-    element("summary", { textContent: "Who computed it, and what that proves" }),
+    element("summary", { textContent: "What ran, and who computed it" }),
+    ...facts.map(({ label, text }) => element("p", { textContent: `${label}: ${text}` })),
     ...(settlement?.providers ?? []).map(({ provider, verdict: own }) =>
       element("p", { className: "soft", textContent: `${provider}: ${nameOf(Verdict, own)}` }),
     ),
-    ...steps.map(({ words }) => element("p", { textContent: words })),
-    element("p", {
-      textContent: "It doesn't prove that the data is true, or that these providers are independent of each other.",
-    }),
   );
-  // Nobody has said yet that this is the result.
-  return verdict === "accepted" ? [box, resultOf(certificate.result), details] : [box, details];
+  const titles = title === undefined ? [] : [element("p", { textContent: `${title.label}: “${title.text}”` })];
+  return [box, ...titles, resultOf(certificate.result), details];
 }
 
 function resultOf(result: Uint8Array): HTMLElement {

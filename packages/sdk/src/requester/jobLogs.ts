@@ -1,7 +1,15 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { decodeMarketLog, type MarketEvent } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
-import { type Address, getAbiItem, type Hex, numberToHex, pad, toEventSelector } from "viem";
+import {
+  type Address,
+  ContractFunctionZeroDataError,
+  getAbiItem,
+  type Hex,
+  numberToHex,
+  pad,
+  toEventSelector,
+} from "viem";
 import { getJob } from "../actions/getJob.ts";
 import type { MarketClient } from "../client.ts";
 import { type FoundLog, findLog, findLogs } from "../internal/findLog.ts";
@@ -56,28 +64,65 @@ export async function findOpening(
     log = await findLog(client, topics, fromBlock, { mostRequests: FEW_REQUESTS });
   } catch (error) {
     if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
-    const opening = await findByHalves(client, jobId, fromBlock).catch(() => undefined);
+    const opening = await findByHalves(client, jobId, "JobOpened", fromBlock).catch(() => undefined);
     if (opening !== undefined) return opening;
     log = await findLog(client, topics, fromBlock);
   }
   return log === undefined ? undefined : decode(client, log, "JobOpened");
 }
 
-/** Asks the contract from which block on it knows a job. Fails at a node that keeps no old state. */
-async function findByHalves(
+/**
+ * An event that a job is known to have, where somebody who may be lying says in which block it is.
+ *
+ * @param client Reads the chain.
+ * @param jobId Job.
+ * @param name Name of the event.
+ * @param search The block to try first, the first block that can have it, and a signal that ends the search.
+ * @returns Undefined when the node has forgotten it.
+ * @throws What the node throws when it can neither search its events nor read its old state.
+ */
+export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   client: MarketClient,
   jobId: Hex,
+  name: Name,
+  { hint, fromBlock, signal }: { readonly hint: number; readonly fromBlock: number; readonly signal: AbortSignal },
+): Promise<JobLog<Name> | undefined> {
+  const hinted = await jobLogIn(client, jobId, name, hint).catch(() => undefined);
+  if (hinted !== undefined) return hinted;
+  const search = { mostRequests: FEW_REQUESTS, isOldestFirst: name === "JobSettled", signal };
+  try {
+    const log = await findLog(client, [selectorOf(name), jobId], fromBlock, search);
+    return log === undefined ? undefined : decode(client, log, name);
+  } catch {
+    return await findByHalves(client, jobId, name, fromBlock, signal);
+  }
+}
+
+/** Phase of a job that is open: it's lower before, and higher once it's settled. */
+const OPEN = 1;
+
+/** Asks the contract from which block on a job is opened or settled. Fails at a node that keeps no old state. */
+async function findByHalves<Name extends "JobOpened" | "JobSettled">(
+  client: MarketClient,
+  jobId: Hex,
+  name: Name,
   fromBlock: number,
-): Promise<JobLog<"JobOpened"> | undefined> {
+  signal?: AbortSignal,
+): Promise<JobLog<Name> | undefined> {
   const call = { address: client.market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   let [first, last] = [fromBlock, (await getBlockHead(client)).number];
   while (first < last) {
+    signal?.throwIfAborted();
     const middle = Math.floor((first + last) / 2);
-    const { phase } = await client.public.readContract({ ...call, blockNumber: BigInt(middle) });
-    if (phase === 0) first = middle + 1;
+    const { phase } = await client.public.readContract({ ...call, blockNumber: BigInt(middle) }).catch((error) => {
+      // The market wasn't deployed yet.
+      if (error?.cause instanceof ContractFunctionZeroDataError) return { phase: 0 };
+      throw error;
+    });
+    if (name === "JobOpened" ? phase < OPEN : phase <= OPEN) first = middle + 1;
     else last = middle;
   }
-  return await jobLogIn(client, jobId, "JobOpened", last);
+  return await jobLogIn(client, jobId, name, last);
 }
 
 /**

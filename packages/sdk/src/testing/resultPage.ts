@@ -3,6 +3,20 @@ import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import type { CheckCertificateOptions } from "../certificates/checkCertificate.ts";
 
+let script: Promise<string> | undefined;
+
+async function bundleScript(): Promise<string> {
+  const { outputFiles } = await build({
+    entryPoints: [fileURLToPath(import.meta.resolve("../page/script.ts"))],
+    bundle: true,
+    write: false,
+    platform: "browser",
+    format: "iife",
+    external: ["@quorate/sandbox"],
+  });
+  return outputFiles[0]?.text ?? "";
+}
+
 /**
  * Opens a page of somebody else's that shows a certificate by `<quorate-result>`.
  *
@@ -13,16 +27,9 @@ import type { CheckCertificateOptions } from "../certificates/checkCertificate.t
 export async function openResultPage(
   browser: Browser,
   certificate: string,
-  options: Pick<CheckCertificateOptions, "accepts" | "rpc">,
+  options: Pick<CheckCertificateOptions, "accepts" | "rpc" | "knownProviders">,
 ): Promise<Page> {
-  const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(import.meta.resolve("../page/script.ts"))],
-    bundle: true,
-    write: false,
-    platform: "browser",
-    format: "iife",
-    external: ["@quorate/sandbox"],
-  });
+  script ??= bundleScript();
   const page = await browser.newPage({ permissions: ["local-network-access"] });
   await page.route("http://localhost/**", (route) =>
     route.fulfill({
@@ -36,6 +43,6 @@ export async function openResultPage(
     element.setAttribute("src", "certificate.json");
     document.body.append(element);
   }, options);
-  await page.addScriptTag({ content: outputFiles[0]?.text ?? "" });
+  await page.addScriptTag({ content: await script });
   return page;
 }

@@ -1,0 +1,108 @@
+import { FatalError, type MarketDomain, type Package, type Request } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import { type Address, isAddress } from "viem";
+import type { IdentifiedProgram } from "./identifyProgram.ts";
+import { agreeingProviders, type CertificateProvider } from "./readSettlement.ts";
+
+/** What a reader requires of a certificate. A requirement that can't be checked is never met. */
+export type CertificateAccepts = MarketDomain & {
+  /** A ready program (`draw` for any version, `draw@1.0` for one), or the SHA-256 of a program's file. */
+  readonly program?: string | undefined;
+  /** The account that has to have requested the job. */
+  readonly requester?: Address | undefined;
+  /** Providers whose word counts: those of them that gave the result have to make the job's quorum by themselves. */
+  readonly providers?: readonly Address[] | undefined;
+};
+
+const HASH = /^(?:0x)?([0-9a-f]{64})$/i;
+
+/** A requirement under one of these names would be ignored, and anything accepted. */
+const MISSPELLINGS = { programs: "program", requesters: "requester", provider: "providers" } as const;
+
+/**
+ * Checks the reader's own settings: a mistake there is no fault of a certificate, nor silence of a chain.
+ *
+ * @param options Of `checkCertificate`, from JavaScript or an attribute.
+ * @throws FatalError `ACCEPTS_INVALID`.
+ */
+export function requireSettings(options: {
+  readonly accepts: CertificateAccepts;
+  readonly rpc?: readonly string[] | undefined;
+  readonly knownProviders?: readonly Address[] | undefined;
+}): void {
+  const { accepts, rpc = [], knownProviders = [] } = options ?? {};
+  const refuse = (why: string): never => {
+    throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${why}.`);
+  };
+  const isAccount = (value: unknown): boolean => typeof value === "string" && isAddress(value, { strict: false });
+  const isAccounts = (value: unknown): boolean => Array.isArray(value) && value.every(isAccount);
+  const isUrl = (url: unknown): boolean => typeof url === "string" && /^https?:/i.test(url) && URL.canParse(url);
+  if (!(Number.isInteger(accepts?.chainId) && accepts.chainId > 0)) refuse("chainId isn't a chain ID");
+  if (!isAccount(accepts.market)) refuse("market isn't an address");
+  if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc isn't a list of URLs");
+  if (!isAccounts(knownProviders)) refuse("knownProviders isn't a list of addresses");
+  const { program, requester, providers } = accepts;
+  if (program !== undefined && !(typeof program === "string" && (HASH.test(program) || findProgram(program))))
+    refuse("program is neither a ready program's name nor a SHA-256");
+  if (requester !== undefined && !isAccount(requester)) refuse("requester isn't an address");
+  if (providers !== undefined && !(isAccounts(providers) && providers.length > 0))
+    refuse("providers isn't a list of addresses");
+  for (const [wrong, right] of Object.entries(MISSPELLINGS)) {
+    if (wrong in accepts) refuse(`write ${right}, not ${wrong}`);
+  }
+  if ("program" in options) refuse("program belongs inside accepts");
+}
+
+/**
+ * Checks the requirements that need no chain.
+ *
+ * @param accepts The reader's.
+ * @param job What the certificate shows.
+ * @returns Why it isn't accepted; undefined if they are met.
+ */
+export function findUnmetRequirement(
+  accepts: CertificateAccepts,
+  job: MarketDomain & {
+    readonly request: Request;
+    readonly program: IdentifiedProgram;
+    readonly pkg?: Package | undefined;
+  },
+): string | undefined {
+  const { chainId, market, request, program, pkg } = job;
+  if (chainId !== accepts.chainId || market.toLowerCase() !== accepts.market.toLowerCase())
+    return `It's from market ${market} on chain ${chainId}, which isn't the one you trust.`;
+  if (accepts.requester !== undefined && request.requester.toLowerCase() !== accepts.requester.toLowerCase())
+    return `The job was requested by ${request.requester}, not by the account that you require.`;
+  if (accepts.program === undefined) return undefined;
+  if (program.kind === "hidden") return "It doesn't show its program, so it can't prove the one that you require.";
+  if (program.kind === "unidentified")
+    return "Its program can't be identified, so it can't prove the one that you require.";
+  const names = program.kind === "ready" ? [program.name, `${program.name}@${program.version}`] : [];
+  if (!names.includes(accepts.program) && HASH.exec(accepts.program)?.[1]?.toLowerCase() !== program.sha256)
+    return "The job ran another program than the one that you require.";
+  if (program.kind === "ready") return undefined;
+  if (Object.keys(pkg?.manifest.env ?? {}).length > 0)
+    return "The job has the program that you require, but also environment variables that could change it.";
+  if (program.loadsModules && (program.mayHaveHiddenFiles || program.otherCode.length > 0))
+    return "The job has the program that you require, but files that are hidden or could be code can replace its modules.";
+  return undefined;
+}
+
+/**
+ * Checks `accepts.providers`.
+ *
+ * @param required Providers whose word counts.
+ * @param providers Of the settlement.
+ * @param quorum Of the request; at least 2.
+ * @returns Why it isn't accepted; undefined if enough of them agreed.
+ */
+export function findUnmetProviders(
+  required: readonly Address[],
+  providers: readonly CertificateProvider[],
+  quorum: number,
+): string | undefined {
+  const listed = new Set(required.map((address) => address.toLowerCase()));
+  const { length } = agreeingProviders(providers).filter(({ provider }) => listed.has(provider.toLowerCase()));
+  if (length >= quorum) return undefined;
+  return `${length} of the providers that you require gave this result, and the job's quorum is ${quorum}.`;
+}

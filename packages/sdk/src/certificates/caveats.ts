@@ -1,0 +1,106 @@
+import { type Package, Verdict } from "@quorate/core";
+import type { VerifiedDraw } from "../draws/verifyDraw.ts";
+import type { CertificateAccepts } from "./accepts.ts";
+import type { CertificateShows } from "./certificate.ts";
+import type { IdentifiedProgram } from "./identifyProgram.ts";
+import { agreeingProviders, type Settlement } from "./readSettlement.ts";
+import type { CaveatWords, CertificateWording } from "./wording.ts";
+
+/** Something that a check couldn't establish, and that a reader has to know before relying on the result. */
+export type CertificateCaveat = CaveatWords & { readonly id: keyof CertificateWording["caveats"] | "draw" };
+
+/** What a check found, once every requirement is met. */
+export type Findings = {
+  readonly accepts: CertificateAccepts;
+  readonly shows: CertificateShows;
+  readonly pkg: Package | undefined;
+  readonly program: IdentifiedProgram;
+  readonly draw: VerifiedDraw | undefined;
+  readonly settlement: Settlement | undefined;
+  /** The reader asked for another run, and there was none. */
+  readonly isNotRunAgain: boolean;
+};
+
+/**
+ * Lists what isn't known, the gravest first.
+ *
+ * @param findings Of a check.
+ * @param wording Texts.
+ */
+export function listCaveats(findings: Findings, wording: CertificateWording): readonly CertificateCaveat[] {
+  return [
+    ...programCaveats(findings, wording),
+    ...drawCaveats(findings, wording),
+    ...providerCaveats(findings, wording),
+    ...(findings.isNotRunAgain ? [{ id: "notRunAgain", ...wording.caveats.notRunAgain } as const] : []),
+  ];
+}
+
+function* programCaveats(
+  { accepts, shows, pkg, program }: Findings,
+  { caveats, alterations }: CertificateWording,
+): Generator<CertificateCaveat> {
+  if (program.kind === "hidden") yield { id: "programHidden", ...caveats.programHidden };
+  else if (program.kind === "unidentified")
+    yield { id: "programUnidentified", ...caveats.programUnidentified(alterations[program.reason]) };
+  else if (program.kind === "ready") {
+    if (shows !== "everything") yield { id: "dataHidden", ...caveats.dataHidden };
+  } else if (accepts.program !== undefined) {
+    // The reader vouches for this file, and nothing else can run in its place.
+    if (program.mayHaveHiddenFiles) yield { id: "dataHidden", ...caveats.dataHidden };
+  } else {
+    yield { id: "programCustom", ...caveats.programCustom };
+    if (Object.keys(pkg?.manifest.env ?? {}).length > 0) yield { id: "environment", ...caveats.environment };
+    if (program.mayHaveHiddenFiles) yield { id: "hiddenFiles", ...caveats.hiddenFiles };
+    if (program.otherCode.length > 0) yield { id: "otherCode", ...caveats.otherCode(program.otherCode.join(", ")) };
+  }
+}
+
+function* drawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWording): Generator<CertificateCaveat> {
+  if (draw?.caveat !== undefined) {
+    const label = draw.seed === "typed" ? "typed seed" : "draw not proven fair";
+    yield { id: "draw", label, clause: draw.caveat, words: draw.words };
+  }
+  // One commitment for each account and name rules out other tries only for a reader who knows the account.
+  if (draw?.name !== undefined && accepts.requester === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
+}
+
+function* providerCaveats(
+  { accepts, settlement }: Findings,
+  { caveats }: CertificateWording,
+): Generator<CertificateCaveat> {
+  if (settlement === undefined) return;
+  const { providers, agreeing } = settlement;
+  if (providers === undefined) return yield { id: "panelUnknown", ...caveats.panelUnknown };
+  const known = agreeingProviders(providers).filter(({ isKnown }) => isKnown).length;
+  if (accepts.providers === undefined && known < agreeing)
+    yield { id: "providersUnknown", ...caveats.providersUnknown(known) };
+  if (providers.some(({ isKnown, verdict }) => isKnown && (verdict === Verdict.Fault || verdict === Verdict.Dissent)))
+    yield { id: "knownDissent", ...caveats.knownDissent };
+}
+
+/**
+ * The first sentence of an accepted certificate. Neither the title nor a file name goes into it: their owner could word them as a verdict.
+ *
+ * @param settlement What the chain says.
+ * @param findings What ran, and what the reader required.
+ * @param caveats All of them go into it.
+ * @param wording Texts.
+ */
+export function acceptedSentence(
+  { agreeing, seats, settledAt }: Settlement,
+  { accepts, program }: Pick<Findings, "accepts" | "program">,
+  caveats: readonly CertificateCaveat[],
+  wording: CertificateWording,
+): string {
+  const days = new Intl.DateTimeFormat(wording.locale, { dateStyle: "long", timeZone: "UTC" });
+  let text = wording.accepted(agreeing, seats, settledAt === undefined ? undefined : days.format(settledAt * 1_000));
+  if (program.kind === "ready") text = wording.resultOf(text, `${program.title} ${program.version}`);
+  // A hash doesn't say which language a file is in.
+  if (program.kind === "custom" && accepts.program !== undefined)
+    text = wording.resultOf(text, wording.programs.required(program.language));
+  const clauses = caveats.map(({ clause }) => clause);
+  const last = clauses.pop();
+  if (last !== undefined) text = wording.but(text, clauses.length === 0 ? last : wording.and(clauses.join(", "), last));
+  return `${text}.`;
+}

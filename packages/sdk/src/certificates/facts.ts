@@ -1,0 +1,56 @@
+import { type Package, type Request, visibleText } from "@quorate/core";
+import { getAddress } from "viem";
+import type { IdentifiedProgram } from "./identifyProgram.ts";
+import type { CertificateWording } from "./wording.ts";
+
+/** One line about the job. `text` can quote the certificate, so show it as text. */
+export type CertificateFact = {
+  readonly id: keyof CertificateWording["facts"];
+  readonly label: string;
+  readonly text: string;
+};
+
+/**
+ * Lists what ran, everything that it was given, and for whom.
+ *
+ * @param request Of the job.
+ * @param pkg What is shown of it.
+ * @param program What ran.
+ * @param wording Texts.
+ */
+export function listFacts(
+  request: Request,
+  pkg: Package | undefined,
+  program: IdentifiedProgram,
+  wording: CertificateWording,
+): readonly CertificateFact[] {
+  const { args = [], env = {}, stdin = "", tasks = [] } = pkg?.manifest ?? {};
+  const texts: Readonly<Record<CertificateFact["id"], string>> = {
+    program: describeProgram(program, wording),
+    settings: quoteAll("args" in program ? program.args : args),
+    environment: quoteAll(Object.entries(env).map(([name, value]) => `${name}=${value}`)),
+    stdin,
+    tasks: tasks.length === 0 ? "" : String(tasks.length),
+    files: [...(pkg?.files.keys() ?? [])].join(", "),
+    requester: getAddress(request.requester),
+  };
+  return (Object.keys(texts) as CertificateFact["id"][])
+    .filter((id) => texts[id] !== "")
+    .map((id) => ({ id, label: wording.facts[id], text: texts[id] }));
+}
+
+function describeProgram(program: IdentifiedProgram, { programs }: CertificateWording): string {
+  switch (program.kind) {
+    case "ready":
+      return `${program.title} ${program.version}, SHA-256 ${program.sha256}`;
+    case "custom":
+      return `${programs.custom(program.language, program.file)}, SHA-256 ${program.sha256}`;
+    default:
+      return programs[program.kind];
+  }
+}
+
+/** On one line, and quoted so that one value can't pass for two, or for a line of the verdict. */
+function quoteAll(values: readonly string[]): string {
+  return values.map((value) => (/^[\w=.,:/@+-]+$/.test(value) ? value : visibleText(JSON.stringify(value)))).join(" ");
+}

@@ -1,0 +1,41 @@
+/** An interpreter whose behavior is known: it runs the script that follows its own arguments. */
+export type KnownInterpreter = {
+  readonly title: string;
+  /** Which of `files` is started. */
+  readonly program: string;
+  /** Arguments before the script's name. */
+  readonly args: readonly string[];
+  /** CIDs by file name. */
+  readonly files: Readonly<Record<string, string>>;
+};
+
+const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
+const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
+const PYTHON_STARTS = ["bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u"];
+
+const plain = (title: string, program: string, cid: string): KnownInterpreter => ({
+  title,
+  program,
+  args: [],
+  files: { [program]: cid },
+});
+
+const python = (title: string, program: string, cid: string): readonly KnownInterpreter[] =>
+  PYTHON_STARTS.map((start) => ({
+    title,
+    program,
+    args: ["/python-start"],
+    files: { [program]: cid, "python-start": start },
+  }));
+
+/**
+ * Every interpreter that was ever released. Certificates outlive releases, so entries are only added. The list stands here because
+ * `@quorate/runtimes` holds 20 MB that a checker doesn't need; test/integration/sdk/interpreters.test.ts keeps the two in step.
+ */
+export const knownInterpreters: readonly KnownInterpreter[] = [
+  plain("Lua 5.4.4", "lua-5.4.4.wasm", "bafkreihu3fzk4wrsqpolno2tqr6d2sezg2vwu5m3zialmduxangj2ni2bq"),
+  plain("Ruby 3.4.1", "ruby-3.4.1.wasm", "bafybeieyxgpyuost5fl3npb7b2s7p23kif2z3fhfqamswqa5i47r4tysfm"),
+  plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
+  ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
+  ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
+];

@@ -1,0 +1,76 @@
+import {
+  decodePackage,
+  encodePackage,
+  FatalError,
+  openContent,
+  openParts,
+  type Package,
+  parseManifest,
+  readJson,
+  shareFile,
+  utf8,
+} from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import { hexToBytes } from "viem";
+import type { Certificate, ShownPackage } from "./certificate.ts";
+
+/**
+ * Checks what a certificate shows of program and data against its request.
+ *
+ * @param certificate From anywhere.
+ * @returns The files that are shown; undefined if it shows only the result.
+ * @throws FatalError saying what doesn't belong to the job.
+ */
+export async function openShown({ request, package: given }: Certificate): Promise<Package | undefined> {
+  if (given === undefined) return undefined;
+  const shown = await withReadyProgram(given);
+  const pkg =
+    "parts" in shown
+      ? openParts(request.contentHash, shown)
+      : openContent(hexToBytes(shown.contentKey), shown.bytes, request.contentHash);
+  if (pkg === undefined) throw foreign();
+  const { program, shared = {} } = pkg.manifest;
+  if (!pkg.files.has(program) && !Object.hasOwn(shared, program)) {
+    throw new FatalError("CERTIFICATE_INVALID", "It shows files of the job without the program.");
+  }
+  const files = Object.entries(shown.shared ?? {});
+  // Hashed as a file, not as a block: the root block of a large file has its CID too.
+  for (const [name, bytes] of files) {
+    if (bytes.length === 0 || shareFile(bytes).shared.cid !== shared[name]?.cid) throw foreign();
+  }
+  return { ...pkg, files: new Map([...pkg.files, ...files]) };
+}
+
+/** Fills in the program that is named by its hash. The content hash then says whether the job had it. */
+async function withReadyProgram(shown: ShownPackage): Promise<ShownPackage> {
+  if (shown.ready === undefined) return shown;
+  const ready = programOfHash(shown.ready);
+  if (ready === undefined) {
+    throw new FatalError(
+      "CERTIFICATE_INVALID",
+      "It names a ready program that this version of Quorate doesn't have. Update, and try again.",
+    );
+  }
+  const source = utf8(await ready.source());
+  if (!("parts" in shown)) {
+    const { manifest, files } = decodePackage(shown.bytes);
+    if (files.get(manifest.program)?.length !== 0) throw foreign();
+    return { ...shown, bytes: encodePackage({ manifest, files: new Map(files).set(manifest.program, source) }) };
+  }
+  const manifest = shown.parts.find(({ index }) => index === 0);
+  const program = manifest && readProgramName(manifest.bytes);
+  if (!shown.parts.some(({ name, bytes }) => name === program && bytes.length === 0)) throw foreign();
+  return { ...shown, parts: shown.parts.map((part) => (part.name === program ? { ...part, bytes: source } : part)) };
+}
+
+function readProgramName(manifest: Uint8Array): string | undefined {
+  try {
+    return parseManifest(readJson(manifest)).program;
+  } catch {
+    return undefined;
+  }
+}
+
+function foreign(): FatalError {
+  return new FatalError("CERTIFICATE_INVALID", "The program or data shown don't belong to this job.");
+}

@@ -1,0 +1,53 @@
+import { encodePackage, engineOf, hex, ownFiles, type Package, programFileOf, showParts } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import { sha256 } from "viem";
+import type { Certificate, CertificateShows, ShownPackage } from "./certificate.ts";
+
+/** Shared files that a certificate carries: larger ones are interpreters. Bytes. */
+export const MAX_SHOWN_SHARED = 1_048_576;
+
+/**
+ * What a certificate holds of a package, without its shared files. A ready program is named by its hash.
+ *
+ * @param contentKey From `derivePackageKeys`.
+ * @param pkg The whole package.
+ * @param shows With or without the data.
+ * @throws FatalError `PACKAGE_IN_ONE_PIECE`.
+ */
+export function showPackage(
+  contentKey: Uint8Array,
+  pkg: Package,
+  shows: Exclude<CertificateShows, "result">,
+): ShownPackage {
+  const { manifest, files } = pkg;
+  const source = ownFiles(pkg).includes(manifest.program) ? files.get(manifest.program) : undefined;
+  const ready = source && programOfHash(sha256(source))?.sha256;
+  const named = ready === undefined ? {} : { ready };
+  const empty = new Uint8Array();
+  if (shows === "everything") {
+    const kept = ready === undefined ? files : new Map(files).set(manifest.program, empty);
+    return { contentKey: hex(contentKey), bytes: encodePackage({ manifest, files: kept }), ...named };
+  }
+  const { hashes, parts } = showParts(contentKey, pkg, programFiles(pkg));
+  const isNamed = (name: string): boolean => ready !== undefined && name === manifest.program;
+  return { hashes, parts: parts.map((part) => (isNamed(part.name) ? { ...part, bytes: empty } : part)), ...named };
+}
+
+/**
+ * The lowest version that has everything a certificate uses.
+ *
+ * @param certificate Its title and package.
+ */
+export function certificateVersion({ title, package: shown }: Pick<Certificate, "title" | "package">): 1 | 2 {
+  return title === undefined && shown?.ready === undefined ? 1 : 2;
+}
+
+/** The program, and modules that it may import. */
+function programFiles(pkg: Package): string[] {
+  const own = new Map([...pkg.files].filter(([name]) => !Object.hasOwn(pkg.manifest.shared ?? {}, name)));
+  const main = programFileOf({ ...pkg, files: own });
+  const [ending = main] = /\.\w+$/.exec(main) ?? [];
+  return [...own.keys()].filter(
+    (name) => name === main || name.endsWith(ending) || engineOf(name) === pkg.manifest.engine.name,
+  );
+}

@@ -1,0 +1,182 @@
+// What a check says of an accepted certificate. The web app's build translates this file, so it imports only types.
+// docs/guides/certificates.md says what has to be true for each sentence.
+import type { ProgramAlteration } from "./identifyProgram.ts";
+
+/** How a caveat is worded. */
+export type CaveatWords = {
+  /** Two or three words, for a badge. */
+  readonly label: string;
+  /** Its part of the first sentence. */
+  readonly clause: string;
+  /** What it means, in full sentences. */
+  readonly words: string;
+};
+
+/** The texts of a verdict. Pass a translation as `wording` to `checkCertificate`. */
+export type CertificateWording = {
+  /** For dates. */
+  readonly locale: string;
+  accepted(agreeing: number, seats: number, day: string | undefined): string;
+  resultOf(accepted: string, program: string): string;
+  but(accepted: string, caveats: string): string;
+  and(first: string, last: string): string;
+  readonly shows: Readonly<Record<"result" | "partial" | "everything", string>>;
+  readonly chain: Readonly<Record<"settled" | "notFinal" | "oneNode" | "skipped", string>>;
+  readonly again: Readonly<Record<"same" | "different" | "hidden" | "unfinished", string>>;
+  readonly alterations: Readonly<Record<ProgramAlteration, string>>;
+  readonly caveats: {
+    readonly programHidden: CaveatWords;
+    programUnidentified(alteration: string): CaveatWords;
+    readonly programCustom: CaveatWords;
+    readonly hiddenFiles: CaveatWords;
+    otherCode(files: string): CaveatWords;
+    readonly environment: CaveatWords;
+    readonly dataHidden: CaveatWords;
+    readonly drawAccount: CaveatWords;
+    readonly panelUnknown: CaveatWords;
+    providersUnknown(known: number): CaveatWords;
+    readonly knownDissent: CaveatWords;
+    readonly notRunAgain: CaveatWords;
+  };
+  readonly facts: Readonly<
+    Record<"program" | "settings" | "environment" | "stdin" | "tasks" | "files" | "requester", string>
+  >;
+  readonly programs: {
+    readonly hidden: string;
+    readonly unidentified: string;
+    custom(language: string, file: string): string;
+    required(language: string): string;
+  };
+  readonly titleLabel: string;
+  readonly disclaimer: string;
+};
+
+// The build doesn't translate the value of a member named `program`.
+const programLabel = "Program";
+
+/** The English texts. */
+export const certificateWording: CertificateWording = {
+  locale: "en-GB",
+  accepted: (agreeing, seats, day) =>
+    day === undefined
+      ? `Accepted by ${agreeing} of ${seats} providers`
+      : `Accepted by ${agreeing} of ${seats} providers on ${day}`,
+  resultOf: (accepted, program) => `${accepted} as the result of ${program}`,
+  but: (accepted, caveats) => `${accepted}, but ${caveats}`,
+  and: (first, last) => `${first}, and ${last}`,
+  shows: {
+    result: "The certificate shows only a result.",
+    partial: "The files that the certificate shows belong to this job. The job may have others.",
+    everything: "The files that the certificate shows belong to this job.",
+  },
+  chain: {
+    settled: "The market settled the job with this exact result.",
+    notFinal: "That's recent, and the chain could still undo it. Check again in half an hour.",
+    oneNode: "Only one node says so. Ask a second one if a lot depends on it.",
+    skipped: "The chain was not asked whether this result was accepted.",
+  },
+  again: {
+    same: "Run again here, the program gives the same result.",
+    different: "Run again here, the program gives a different result. Don't rely on this one.",
+    hidden: "The certificate doesn't show both program and data, so it can't be run again.",
+    unfinished: "This computer can't finish running the program.",
+  },
+  alterations: {
+    engine: "It gave a ready program's file to an engine or interpreter that the program wasn't made for.",
+    environment: "It added environment variables to a ready program.",
+    shared: "It added shared files to a ready program.",
+    stdin: "It added standard input to a ready program.",
+    tasks: "It ran a ready program several times, with other arguments each time.",
+    settings: "It gave a ready program a setting twice, or one that the program doesn't have.",
+    files: "It gave a ready program more files than the program takes.",
+    interpreter: "It didn't start its interpreter in the usual way, so code can come from elsewhere than a script.",
+  },
+  caveats: {
+    programHidden: {
+      label: "program hidden",
+      clause: "the program is hidden and could have printed anything",
+      words:
+        "Whatever the result says about how it was made is only text. Ask for a certificate that shows the program.",
+    },
+    programUnidentified: (alteration) => ({
+      label: "program unidentified",
+      clause: "the program can't be identified and could have printed anything",
+      words: `The job's files don't tell what ran. ${alteration}`,
+    }),
+    programCustom: {
+      label: "custom program",
+      clause: "the program is custom code that could print anything",
+      words:
+        "Read the program before you rely on its result. Whoever requested the job chose it and its inputs, including anything that looks random.",
+    },
+    hiddenFiles: {
+      label: "hidden files",
+      clause: "hidden files could change what it does",
+      words: "The job can have files that aren't shown. They can be code as well as data, and can replace a module.",
+    },
+    otherCode: (files) => ({
+      label: "more code",
+      clause: "other files could change what it does",
+      words: `These files could be code too, so read them as well: ${files}`,
+    }),
+    environment: {
+      label: "environment set",
+      clause: "environment variables could change what it does",
+      words: "An interpreter can take code from an environment variable and run it instead of the script.",
+    },
+    dataHidden: {
+      label: "data hidden",
+      clause: "the data is hidden",
+      words: "You can't see what the program was given, and whoever requested the job chose it.",
+    },
+    drawAccount: {
+      label: "account not confirmed",
+      clause: "you have to check that this draw's account and name were announced beforehand",
+      words:
+        "An organizer can draw from many accounts and show only the best result. A chain can't tell that they belong together.",
+    },
+    panelUnknown: {
+      label: "providers unknown",
+      clause: "the providers couldn't be looked up",
+      words:
+        "Either the certificate names the wrong blocks, or the nodes have dropped the job's events. The providers could all be the requester's own accounts. Ask a node that keeps old events.",
+    },
+    providersUnknown: (known) => ({
+      label: "providers unknown",
+      clause:
+        known === 0
+          ? "none of the providers that agreed is on your trust list"
+          : `your trust list has only ${known} of the providers that agreed`,
+      words:
+        "Anyone can create provider accounts and give them any name. Providers that you don't know could be the requester's own, and could have agreed on anything.",
+    }),
+    knownDissent: {
+      label: "trusted provider disagreed",
+      clause: "a provider on your trust list gave a different answer",
+      words: "The other providers outvoted one that you trust. Run the program again before you rely on the result.",
+    },
+    notRunAgain: {
+      label: "not run again",
+      clause: "it couldn't be run again here",
+      words: "You asked to run the program again, and that didn't happen. Only the providers vouch for the result.",
+    },
+  },
+  facts: {
+    program: programLabel,
+    settings: "Settings",
+    environment: "Environment variables",
+    stdin: "Standard input",
+    tasks: "Tasks",
+    files: "Files shown",
+    requester: "Requested by",
+  },
+  programs: {
+    hidden: "not shown",
+    unidentified: "not identified",
+    custom: (language, file) => `custom code (${language}) in the file ${file}`,
+    required: (language) => `the program that you require, run as ${language}`,
+  },
+  titleLabel: "Title from the sender, not checked",
+  disclaimer:
+    "This doesn't prove that the data is true, that the providers are independent of each other, or that this was the only job.",
+};

@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { interpretedBy, runtimes } from "@quorate/runtimes";
+import { newestEngine } from "@quorate/sandbox";
+import { identifyProgram } from "@quorate/sdk";
+import { buildPackage } from "@quorate/testkit";
+
+for (const runtime of runtimes) {
+  test(`a checker knows the interpreter ${runtime.name}, and only with its exact files and arguments`, () => {
+    const file = `main${runtime.endings[0]}`;
+    const manifest = { ...buildPackage().manifest, engine: newestEngine("wasi-p1"), program: file, args: ["-x"] };
+    const pkg = interpretedBy({ ...runtime, contents: new Map() }, { manifest, files: new Map([[file, utf8("1")]]) });
+    const program = identifyProgram(pkg);
+    const advice = `Add this to packages/sdk/src/certificates/interpreters.ts: ${JSON.stringify(runtime.files)}`;
+    assert.equal(program.kind, "custom", advice);
+    assert.deepEqual([program.file, program.args, program.mayHaveHiddenFiles], [file, ["-x"], false]);
+
+    const withOption = { ...pkg.manifest, args: ["-e", ...pkg.manifest.args] };
+    assert.equal(identifyProgram({ ...pkg, manifest: withOption }).kind, "unidentified");
+    for (const name of Object.keys(runtime.files)) {
+      const other = { cid: "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e", bytes: 11 };
+      const replaced = { ...pkg.manifest, shared: { ...pkg.manifest.shared, [name]: other } };
+      assert.match(identifyProgram({ ...pkg, manifest: replaced }).kind, /^(hidden|unidentified)$/, name);
+    }
+  });
+}
