@@ -564,7 +564,7 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
     "there's time to register an open job with a contract, as docs/guides/rewards.md says",
   );
   assert.match(readFileSync(join(shown, "list.csv"), "utf8"), /Bela/);
-  assert.match(readFileSync(badge, "utf8"), /^<svg .*aria-label="quorate: accepted by 3 of 3"/);
+  assert.match(readFileSync(badge, "utf8"), /^<svg .*aria-label="quorate: accepted by 3 of 3, .*providers unknown"/);
   assert.equal(await countJobs(user), 1);
 });
 

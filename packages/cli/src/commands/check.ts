@@ -5,25 +5,27 @@ import {
   type Hex,
   isQuorateError,
   type Package,
-  programHashOf,
   RetryableError,
   readProgramResult,
   readTaskResults,
 } from "@quorate/core";
-import type { Certificate } from "@quorate/sdk";
+import type { Certificate, CertificateAccepts } from "@quorate/sdk";
 import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { describeProgram } from "../describe-program.ts";
 import { type OutOptions, requirePlace, requireRoom, saveFiles, saveResult, withOut } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
+import { readTrust } from "../trust-file.ts";
 import { wordOf } from "../verdict.ts";
 
 type CheckOptions = OutOptions & {
   readonly market?: string;
   readonly rpc?: readonly string[];
+  readonly program?: string;
+  readonly requester?: string;
+  readonly provider?: readonly string[];
   readonly again?: boolean;
   readonly offline?: boolean;
   readonly save?: string;
@@ -41,6 +43,9 @@ export function checkCommand(command: Command): void {
     .argument("<file>", "certificate as a file or link, or the ID of a public job")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "nodes of its chain (default: your network's)")
+    .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
+    .option("--requester <address>", "accept only a job that this account requested")
+    .option("--provider <address...>", "accept only if enough of these providers gave the result to make its quorum")
     .option("--again", "also run the program again here, if program and data are shown")
     .option("--offline", "don't ask the chain")
     .option("--save <folder>", "save the program and data it shows into a new folder")
@@ -52,22 +57,16 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { output, signal } = context;
   // The program may be a stranger's: it gets the providers' sandbox, or doesn't run.
   if (options.again === true) requirePart("node");
-  const [
-    { readTextFile },
-    { previewApart },
-    { SHARED, writeWhole },
-    { badge },
-    { numberFromElsewhere, programOfHash },
-    { withInterpreter },
-  ] = await Promise.all([
-    import("../json-file.ts"),
-    import("../preview.ts"),
-    import("../write-whole.ts"),
-    import("../badge.ts"),
-    import("@quorate/programs"),
-    import("@quorate/runtimes"),
-  ]);
+  const [{ readTextFile }, { previewApart }, { SHARED, writeWhole }, { badge }, { withInterpreter }] =
+    await Promise.all([
+      import("../json-file.ts"),
+      import("../preview.ts"),
+      import("../write-whole.ts"),
+      import("../badge.ts"),
+      import("@quorate/runtimes"),
+    ]);
   requireRoom(options);
+  const required = await parseRequirements(options);
   if (options.badge !== undefined) requirePlace(options.badge);
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
@@ -83,12 +82,25 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { market, rpc } = await trusted(context, certificate, options);
   if (options.again === true) output.progress("running the program again here");
   const checked = await checkCertificate(certificate, {
-    accepts: { chainId: certificate.chainId, market },
+    accepts: { chainId: certificate.chainId, market, ...required },
+    knownProviders: readTrust(context.home).allow.map(({ provider }) => provider),
     rpc: options.offline === true ? [] : rpc,
     again: options.again === true && (async (pkg) => previewApart(await withInterpreter(pkg), signal)),
     signal,
   });
-  const { verdict, sentence, steps, jobId, settlement, package: pkg } = checked;
+  const {
+    verdict,
+    sentence,
+    caveats,
+    explanation,
+    facts,
+    title,
+    steps,
+    program,
+    jobId,
+    settlement,
+    package: pkg,
+  } = checked;
   if (verdict === "refused") {
     // An earlier check may have left it, and pages show it.
     if (options.badge !== undefined && statSync(options.badge, { throwIfNoEntry: false })?.isFile())
@@ -96,12 +108,6 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     throw new FatalError("CERTIFICATE_REFUSED", sentence);
   }
   if (verdict === "unknown") throw new RetryableError("NODE_UNREACHABLE", sentence);
-  const program = pkg && programOfHash(programHashOf(pkg));
-  const elsewhere = program && numberFromElsewhere(program, pkg.manifest.args);
-  const draw =
-    elsewhere === undefined
-      ? steps.find(({ id }) => id === "draw")?.words
-      : `The number that decided is said to be from "${elsewhere}". Look it up, and check that this was announced before the list was closed.`;
   const { result, blocks } = certificate;
   if (options.out !== undefined) saveResult(options.out, result, options.overwrite);
   const shownFiles = [...(pkg?.files ?? [])];
@@ -112,23 +118,52 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   }
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
-    writeWhole(options.badge, badge("quorate", `accepted by ${settlement.agreeing} of ${settlement.seats}`), SHARED);
+    writeWhole(options.badge, badge({ sentence, caveats }, settlement), SHARED);
   }
-  output.result({ verdict, sentence, jobId, result, settlement, steps, draw, blocks, file: options.out }, [
+  const found = { verdict, sentence, caveats, program, facts, title: title?.text, jobId, result, settlement, steps };
+  output.result({ ...found, draw: checked.draw?.words, blocks, file: options.out }, [
     sentence,
-    ...(settlement?.providers ?? []).map(
-      ({ provider, role, verdict: own }) => `  ${role.padEnd(6)}  ${provider}  ${wordOf(own)}`,
-    ),
-    ...steps.filter(({ id }) => id !== "draw").map(({ words }) => words),
-    ...(draw === undefined ? [] : [draw]),
-    ...(pkg === undefined ? [] : [`Program: ${describeProgram(pkg)}`]),
-    ...(pkg === undefined || pkg.manifest.args.length === 0 ? [] : [`Settings: ${pkg.manifest.args.join(" ")}`]),
-    ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
-    "This doesn't prove that the data is true, or that the providers are independent of each other.",
+    ...explanation,
+    "",
+    ...(title === undefined ? [] : [`${title.label}: ${JSON.stringify(title.text)}`]),
+    ...facts.map(({ label, text }) => `${label}: ${text}`),
     `Job ${jobId} on chain ${certificate.chainId}`,
+    ...(settlement?.providers ?? []).map(
+      ({ provider, role, verdict: own, isKnown }) =>
+        `  ${role.padEnd(6)}  ${provider}  ${wordOf(own)}${isKnown ? "  (on your trust list)" : ""}`,
+    ),
+    ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
     "",
     options.out === undefined ? shown(result, pkg) : `The result is in ${options.out}.`,
   ]);
+}
+
+/** What the reader requires besides the market. */
+async function parseRequirements({
+  program,
+  requester,
+  provider,
+  offline,
+}: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "providers">> {
+  const [{ parseAddress }, { findProgram }] = await Promise.all([import("../units.ts"), import("@quorate/programs")]);
+  // A script would take exit code 0 for a yes.
+  if (offline === true && (program ?? requester ?? provider) !== undefined) {
+    throw new FatalError(
+      "USAGE_CERTIFICATE",
+      "--program, --requester and --provider need the chain. Leave out --offline.",
+    );
+  }
+  if (program !== undefined && findProgram(program) === undefined && !/^(0x)?[0-9a-f]{64}$/i.test(program)) {
+    throw new FatalError(
+      "USAGE_CERTIFICATE",
+      `--program "${program}" is neither a ready program nor a SHA-256. See quorate program list, or run sha256sum on the program's file.`,
+    );
+  }
+  return {
+    program,
+    requester: requester === undefined ? undefined : parseAddress(requester, "--requester"),
+    providers: provider?.map((address) => parseAddress(address, "--provider")),
+  };
 }
 
 /** Of a job that was public from the start, anybody makes the certificate. */

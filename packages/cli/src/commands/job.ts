@@ -80,7 +80,8 @@ export function jobCommand(command: Command): void {
   command
     .command("certify <job>")
     .description("let others check a result, with quorate check FILE")
-    .option("--show <what>", "what others see: result, program or everything", "result")
+    .option("--show <what>", "what others see: result, program or everything (default: result; a terminal asks)")
+    .option("--title <text>", "what the result is about. Checkers show it as your own, unchecked text")
     .option("--out <file>", "write it to a file")
     .action(lazyAction(async () => (await steps()).certifyJob));
 
@@ -90,7 +91,7 @@ export function jobCommand(command: Command): void {
     .requiredOption("--budget <amount>", "the most one period may cost, with all attempts")
     .option("--every <period>", "month, week or day", "month")
     .option("--from <day>", "a day in the first period (default: today)")
-    .option("--show <what>", "what others see: result, program or everything", "result")
+    .option("--show <what>", "what others see: result, program or everything (default: result)")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("-y, --yes", "pay without asking first")
     .addHelpText(

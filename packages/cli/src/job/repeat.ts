@@ -5,7 +5,6 @@ import { FatalError, isQuorateError, RetryableError, utf8 } from "@quorate/core"
 import { findProgram } from "@quorate/programs";
 import { checkCertificate, encodeCertificate, MAX_LABEL, type Requester } from "@quorate/sdk";
 import type { Context } from "../context.ts";
-import { describeProgram } from "../describe-program.ts";
 import { lockFolder } from "../exclusive.ts";
 import { withCode } from "../exit-codes.ts";
 import { refuseKnownNumber } from "../ready-program.ts";
@@ -45,6 +44,9 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const { home, output } = context;
   const every = parseEvery(options.every);
   parseShows(options.show);
+  // A timer runs this command again, so a question's answer wouldn't last.
+  if (options.show === undefined && findProgram(program) !== undefined)
+    output.step("Readers can't tell that a ready program made these results. To let them, add --show program.");
   const names = [...(options.data ?? []), ...(options.stdin === undefined ? [] : [options.stdin])];
   names.forEach(requireFolder);
   const folder = resolve(options.publish);
@@ -213,12 +215,12 @@ async function publish(
   const { chainId, market } = context.network().network;
   const client = await context.publicClient();
   const accepts = { chainId, market };
-  const { verdict, sentence, package: shown } = await checkCertificate(certificate, { accepts, client, signal });
+  const { verdict, sentence, facts } = await checkCertificate(certificate, { accepts, client, signal });
   if (verdict !== "accepted") throw new RetryableError("CERTIFICATE_REFUSED", sentence);
   const file = `${period}.json`;
   writeWhole(join(folder, file), utf8(encodeCertificate(certificate)), SHARED);
   const result = beginningOf(certificate.result);
-  return { file, sentence, result, ...(shown === undefined ? {} : { program: describeProgram(shown) }) };
+  return { file, sentence, result, program: facts.find(({ id }) => id === "program")?.text };
 }
 
 /** How a series differs from another one, in words. */

@@ -12,11 +12,13 @@ import {
   checkSeed,
   escrowBoundOf,
   getFunds,
+  identifyProgram,
   type JobWishes,
   MAX_LABEL,
   makePackage,
   type Requester,
 } from "@quorate/sdk";
+import { certificateWording } from "@quorate/sdk/certificate-wording";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
@@ -100,6 +102,11 @@ export async function draftJob(
   tellTables(output, pkg.tables);
   checkDrawOptions(pkg, options);
   for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) output.warn(text);
+  const identified = identifyProgram(pkg);
+  if (identified.kind === "unidentified")
+    output.warn(
+      `A certificate of this job won't name its program. ${certificateWording.alterations[identified.reason]}`,
+    );
   // Whoever mends a list after it was fixed would draw a second time.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);

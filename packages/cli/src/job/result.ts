@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { FatalError, type Hex, readProgramResult, readTaskResults, shellWord, utf8 } from "@quorate/core";
-import { type CertificateShows, encodeCertificate, type Requester } from "@quorate/sdk";
+import { type CertificateShows, encodeCertificate, parseCertificateTitle, type Requester } from "@quorate/sdk";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
@@ -8,6 +8,7 @@ import { EMPTY_RESULT, tryProgram } from "../preview.ts";
 import { type ProgramOptions, packageOf } from "../ready-program.ts";
 import { createAsk, tellTables } from "../table-doubts.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
+import { proposeShows } from "./propose-shows.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
 import { costLine } from "./terms.ts";
 
@@ -129,7 +130,7 @@ export async function deliver(
   }
 }
 
-export type CertifyOptions = Pick<OutOptions, "out"> & { readonly show: string };
+export type CertifyOptions = Pick<OutOptions, "out"> & { readonly show?: string; readonly title?: string };
 
 /**
  * Writes a certificate of a job's result.
@@ -143,13 +144,15 @@ export async function certify(
   context: Context,
   requester: Requester,
   jobId: Hex,
-  { show, out }: CertifyOptions,
+  { show, title, out }: CertifyOptions,
 ): Promise<void> {
   const { output, signal } = context;
-  const shows = parseShows(show);
   if (out !== undefined) requirePlace(out);
+  if (title !== undefined) parseCertificateTitle(title);
+  const isAsking = show === undefined && process.stdin.isTTY && process.stderr.isTTY && !output.json;
+  const shows = isAsking ? await proposeShows(context, requester, jobId) : parseShows(show);
   output.progress("fetching the result");
-  const certificate = await requester.certify(jobId, { shows, signal });
+  const certificate = await requester.certify(jobId, { shows, title, signal });
   const text = encodeCertificate(certificate);
   const { network } = context.network();
   if (out === undefined) {
@@ -183,7 +186,7 @@ export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">,
 }
 
 const shownBy: Readonly<Record<CertificateShows, string>> = {
-  result: "the result. Program and data stay secret",
+  result: "the result. Program and data stay secret, so a check warns that any program could have printed it",
   program: "the result, the program and its options. The data stays secret",
   everything: "program, data and result",
 };
@@ -194,7 +197,7 @@ const shownBy: Readonly<Record<CertificateShows, string>> = {
  * @param show - As typed.
  * @throws FatalError `USAGE_CERTIFICATE`
  */
-export function parseShows(show: string): CertificateShows {
+export function parseShows(show: string = "result"): CertificateShows {
   if (Object.hasOwn(shownBy, show)) return show as CertificateShows;
   throw new FatalError("USAGE_CERTIFICATE", `--show ${show}: write result, program or everything.`);
 }

@@ -12,6 +12,7 @@ import {
   visibleText,
 } from "@quorate/core";
 import * as z from "zod";
+import { escapeHtml } from "../escape-html.ts";
 import { parseFile } from "../json-file.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { type Every, periodsBetween } from "./periods.ts";
@@ -165,7 +166,7 @@ function pageOf({ title, every, from, runs }: Series, now: string, check: readon
 <title>${escapeHtml(title)}</title>
 <style>${STYLE}</style>
 <h1>${escapeHtml(title)}</h1>
-<p>Several providers computed each result, and a contract compared their answers. Don't take this page's word for it: download a certificate and check it in any Quorate web app, or with</p>
+<p>Each row says what a check found for a reader who knows none of the providers. The page and its title are the publisher's own, so don't take their word for it: download a certificate and check it in any Quorate web app, or with</p>
 <pre>${escapeHtml(check.join("\n"))}</pre>
 <table>
 ${rows.join("\n")}
@@ -178,10 +179,7 @@ function describe({ sentence, result, program }: NonNullable<Run["certificate"]>
   return [
     escapeHtml(sentence),
     ...(result === undefined ? [] : [`<pre>${escapeHtml(result)}</pre>`]),
-    ...(program === undefined ? [] : [`<small>${escapeHtml(program)}</small>`]),
+    // Sentences that earlier releases stored don't say that the program is hidden.
+    `<small>Program: ${escapeHtml(program ?? "not shown")}</small>`,
   ].join("");
-}
-
-function escapeHtml(text: string): string {
-  return visibleText(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

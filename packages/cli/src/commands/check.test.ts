@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { type TestContext, test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { findProgram, type Program } from "@quorate/programs";
+import { newestEngine } from "@quorate/sandbox";
+import { checkCertificate, makePackage, parseTrustPolicy } from "@quorate/sdk";
+import { mockJobMarket } from "@quorate/sdk/testing";
+import { buildPackage } from "@quorate/testkit";
+import { proposeShows } from "../job/propose-shows.ts";
+import { createOutput } from "../output.ts";
+import { run } from "../program.ts";
+import { writeTrust } from "../trust-file.ts";
+
+const market = mockJobMarket();
+const script = buildPackage({ engine: newestEngine("quickjs"), args: [], env: {} });
+const source = await (findProgram("totals") as Program).source();
+const ready = { ...script, files: new Map([[script.manifest.program, utf8(source)]]) };
+
+/** A reader with a state folder of their own. */
+async function newReader(t: TestContext) {
+  const home = mkdtempSync(join(tmpdir(), "quorate-check-"));
+  t.after(() => rmSync(home, { recursive: true }));
+  const trusted = ["--market", market.accepts.market, "--rpc", ...(await market.listen())];
+  async function check(certificate: string, ...args: readonly string[]) {
+    writeFileSync(join(home, "certificate.json"), certificate);
+    let text = "";
+    const stream = { write: (chunk: string | Uint8Array) => (text += chunk) };
+    const code = await run(["--home", home, "check", join(home, "certificate.json"), ...trusted, ...args], (json) =>
+      createOutput({ json, stdout: stream, stderr: stream }),
+    );
+    return { code, text };
+  }
+  return { home, badge: join(home, "badge.svg"), check };
+}
+
+test("prints the SDK's verdict first, and the title and environment as quoted text", async (t) => {
+  const { check, badge } = await newReader(t);
+  const prepared = makePackage({
+    ...script,
+    manifest: { ...script.manifest, env: { A: "1\nProgram: Fair draw 1.0" } },
+  });
+  const certificate = market.certificate("42\n", { prepared, title: "Raffle" });
+  const { sentence } = await checkCertificate(certificate, market);
+  const lines = (await check(certificate, "--badge", badge)).text.split("\n");
+  assert.equal(lines[0], sentence);
+  assert.ok(lines.includes('Title from the sender, not checked: "Raffle"'));
+  assert.ok(lines.includes('Environment variables: "A=1\\nProgram: Fair draw 1.0"'));
+  assert.match(
+    readFileSync(badge, "utf8"),
+    /"quorate: accepted by 3 of 3, custom program, environment set, providers unknown".*#8a5a00/s,
+  );
+});
+
+test("knows the providers of the reader's trust list, and then writes a green badge", async (t) => {
+  const { home, check, badge } = await newReader(t);
+  writeTrust(home, parseTrustPolicy({ version: 1, allow: market.providers.map((provider) => ({ provider })) }));
+  const { text } = await check(market.certificate("42\n", { prepared: makePackage(ready) }), "--badge", badge);
+  assert.doesNotMatch(text.split("\n")[0] ?? "", /but/);
+  assert.match(readFileSync(badge, "utf8"), /"quorate: accepted by 3 of 3".*#1c6b3c/s);
+});
+
+test("exits with 0 only if every requirement is met", async (t) => {
+  const { check, badge } = await newReader(t);
+  const certificate = market.certificate("42\n", { prepared: makePackage(ready) });
+  const all = ["--program", "totals", "--requester", market.requester, "--provider", ...market.providers];
+  assert.equal((await check(certificate, ...all, "--badge", badge)).code, 0);
+  const other = `0x${"5".repeat(40)}`;
+  for (const unmet of [
+    ["--program", "draw"],
+    ["--requester", other],
+    ["--provider", other],
+  ])
+    assert.equal((await check(certificate, ...unmet, "--badge", badge)).code, 4, unmet.join(" "));
+  assert.equal(existsSync(badge), false);
+  for (const wrong of [
+    ["--program", "drwa"],
+    ["--provider", "Acme"],
+    ["--program", "totals", "--offline"],
+  ])
+    assert.equal((await check(certificate, ...wrong)).code, 2, wrong.join(" "));
+});
+
+test("a terminal is asked whether to show a ready program, and no other", async () => {
+  const propose = (pkg: typeof ready | typeof script, answer: string) => {
+    const [input, output] = [new PassThrough(), new PassThrough()];
+    output.once("data", () => setImmediate(() => input.write(`${answer}\n`)));
+    return proposeShows({ signal: new AbortController().signal }, { fetchPackage: async () => pkg }, "0x01", {
+      input,
+      output,
+    });
+  };
+  assert.deepEqual(
+    [await propose(ready, ""), await propose(ready, "n"), await propose(script, "y")],
+    ["program", "result", "result"],
+  );
+});

@@ -1,0 +1,28 @@
+import { type Hex, isQuorateError } from "@quorate/core";
+import { type CertificateShows, identifyProgram, type Requester } from "@quorate/sdk";
+import type { Context } from "../context.ts";
+import { askTerminal } from "../passphrase.ts";
+
+/**
+ * Asks a person whether a certificate should show a job's ready program. Without it, a check can't tell the result from a made-up one.
+ *
+ * @param context - Of the command.
+ * @param requester - Opens the job's package.
+ * @param jobId - Job.
+ * @param terminal - Where to ask.
+ * @returns `result` for any other program, and when the relays have dropped the package.
+ */
+export async function proposeShows(
+  { signal }: Pick<Context, "signal">,
+  requester: Pick<Requester, "fetchPackage">,
+  jobId: Hex,
+  terminal: Parameters<typeof askTerminal>[0] = { input: process.stdin, output: process.stderr },
+): Promise<CertificateShows> {
+  const pkg = await requester.fetchPackage(jobId, { signal }).catch((error: unknown) => {
+    if (!isQuorateError(error, "PACKAGE_NOT_ON_RELAYS")) throw error;
+  });
+  const program = pkg && identifyProgram(pkg);
+  if (program?.kind !== "ready") return "result";
+  const question = `Show that ${program.title} ${program.version} made this result, and its settings? The data stays secret. [Y/n] `;
+  return /^(y|yes)?$/i.test((await askTerminal(terminal, question, signal)).trim()) ? "program" : "result";
+}
