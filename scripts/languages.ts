@@ -19,7 +19,12 @@ const app = join(root, "packages/web/app");
 function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
   const texts = new Map<string, Text & { readonly file: string }>();
   for (const path of globSync(
-    ["**/*.{ts,tsx}", "../../programs/src/descriptions/*.ts", "../../receipt-check/src/verdict.ts"],
+    [
+      "**/*.{ts,tsx}",
+      "../../programs/src/descriptions/*.ts",
+      "../../receipt-check/src/verdict.ts",
+      "../../sdk/src/certificates/wording.ts",
+    ],
     { cwd: app },
   ).sort()) {
     if (isTestFile(path) || path.endsWith(".d.ts")) continue;

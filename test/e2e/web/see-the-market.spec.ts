@@ -52,7 +52,8 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   // Who answers questions too: by the name that its account signed.
   const payroll = page.getByRole("region", { name: "Tidewater Payroll" });
   await expect(payroll.getByRole("link", { name: "Tidewater Payroll" })).toBeVisible();
-  await expect(payroll.getByRole("img", { name: "signed profile" })).toBeVisible();
+  await expect(payroll.getByTitle(/The account gave itself this name/)).toBeVisible();
+  await expect(payroll.getByRole("img", { name: "Trusted by you" })).toHaveCount(0);
   await page.getByRole("link", { name: "Track record" }).first().click();
   await expect(page.getByRole("heading", { name: "Track record" })).toBeVisible();
   const history = page.getByRole("region", { name: "Jobs they computed" });

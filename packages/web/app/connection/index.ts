@@ -14,4 +14,12 @@ export { useRequester } from "./requester.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./SessionProvider.tsx";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { Amount, type Balances, type TokenUnit, useBalances, useToken } from "./tokens.tsx";
-export { type ChosenCompany, chooseFor, type Trust, trustToJson, useJobTrust, useTrust } from "./trust.ts";
+export {
+  type ChosenCompany,
+  chooseFor,
+  type Trust,
+  trustToJson,
+  useJobTrust,
+  useTrust,
+  useTrustPolicy,
+} from "./trust.ts";

@@ -10,6 +10,7 @@ import { CopyButton } from "../ui/index.ts";
 import styles from "./names.module.css";
 import { useSession } from "./SessionProvider.tsx";
 import { signedNameOf } from "./signedName.ts";
+import { useTrustPolicy } from "./trust.ts";
 
 const REFRESH_MS = 15_000;
 
@@ -78,6 +79,8 @@ export type AddressLabel = {
   readonly name: string | undefined;
   /** `signed`: the account signed a profile with this name. `claimed`: its agent says so. */
   readonly proof: "signed" | "claimed" | "own" | "known" | undefined;
+  /** Whether the visitor's trust list has the address. Only that earns a check mark: anyone can sign any name. */
+  readonly isTrusted?: boolean;
 };
 
 type Names = (address: Address) => AddressLabel;
@@ -86,7 +89,8 @@ const NamesContext = createContext<Names | undefined>(undefined);
 
 /** Gathers names once for everything below: a page shows hundreds of addresses. */
 export function NamesProvider({ children }: { readonly children: ReactNode }): ReactNode {
-  const { account, network } = useSession();
+  const { account, network, networkKey } = useSession();
+  const { allow } = useTrustPolicy(networkKey).policy;
   const { profiles } = useProfiles();
   const domains = useDomains();
   const names = useMemo((): Names => {
@@ -106,8 +110,12 @@ export function NamesProvider({ children }: { readonly children: ReactNode }): R
     if (network.queryMarket !== undefined)
       known.set(network.queryMarket.toLowerCase(), { name: "Question market", proof: "known" });
     if (account !== undefined) known.set(account.address.toLowerCase(), { name: "You", proof: "own" });
-    return (address) => known.get(address.toLowerCase()) ?? { name: undefined, proof: undefined };
-  }, [profiles, domains, account, network]);
+    const trusted = new Set(allow.map(({ provider }) => provider.toLowerCase()));
+    return (address) => ({
+      ...(known.get(address.toLowerCase()) ?? { name: undefined, proof: undefined }),
+      isTrusted: trusted.has(address.toLowerCase()),
+    });
+  }, [profiles, domains, account, network, allow]);
   return <NamesContext value={names}>{children}</NamesContext>;
 }
 
@@ -119,7 +127,7 @@ export function useNames(): Names {
 }
 
 const proofWords = {
-  signed: "The account signed a profile with this name.",
+  signed: "The account gave itself this name. Nobody has checked it.",
   claimed: "Its server gives this name. Its account hasn't signed it.",
   own: "The connected account.",
   known: "From the configuration of this app.",
@@ -134,7 +142,7 @@ export function AddressName({
   /** Leads to the provider's page, where the account has a profile. Else the address stands here, to copy. */
   readonly isLinked?: boolean;
 }): ReactNode {
-  const { name, proof } = useNames()(address);
+  const { name, proof, isTrusted } = useNames()(address);
   const { model } = useMarket("model");
   const isProvider =
     proof === "signed" ||
@@ -145,9 +153,7 @@ export function AddressName({
   return (
     <span className={styles.name} title={whole}>
       {isLinked && isProvider ? <a href={routes.provider(address)}>{text}</a> : <span>{text}</span>}
-      {proof === "signed" ? (
-        <BadgeCheck size={15} role="img" aria-label="signed profile" className={styles.proof} />
-      ) : undefined}
+      {isTrusted ? <BadgeCheck size={15} role="img" aria-label="Trusted by you" className={styles.proof} /> : undefined}
       {isLinked ? undefined : (
         <>
           {name === undefined ? undefined : <code className="soft small">{shortHex(address)}</code>}

@@ -31,11 +31,23 @@ export function trustToJson(policy: TrustPolicy): unknown {
   );
 }
 
+/**
+ * The visitor's trust policy, without the history that {@link useTrust} builds.
+ *
+ * @param networkKey - Of the network that it's for.
+ */
+export function useTrustPolicy(networkKey: string): Pick<Trust, "isLoaded" | "policy"> {
+  const { isLoaded, value } = useSetting<unknown>(trustKey(networkKey));
+  return { isLoaded, policy: useMemo(() => readPolicy(value), [value]) };
+}
+
+const trustKey = (networkKey: string): string => `trust/${networkKey}`;
+
 /** Whom the visitor trusts on this network. */
 export function useTrust(): Trust {
   const { networkKey, account } = useSession();
   const { model } = useMarket("model");
-  const key = `trust/${networkKey}`;
+  const key = trustKey(networkKey);
   const stored = useSetting<unknown>(key);
   const policy = useMemo(() => readPolicy(stored.value), [stored.value]);
   const requester = account?.address ?? zeroAddress;

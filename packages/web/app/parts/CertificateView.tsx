@@ -1,38 +1,66 @@
-import { equalBytes, type Package, programFileOf, programHashOf } from "@quorate/core";
-import { type Certificate, type CheckedCertificate, checkCertificate, parseCertificate } from "@quorate/sdk";
+import { type Package, ReportCode } from "@quorate/core";
+import {
+  type Certificate,
+  type CertificateProvider,
+  type CheckedCertificate,
+  checkCertificate,
+  type PackageRunner,
+  parseCertificate,
+} from "@quorate/sdk";
+import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { useQuery } from "@tanstack/react-query";
 import { Play } from "lucide-react";
-import { lazy, type ReactNode, Suspense, useId, useMemo } from "react";
+import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
 import { isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
-import { isLocalChain } from "../../src/config.ts";
-import { AddressName, useSession } from "../connection/index.ts";
-import { formatBytes, formatDay } from "../lib/format.ts";
+import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
+import { formatBytes } from "../lib/format.ts";
+import { locale } from "../lib/locale.ts";
 import { routes } from "../routes.ts";
-import { Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../ui/index.ts";
+import { Badge, Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
+import styles from "./CertificateView.module.css";
 import { DownloadButton, ResultView } from "./ResultView.tsx";
 import { verdictWord } from "./verdicts.ts";
 
 const RewardCard = lazy(() => import("./RewardCard.tsx"));
 
-/** Checks a certificate against the chain, and shows what it holds. */
+const wording = { ...certificateWording, locale };
+
+/** Checks a certificate against the chain. `checkCertificate` makes the whole verdict: this page adds no claim of its own. */
 export function CertificateView({ text }: { readonly text: string }): ReactNode {
   const { networks, network: selected } = useSession();
   const given = useMemo(() => readIfItCan(text), [text]);
-  const { chainId, market, rpc, name } = networkOf(given, networks.all) ?? selected;
+  const network = networkOf(given, networks.all) ?? selected;
+  const { chainId, market, rpc, name } = network;
+  const trust = useTrustPolicy(networkKey(network));
+  const knownProviders = trust.policy.allow.map(({ provider }) => provider);
+  const [runs, setRuns] = useState(0);
   // Texts may be long: each has a number of its own in the cache.
   const id = useId();
-  const query = useQuery({
-    queryKey: ["certificate", id, chainId, market, rpc],
+  const query = useQuery<CheckedCertificate>({
+    queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs],
+    enabled: trust.isLoaded,
     retry: false,
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
-    queryFn: ({ signal }) => checkCertificate(given, { accepts: { chainId, market }, rpc, signal }),
+    placeholderData: (earlier) => (runs > 0 ? earlier : undefined),
+    queryFn: ({ signal }) => {
+      const again = runs > 0 && runHere(signal);
+      return checkCertificate(given, { accepts: { chainId, market }, knownProviders, rpc, again, wording, signal });
+    },
   });
   if (query.error !== null) return <ErrorNote error={query.error} onRetry={() => void query.refetch()} />;
   if (query.data === undefined) return <Wait>Comparing it with the chain of {name}</Wait>;
-  return <Checked checked={query.data} onRetry={() => void query.refetch()} />;
+  const checked = query.data;
+  return (
+    <>
+      <Verdict checked={checked} onRetry={() => void query.refetch()} />
+      {checked.verdict === "accepted" ? (
+        <Contents checked={checked} isRunning={query.isFetching} onRunAgain={() => setRuns(runs + 1)} />
+      ) : undefined}
+    </>
+  );
 }
 
 /** The certificate; its text where it is none, for the check to say why. */
@@ -51,201 +79,153 @@ function networkOf(given: Certificate | string, all: readonly NetworkConfig[]): 
   return same.find((network) => isAddressEqual(network.market, given.market)) ?? same[0];
 }
 
-/** Steps that say the same of every accepted certificate. */
-const ROUTINE: readonly CheckedCertificate["steps"][number]["id"][] = ["here", "chain"];
-const lines = (steps: CheckedCertificate["steps"]): ReactNode => steps.map(({ id, words }) => <p key={id}>{words}</p>);
-
-const tones = { accepted: "good", refused: "bad", unknown: "warn", unanchored: "warn" } as const;
-
-/** The SDK's sentence is for programmers, and English in every language. */
-function agreedWords({ agreeing, seats, settledAt }: NonNullable<CheckedCertificate["settlement"]>): string {
-  return settledAt === undefined
-    ? `${agreeing} of ${seats} companies agreed on this result.`
-    : `${agreeing} of ${seats} companies agreed on this result (${formatDay(settledAt)}).`;
+/** Runs in a worker. A run that this browser cuts short says nothing about the result. */
+function runHere(signal: AbortSignal): PackageRunner {
+  return async (pkg) => {
+    const tried = await run(pkg, signal);
+    if (tried.kind !== "out-of-time" && tried.kind !== "stopped") return tried;
+    const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+    return { kind: "report", code: ReportCode.WallTime, detail: "It ran out of time.", usage };
+  };
 }
 
-function Checked({
+function Verdict({
   checked,
   onRetry,
 }: {
   readonly checked: CheckedCertificate;
   readonly onRetry: () => void;
 }): ReactNode {
-  const { verdict, sentence, steps, certificate, jobId, settlement, package: shown, shows } = checked;
-  const isAccepted = verdict === "accepted";
+  const { verdict, sentence, caveats, explanation } = checked;
+  const isGood = verdict === "accepted" && caveats.length === 0;
   return (
-    <>
-      <Note tone={tones[verdict]}>
+    <section aria-label="Verdict">
+      <Note tone={isGood ? "good" : verdict === "refused" ? "bad" : "warn"}>
         <p>
-          <strong>{isAccepted && settlement !== undefined ? agreedWords(settlement) : sentence}</strong>
+          <strong>{sentence}</strong>
         </p>
-        {verdict === "refused" ? (
-          <p>Don't rely on anything that it says.</p>
-        ) : isAccepted ? (
-          <>
-            {settlement?.isFinal === false ? (
-              <p>This is very recent. Check again in half an hour to be sure.</p>
-            ) : undefined}
-            {settlement?.confirmed === false && !isLocalChain(certificate?.chainId ?? 0) ? (
-              <p>Only one node says that the companies agreed on it. To be sure, add a second node in the settings.</p>
-            ) : undefined}
-            {lines(steps.filter(({ id }) => !ROUTINE.includes(id)))}
-            <Disclosure title="How it was checked">{lines(steps.filter(({ id }) => ROUTINE.includes(id)))}</Disclosure>
-          </>
-        ) : (
-          lines(steps)
-        )}
+        {verdict === "refused" ? <p>Don't rely on anything that it says.</p> : undefined}
+        {explanation.map((words) => (
+          <p key={words} className="small">
+            {words}
+          </p>
+        ))}
         {verdict === "unknown" ? (
           <Button isSmall onPress={onRetry}>
             Check again
           </Button>
         ) : undefined}
       </Note>
-      {certificate === undefined || verdict === "refused" ? undefined : (
-        <Card title="The result">
-          <ResultView bytes={certificate.result} name="result" />
-        </Card>
-      )}
-      {shown === undefined || certificate === undefined || verdict === "refused" ? undefined : (
-        <ProgramCard shown={shown} result={shows === "everything" ? certificate.result : undefined} />
-      )}
-      {isAccepted && settlement?.providers !== undefined ? (
-        <Card title="Who computed it">
-          <div className="stack">
-            <ul className="stack-tight" aria-label="Companies">
-              {settlement.providers.map(({ provider, verdict: own }) => (
-                <li key={provider}>
-                  <AddressName address={provider} /> {verdictWord(own).note}
-                </li>
-              ))}
-            </ul>
-            <p className="soft">
-              This doesn't prove that the data is true, or that these companies are independent of each other.
-            </p>
-          </div>
-        </Card>
-      ) : undefined}
-      {jobId === undefined || verdict === "refused" ? undefined : (
-        <p className="soft small">
-          <a href={routes.job(jobId)}>See this job on the market</a> <Hash value={jobId} label="job id" />
-        </p>
-      )}
-    </>
+    </section>
   );
 }
 
-/** What is shown of program and data. */
-function ProgramCard({
-  shown,
-  result,
+/** What an accepted certificate holds. */
+function Contents({
+  checked,
+  isRunning,
+  onRunAgain,
 }: {
-  readonly shown: Package;
-  /** Where nothing is missing to run it again. */
-  readonly result: Uint8Array | undefined;
+  readonly checked: CheckedCertificate;
+  readonly isRunning: boolean;
+  readonly onRunAgain: () => void;
 }): ReactNode {
-  const { args } = shown.manifest;
-  const program = programFileOf(shown);
-  const hash = programHashOf(shown);
-  const { data: ready } = useQuery({
-    queryKey: ["program", hash, args],
-    queryFn: async () => {
-      const { numberFromElsewhere, programOfHash } = await import("@quorate/programs");
-      const program = programOfHash(hash);
-      return program === undefined ? null : { ...program, elsewhere: numberFromElsewhere(program, args) };
-    },
-  });
+  const { certificate, title, facts, program, package: shown, shows, steps, settlement, jobId } = checked;
+  if (certificate === undefined || jobId === undefined) return undefined;
+  const isWhole = shown !== undefined && shows === "everything";
+  const again = steps.find(({ id }) => id === "again");
   return (
     <>
-      {ready?.name === "reward-root" && result !== undefined ? (
+      <Card title="The result">
+        <div className="stack">
+          {title === undefined ? undefined : (
+            <p className={styles.wrap}>
+              <span className="soft">{title.label}:</span> <q>{title.text}</q>
+            </p>
+          )}
+          <ResultView bytes={certificate.result} name="result" />
+        </div>
+      </Card>
+      {isWhole && program?.kind === "ready" && program.name === "reward-root" ? (
         <Suspense fallback={undefined}>
           <RewardCard shown={shown} />
         </Suspense>
       ) : undefined}
       <Card title="How it was computed">
         <div className="stack">
-          {ready ? (
-            <>
-              <p>
-                <strong>
-                  {ready.title} {ready.version}
-                </strong>
-              </p>
-              <p>{ready.about}</p>
-            </>
+          <dl className={styles.facts}>
+            {facts.map(({ id, label, text }) => (
+              <div key={id}>
+                <dt className="soft small">{label}</dt>
+                <dd className={styles.wrap}>{text}</dd>
+              </div>
+            ))}
+          </dl>
+          {isWhole ? (
+            <div className="row">
+              <Button kind="primary" isDisabled={isRunning} onPress={onRunAgain}>
+                <Play size={16} aria-hidden />
+                Run it again here
+              </Button>
+              {isRunning ? <Wait>Running {shown.manifest.program}</Wait> : undefined}
+            </div>
           ) : undefined}
-          {ready?.elsewhere === undefined ? undefined : (
-            <Note tone="warn">
-              <p>
-                The number that decided is said to be from “{ready.elsewhere}”. Look it up, and whether that was
-                announced before the list was closed.
-              </p>
+          {again === undefined || isRunning ? undefined : (
+            <Note tone={again.state === "passed" ? "good" : "warn"}>
+              <p>{again.state === "passed" ? "Same result here." : again.words}</p>
             </Note>
           )}
-          {result === undefined ? (
-            <p>This is the exact program the job ran. Its data stays secret, so it can't be run again.</p>
-          ) : (
-            <RunAgain shown={shown} result={result} />
+          {shown === undefined ? undefined : (
+            <Files shown={shown} source={program !== undefined && "file" in program ? program.file : undefined} />
           )}
-          {args.length === 0 ? undefined : (
-            <p>
-              Its options: <code>{args.join(" ")}</code>
-            </p>
-          )}
-          {[...shown.files].map(([name, bytes]) => (
-            <div key={name} className="row">
-              <DownloadButton bytes={bytes} name={name} />
-              <span className="soft small numeric">{formatBytes(bytes.length)}</span>
-            </div>
-          ))}
-          {/\.(js|py)$/.test(program) ? (
-            <Disclosure title={`Read ${program}`}>
-              <p className="soft small">
-                SHA-256 <Hash value={`0x${hash}`} label="hash of the program" />
-              </p>
-              <ResultView bytes={shown.files.get(program) ?? new Uint8Array()} name={program} />
-            </Disclosure>
-          ) : undefined}
         </div>
       </Card>
+      {settlement?.providers === undefined ? undefined : (
+        <Card title="Who computed it">
+          <ul className="stack-tight" aria-label="Companies">
+            {settlement.providers.map((provider) => (
+              <Provider key={provider.provider} {...provider} />
+            ))}
+          </ul>
+        </Card>
+      )}
+      <p className="soft small">
+        <a href={routes.job(jobId)}>See this job on the market</a> <Hash value={jobId} label="job id" />
+      </p>
     </>
   );
 }
 
-/** Another run of program and data, in this browser. */
-function RunAgain({ shown, result }: { readonly shown: Package; readonly result: Uint8Array }): ReactNode {
-  const id = useId();
-  const again = useQuery({
-    queryKey: ["run again", id],
-    enabled: false,
-    gcTime: 0,
-    retry: false,
-    queryFn: ({ signal }) => run(shown, signal),
-  });
+/** By its address, since anyone can take any name. */
+function Provider({ provider, verdict, isKnown }: CertificateProvider): ReactNode {
+  const { name, proof } = useNames()(provider);
+  return (
+    <li className={styles.wrap}>
+      <a href={routes.provider(provider)}>
+        <code>{provider}</code>
+      </a>{" "}
+      {verdictWord(verdict).note}{" "}
+      {isKnown ? <Badge tone="good">Trusted by you</Badge> : <Badge>Not on your list</Badge>}
+      {proof === "signed" || proof === "claimed" ? (
+        <p className="soft small">They call themselves “{name}”.</p>
+      ) : undefined}
+    </li>
+  );
+}
+
+function Files({ shown, source }: { readonly shown: Package; readonly source: string | undefined }): ReactNode {
   return (
     <>
-      <p>This is exactly the program and data the job ran. Run them here, and compare.</p>
-      <div className="row">
-        <Button kind="primary" isDisabled={again.isFetching} onPress={() => void again.refetch()}>
-          <Play size={16} aria-hidden />
-          Run it again here
-        </Button>
-        {again.isFetching ? <Wait>Running {shown.manifest.program}</Wait> : undefined}
-      </div>
-      {again.error === null ? undefined : <ErrorNote error={again.error} />}
-      {again.data === undefined || again.isFetching ? undefined : again.data.kind === "ok" ? (
-        equalBytes(again.data.output, result) ? (
-          <Note tone="good">
-            <p>Same result here.</p>
-          </Note>
-        ) : (
-          <Note tone="bad">
-            <p>A different result here. Don't rely on this certificate.</p>
-          </Note>
-        )
-      ) : (
-        <Note tone="warn">
-          <p>This browser couldn't finish the run, which says nothing about the result.</p>
-        </Note>
+      {[...shown.files].map(([name, bytes]) => (
+        <div key={name} className="row">
+          <DownloadButton bytes={bytes} name={name} />
+          <span className="soft small numeric">{formatBytes(bytes.length)}</span>
+        </div>
+      ))}
+      {source === undefined || source.endsWith(".wasm") ? undefined : (
+        <Disclosure title={`Read ${source}`}>
+          <ResultView bytes={shown.files.get(source) ?? new Uint8Array()} name={source} />
+        </Disclosure>
       )}
     </>
   );

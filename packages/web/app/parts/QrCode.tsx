@@ -14,7 +14,8 @@ export default function QrCode({
   /** Where it leads, for those who can't see it. */
   readonly label: string;
 }): ReactNode {
-  const rows = useMemo(() => encodeQr(text, "raw", { ecc: "medium" }), [text]);
+  // Less error correction keeps a long link's code from getting denser.
+  const rows = useMemo(() => encodeQr(text, "raw", { ecc: text.length > 1_500 ? "low" : "medium" }), [text]);
   const path = rows.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : []))).join("");
   return (
     <svg className={styles.code} viewBox={`0 0 ${rows.length} ${rows.length}`} role="img" aria-label={label}>

@@ -88,13 +88,19 @@ export function Disclosure({
   title,
   children,
   isOpenAtFirst = false,
+  onOpen,
 }: {
   readonly title: string;
   readonly children: ReactNode;
   readonly isOpenAtFirst?: boolean;
+  readonly onOpen?: () => void;
 }): ReactNode {
   return (
-    <AriaDisclosure className={styles.disclosure ?? ""} defaultExpanded={isOpenAtFirst}>
+    <AriaDisclosure
+      className={styles.disclosure ?? ""}
+      defaultExpanded={isOpenAtFirst}
+      onExpandedChange={(isOpen) => isOpen && onOpen?.()}
+    >
       <Button slot="trigger" className={styles.trigger ?? ""}>
         <ChevronRight size={16} aria-hidden />
         {title}

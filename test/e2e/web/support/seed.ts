@@ -15,6 +15,7 @@ import {
   type MarketClient,
   makePackage,
   memoryKeyStore,
+  type PreparedPackage,
   parseTrustPolicy,
   type Requester,
 } from "@quorate/sdk";
@@ -50,8 +51,8 @@ export type SeededRequester = {
   readonly sdk: Requester;
   /** Publishes a request for the app's stock example. */
   publishJob(): Promise<Hex>;
-  /** Publishes such a request, pays, and waits until the job is settled. */
-  settleJob(): Promise<Hex>;
+  /** Publishes such a request, or one for another package, pays, and waits until the job is settled. */
+  settleJob(prepared?: PreparedPackage): Promise<Hex>;
   /** The requester as a user of the app, with their jobs so far. */
   user(): Promise<User>;
 };
@@ -67,15 +68,15 @@ export async function seedRequester(market: WebMarket): Promise<SeededRequester>
   const trust = { version: 1, allow: market.providers.slice(0, 3) };
   const trustPolicy = parseTrustPolicy(trust);
   const sdk = createRequester({ client, relays, keyStore: memoryKeyStore(), trustPolicy, secret, confirmations: 1 });
-  const publishJob = async (): Promise<Hex> => {
+  const publishJob = async (prepared = stockExample()): Promise<Hex> => {
     const wishes = { token, priceCeiling: dollars(150), seats: 3, spares: 0 };
-    return (await sdk.requestJob({ prepared: stockExample(), wishes, label: "Risk and return of five stocks" })).jobId;
+    return (await sdk.requestJob({ prepared, wishes, label: "Risk and return of five stocks" })).jobId;
   };
   return {
     sdk,
     publishJob,
-    async settleJob() {
-      const jobId = await publishJob();
+    async settleJob(prepared) {
+      const jobId = await publishJob(prepared);
       const offers = [];
       for await (const offer of sdk.collectOffers(jobId, { timeoutMs: TIMEOUT_MS })) {
         offers.push(offer);

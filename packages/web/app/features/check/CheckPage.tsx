@@ -62,6 +62,11 @@ function Take(): ReactNode {
   const [certificate, setCertificate] = useState<string>();
   const take = (given: string): void => {
     try {
+      // Links to certificates are packed in a way of their own.
+      if (/^\S*#\/certificate\/\S+$/.test(given.trim())) {
+        setCertificate(given);
+        return;
+      }
       const json = readShared(given, "a receipt or certificate", LONGEST_FILE);
       // It may be too long for an address.
       if ((json as { readonly type?: unknown } | null)?.type === "quorate-certificate") {

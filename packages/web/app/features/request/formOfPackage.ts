@@ -1,5 +1,6 @@
-import { type Package, programFileOf, programHashOf } from "@quorate/core";
+import { type Package, programFileOf } from "@quorate/core";
 import { programOfHash, settingsOf } from "@quorate/programs";
+import { identifyProgram } from "@quorate/sdk";
 import { emptyDraft, isSource } from "./draft.ts";
 import type { Draft } from "./useDraft.ts";
 
@@ -17,7 +18,8 @@ export function formOfPackage(pkg: Package, label: string = ""): Draft | undefin
   const name = programFileOf(pkg);
   const bytes = files.get(name);
   if (bytes === undefined) return undefined;
-  const ready = programOfHash(programHashOf(pkg));
+  const identified = identifyProgram(pkg);
+  const ready = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
   // What an interpreter is told stands before the script.
   const args = name === manifest.program ? manifest.args : manifest.args.slice(manifest.args.indexOf(name) + 1);
   const later = ready?.options.filter(({ comesLater }) => comesLater !== undefined) ?? [];
@@ -32,7 +34,7 @@ export function formOfPackage(pkg: Package, label: string = ""): Draft | undefin
   return {
     draft: {
       ...emptyDraft,
-      ...(ready === undefined || each !== undefined
+      ...(ready === undefined
         ? { source: isSource(name) ? "editor" : "file" }
         : { source: "ready", example: `${ready.name}@${ready.version}`, columns: {} }),
       args: args.filter((arg) => !isLater(arg)).join("\n"),
