@@ -1,0 +1,87 @@
+// One reader with four checkers: the SDK, the command line, the web app and the element for pages.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Certificate, certificateLinkPart, checkCertificate, encodeCertificate } from "@quorate/sdk";
+import type { Browser } from "playwright-core";
+import { generatePrivateKey } from "viem/accounts";
+import { openResultPage } from "../../packages/sdk/src/testing/resultPage.ts";
+import { quorate } from "../../test/e2e/cli/quorate.ts";
+import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
+import { contextOptions } from "../../test/e2e/web/support/visitor.ts";
+import type { Said } from "../../test/integration/sdk/unfairJobs.ts";
+
+/** Somebody who trusts the local market and its providers, and requires nothing else. */
+export type Reader = {
+  /** What each checker displays of a certificate. With `again`, the command line and the web app have to get the same result. */
+  ask(certificate: Certificate, options?: { readonly again?: boolean }): Promise<Readonly<Record<string, Said>>>;
+};
+
+const TIMEOUT_MS = 120_000;
+
+/** Gives a new reader the same trust list in every checker. */
+export async function startReader(local: WebMarket, browser: Browser): Promise<Reader> {
+  const { chainId, market, queryMarket, rpc } = local.network;
+  const options = {
+    accepts: { chainId, market },
+    rpc,
+    knownProviders: local.providers.map(({ provider }) => provider),
+  };
+  const trust = { version: 1, allow: local.providers };
+  const home = join(local.folder, "reader");
+  mkdirSync(home, { recursive: true });
+  writeFileSync(join(home, "trust.json"), JSON.stringify(trust));
+  const settings = { [`trust/${[chainId, market, queryMarket].join("-").toLowerCase()}`]: trust };
+  const user = { privateKey: generatePrivateKey(), stored: { settings } };
+  const context = await browser.newContext(contextOptions(local, { user, language: "en-GB" }));
+  context.setDefaultTimeout(TIMEOUT_MS);
+
+  async function askSdk(text: string): Promise<Said> {
+    const { sentence, explanation, facts } = await checkCertificate(text, options);
+    return { sentence, text: `${explanation} ${facts.find(({ id }) => id === "program")?.text}` };
+  }
+
+  async function askCommand(text: string, again: boolean): Promise<Said> {
+    const file = join(home, "certificate.json");
+    writeFileSync(file, text);
+    const args = ["check", file, ...(again ? ["--again"] : []), "--market", market, "--rpc", ...rpc];
+    const { code, stdout, stderr } = await quorate(args, { home });
+    const printed = code === 0 ? stdout.toString() : stderr.replace(/^CERTIFICATE_REFUSED: /, "");
+    const [verdict = ""] = printed.split("\n\n");
+    return { sentence: verdict.split("\n")[0] ?? "", text: `${verdict} ${/^Program: .*/m.exec(printed)}` };
+  }
+
+  async function askApp(certificate: Certificate, again: boolean): Promise<Said> {
+    await using page = await context.newPage();
+    await page.goto(new URL(`#/certificate/${certificateLinkPart(certificate)}`, local.url).href);
+    if (again) {
+      await page.getByRole("button", { name: "Run it again here" }).click();
+      await page.getByText("Same result here.").waitFor();
+    }
+    const verdict = page.getByRole("region", { name: "Verdict" });
+    const sentence = `${await verdict.locator("strong").textContent()}`;
+    const program = await page.locator("dt:text-is('Program') + dd").allTextContents();
+    return { sentence, text: `${await verdict.textContent()} ${program}` };
+  }
+
+  async function askElement(text: string): Promise<Said> {
+    await using page = await openResultPage(browser, text, options);
+    const sentence = `${await page.getByRole("heading").textContent({ timeout: TIMEOUT_MS })}`;
+    const program = await page.getByText(/^Program: /).allTextContents();
+    return { sentence, text: `${await page.locator(".verdict").textContent()} ${program}` };
+  }
+
+  return {
+    async ask(certificate, { again = false } = {}) {
+      const text = encodeCertificate(certificate);
+      const [sdk, command, app, element] = await Promise.all([
+        askSdk(text),
+        askCommand(text, again),
+        askApp(certificate, again),
+        askElement(text),
+      ]);
+      const sentences = new Set([sdk, command, app, element].map(({ sentence }) => sentence));
+      if (sentences.size > 1) throw new Error(`The checkers disagree:\n${[...sentences].join("\n")}`);
+      return { sdk, command, app, element };
+    },
+  };
+}
