@@ -5,6 +5,7 @@ import { interpretedBy, runtimes } from "@quorate/runtimes";
 import { newestEngine } from "@quorate/sandbox";
 import { identifyProgram } from "@quorate/sdk";
 import { buildPackage } from "@quorate/testkit";
+import { listShownShared } from "../../../packages/sdk/src/certificates/showPackage.ts";
 
 for (const runtime of runtimes) {
   test(`a checker knows the interpreter ${runtime.name}, and only with its exact files and arguments`, () => {
@@ -15,6 +16,12 @@ for (const runtime of runtimes) {
     const advice = `Add this to packages/sdk/src/certificates/interpreters.ts: ${JSON.stringify(runtime.files)}`;
     assert.equal(program.kind, "custom", advice);
     assert.deepEqual([program.file, program.args, program.mayHaveHiddenFiles], [file, ["-x"], false]);
+    const carried = listShownShared(pkg.manifest).map(([name]) => name);
+    assert.deepEqual(
+      carried,
+      runtime.name === "lua" ? [runtime.program] : [],
+      "only a small interpreter travels along",
+    );
 
     const withOption = { ...pkg.manifest, args: ["-e", ...pkg.manifest.args] };
     assert.equal(identifyProgram({ ...pkg, manifest: withOption }).kind, "unidentified");

@@ -64,11 +64,11 @@ async function fetchShown(
   shows: Exclude<CertificateShows, "result">,
   signal: AbortSignal | undefined,
 ): Promise<ShownPackage> {
-  const { MAX_SHOWN_SHARED, showPackage } = await loadShowPackage();
+  const { listShownShared, showPackage } = await loadShowPackage();
   const { pkg } = await readBack({ relays }, record, signal);
   const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
   const shown = showPackage(contentKey, pkg, shows);
-  const small = Object.entries(pkg.manifest.shared ?? {}).filter(([, file]) => file.bytes <= MAX_SHOWN_SHARED);
+  const small = listShownShared(pkg.manifest);
   const get = (cid: string): Promise<Uint8Array> => relays.getBlock(cid, signal === undefined ? {} : { signal });
   try {
     const shared = await Promise.all(

@@ -11,7 +11,10 @@ export type KnownInterpreter = {
 
 const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
 const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
-const PYTHON_STARTS = ["bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u"];
+/** What Python is started with, in each release: the script that its first argument names, then what that script reads. */
+const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
+  { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
+];
 
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({
   title,
@@ -24,8 +27,8 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
   PYTHON_STARTS.map((start) => ({
     title,
     program,
-    args: ["/python-start"],
-    files: { [program]: cid, "python-start": start },
+    args: [`/${Object.keys(start)[0]}`],
+    files: { [program]: cid, ...start },
   }));
 
 /**

@@ -1,10 +1,33 @@
-import { encodePackage, engineOf, hex, ownFiles, type Package, programFileOf, showParts } from "@quorate/core";
+import {
+  encodePackage,
+  engineOf,
+  hex,
+  type Manifest,
+  ownFiles,
+  type Package,
+  programFileOf,
+  type SharedFile,
+  showParts,
+} from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import type { Certificate, CertificateShows, ShownPackage } from "./certificate.ts";
+import { knownInterpreters } from "./interpreters.ts";
 
 /** Shared files that a certificate carries: larger ones are interpreters. Bytes. */
-export const MAX_SHOWN_SHARED = 1_048_576;
+const MAX_SHOWN_SHARED = 1_048_576;
+
+/**
+ * The shared files that a certificate carries. Whoever runs a large interpreter again has the rest of its files too.
+ *
+ * @param manifest Of the job.
+ */
+export function listShownShared({ program, shared = {} }: Manifest): readonly (readonly [string, SharedFile])[] {
+  const isLarge = (shared[program]?.bytes ?? 0) > MAX_SHOWN_SHARED;
+  const isInterpreter = (name: string, { cid }: SharedFile): boolean =>
+    isLarge && knownInterpreters.some(({ files }) => files[program] === shared[program]?.cid && files[name] === cid);
+  return Object.entries(shared).filter(([name, file]) => file.bytes <= MAX_SHOWN_SHARED && !isInterpreter(name, file));
+}
 
 /**
  * What a certificate holds of a package, without its shared files. A ready program is named by its hash.

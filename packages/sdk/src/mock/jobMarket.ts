@@ -30,7 +30,7 @@ import {
   encodeCertificate,
   type ShownPackage,
 } from "../certificates/certificate.ts";
-import { certificateVersion, MAX_SHOWN_SHARED, showPackage } from "../certificates/showPackage.ts";
+import { certificateVersion, listShownShared, showPackage } from "../certificates/showPackage.ts";
 import { buildRequest } from "../requester/buildRequest.ts";
 import type { PreparedPackage } from "../requester/makePackage.ts";
 
@@ -66,9 +66,8 @@ export type MockJobMarket = {
 
 function show({ packageKey, package: pkg }: PreparedPackage, shows: Exclude<CertificateShows, "result">): ShownPackage {
   const shown = showPackage(derivePackageKeys(packageKey).contentKey, pkg, shows);
-  const shared = [...pkg.files].filter(
-    ([name, { length }]) => pkg.manifest.shared?.[name] && length <= MAX_SHOWN_SHARED,
-  );
+  const names = listShownShared(pkg.manifest).map(([name]) => name);
+  const shared = [...pkg.files].filter(([name]) => names.includes(name));
   return shared.length === 0 ? shown : { ...shown, shared: Object.fromEntries(shared) };
 }
 
