@@ -47,10 +47,13 @@ export function requireSettings(options: {
   if (requester !== undefined && !isAccount(requester)) refuse("requester isn't an address");
   if (providers !== undefined && !(isAccounts(providers) && providers.length > 0))
     refuse("providers isn't a list of addresses");
+  // Callers pass objects with other members too, such as a wallet's `provider`.
+  const has = (object: object, name: string): boolean =>
+    [Reflect.get(object, name)].flat().some((value) => typeof value === "string");
   for (const [wrong, right] of Object.entries(MISSPELLINGS)) {
-    if (wrong in accepts) refuse(`write ${right}, not ${wrong}`);
+    if (has(accepts, wrong)) refuse(`write ${right}, not ${wrong}`);
   }
-  if ("program" in options) refuse("program belongs inside accepts");
+  if (has(options, "program")) refuse("program belongs inside accepts");
 }
 
 /**
