@@ -35,7 +35,8 @@ export function findMisleading({ flaw, isRealDraw }: UnfairJob, { sentence, text
   return undefined;
 }
 
-const draw = findProgram("draw") as Program;
+// A requester may pick any version, and this one takes any settings.
+const draw = findProgram("draw@1.0") as Program;
 const source = await draw.source();
 
 export const LIST = "name\nAda\nBen\nChloe\nDev\nEmi\nFola\nGus\n";

@@ -44,9 +44,11 @@ export function forgeriesOf({ everything, program, another, pkg }: Genuine): rea
   const { package: _, ...alone } = everything;
   const { manifest, files } = pkg;
   const repacked = (other: Package): Partial<Certificate> => ({
-    package: { ...everything.package, bytes: encodePackage(other) } as ShownPackage,
+    package: { ...everything.package, ready: undefined, bytes: encodePackage(other) } as ShownPackage,
   });
-  const shown = program.package as ShownParts;
+  const { hashes, parts } = program.package as ShownParts;
+  // With the file of a program that is named by its hash: each forgery has to fail for its own reason.
+  const shown = { hashes, parts: parts.map((part) => ({ ...part, bytes: files.get(part.name) ?? part.bytes })) };
   const [settings, file] = shown.parts as [ShownPart, ShownPart];
   const partly = (parts: readonly ShownPart[], hashes = shown.hashes): Partial<Certificate> => ({
     package: { hashes, parts },
