@@ -14,6 +14,10 @@ const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
 /** What Python is started with, in each release: the script that its first argument names, then what that script reads. */
 const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
+  {
+    "python-start-2": "bafkreid4erhjlr3pho7he4nt62f65flprfe3jqt6qy3lz4agaxf4cwkrle",
+    "python-layer-2": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
+  },
 ];
 
 const plain = (title: string, program: string, cid: string): KnownInterpreter => ({
