@@ -19,7 +19,7 @@ const limitsFile = join(web, "bundle-limits.json");
 /** Builds the app unless what is there was built from the same sources; `say` tells what is being done. */
 export async function ensureBuilt(say: (line: string) => void): Promise<void> {
   const wanted = digestOf([
-    "packages/{abi,chain,core,programs,proofs,receipt-check,sandbox,sdk,web,wire}/{src,app,public}",
+    "packages/{abi,chain,core,programs,proofs,receipt-check,sandbox,sdk,tables,web,wire}/{src,app,public}",
     "packages/web/languages",
     "packages/runtimes/src",
     "packages/web/{index.html,vite.config.ts,documentation.ts,package.json}",

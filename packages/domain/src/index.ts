@@ -23,6 +23,7 @@ export {
 } from "./internal/import/preview.ts";
 export type { ImportSource } from "./internal/import/rows.ts";
 export { ImportError, type ImportMode, type ImportProgress, type ImportReport } from "./internal/import/run.ts";
+export type { SourceReport } from "./internal/import/source-report.ts";
 export type { ImportDoubt } from "./internal/import/timestamp-check.ts";
 export { isTimeZone } from "./internal/import/timestamps.ts";
 export {

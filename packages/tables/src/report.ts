@@ -43,9 +43,11 @@ export function createReport(
 /**
  * Says what was read: `6 lines, 3 columns used, column "tickets" not used, line 9 left out as a total`.
  *
- * @param report Of a table.
+ * @param report Of a table, or of a source that has no heading line, such as JSON.
  */
-export function describeReport(report: TableReport): string {
+export function describeReport(
+  report: Omit<TableReport, "format" | "headerLine"> & { readonly headerLine?: number },
+): string {
   const { rows, used, unused, leftOut, headerLine, blankLines, keptLines, hiddenLines, hiddenColumns } = report;
   const { sheet, sheets = [], hiddenSheets = [], decimal, dates, encoding = "utf-8" } = report;
   const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
@@ -61,7 +63,7 @@ export function describeReport(report: TableReport): string {
       column.toLowerCase() === as.toLowerCase() ? [] : `${quoted(column)} read as ${quoted(as)}`,
     ),
     ...named("column", unused, "not used"),
-    headerLine === 0 ? "no heading" : `heading in line ${headerLine}`,
+    ...(headerLine === undefined ? [] : [headerLine === 0 ? "no heading" : `heading in line ${headerLine}`]),
     ...[...reasons].map(([why, lines]) => `${nameLines(lines)} left out ${REASONS[why] ?? `because ${why}`}`),
     ...(keptLines.length === 0 ? [] : [`${nameLines(keptLines)} counted as you said`]),
     ...(blankLines === 0 ? [] : [counted(blankLines, "blank line")]),

@@ -176,3 +176,30 @@ test("a terminal is asked what timestamps mean and which zone they're from, and 
   assert.match(await take(), /1 unchanged/);
   assert.deepEqual(lines, []);
 });
+
+test("a script is told what was read before anything is stored, without any value", async (t) => {
+  const { file, printed, take } = await office(t);
+  writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
+  assert.match(await take({ yes: true }), /2 added/);
+  const read =
+    /2 lines, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n.*saved the mapping/s;
+  assert.match(printed.logged, read);
+  writeFileSync(file, '[{"id":"E1","income":58200},{"id":"E2","income":41250,"bonus":{"q1":7}}]');
+  assert.match(await take(), /2 unchanged/);
+  assert.match(printed.logged, /2 lines, 2 columns used, column "bonus.q1" not used\n/);
+  assert.doesNotMatch(printed.logged, /58200|41250|Sales/);
+});
+
+test("a line that may be a total is refused in a script, and asked about in a terminal each time", async (t) => {
+  const { file, printed, take } = await office(t);
+  writeFileSync(file, "id,income\nE1,10\nE2,20\nTotal,7\n");
+  await assert.rejects(
+    take({ yes: true }),
+    /Is line 4 a total, or data\? Say which with --skip-lines 4 or --keep-lines 4/,
+  );
+  assert.match(await take({ yes: true, skipLines: ["4"] }), /Rows: 2\./);
+  const lines = typing(t);
+  lines.push("2", "y");
+  assert.match(await take(), /Rows: 3\./);
+  assert.match(printed.logged, /line 4 counted as you said/);
+});

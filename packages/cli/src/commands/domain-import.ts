@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { ImportMapping, ImportPreview, ImportReport, StateSummary } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
-import { type Answers, withAnswer } from "@quorate/tables";
+import { type Answers, describeReport, withAnswer } from "@quorate/tables";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
@@ -132,11 +132,23 @@ export async function importRecords(context: Context, path: string, options: Imp
     });
   };
 
-  if (isAsking || options.dryRun === true) {
+  /** Says what the source holds, in words that may go into a log. */
+  const look = async (): Promise<ImportPreview> => {
     output.progress("looking through the records");
     const preview = await settle(() => domain.previewRecords({ source, mapping: mapping(), definition }, signal)).catch(
       advise,
     );
+    if (preview.read !== undefined) {
+      // A database's URL may hold its password.
+      const name = source.format === "postgres" ? "query" : path;
+      output.step(`${name}: ${describeReport(preview.read)}`);
+      output.addToResult("tables", { file: name, ...preview.read });
+    }
+    return preview;
+  };
+
+  if (isAsking || options.dryRun === true) {
+    const preview = await look();
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Standard error goes into logs, so what was understood goes where it would have gone.
@@ -155,7 +167,8 @@ export async function importRecords(context: Context, path: string, options: Imp
     const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
     for (const line of [countsOf(trial), ...peopleIn(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
-  }
+    // A query has no lines to leave out, so a script's runs only once.
+  } else if (source.format === "csv" || source.format === "json") await look();
   output.progress("importing records");
   const report = await domain
     .importRecords(
@@ -267,7 +280,6 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
     tell("Encoding", known.encoding, evidence.encoding);
     tell("Delimiter", known.delimiter === "\t" ? "tabs" : known.delimiter, evidence.delimiter);
     tell("Sheet", known.sheet, evidence.sheet);
-    tell("Hidden sheets", known.hiddenSheets?.join(", "), undefined);
     tell("Column names", known.headerLine ? `line ${known.headerLine}` : undefined, undefined);
     tell("Decimal mark", decimal.join(" and "), evidence.decimal);
     tell(

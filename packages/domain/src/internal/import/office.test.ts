@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { after, describe, it } from "node:test";
 import { decodeValue } from "@quorate/proofs";
+import { strToU8, zipSync } from "fflate";
 import { income, World } from "../../testing/world.ts";
 import { openState, readDatasets } from "../context.ts";
 import { importRecords } from "../offline.ts";
@@ -39,6 +40,7 @@ type Try = {
   readonly mapping?: ImportMapping;
   readonly delimiter?: string;
   readonly header?: number;
+  readonly hiddenRows?: "keep" | "skip";
   readonly format?: "csv" | "json";
   readonly mode?: ImportMode;
   readonly isNew?: boolean | readonly string[];
@@ -52,7 +54,7 @@ function second(text: string, count: number | "unsaid"): ImportMapping {
 }
 
 async function take(world: World, bytes: string | Uint8Array, how: Try = {}): Promise<readonly string[]> {
-  const { format = "csv", delimiter, header } = how;
+  const { format = "csv", delimiter, header, hiddenRows } = how;
   const path = join(dir, `records.${format}`);
   writeFileSync(path, bytes);
   const source = {
@@ -60,6 +62,7 @@ async function take(world: World, bytes: string | Uint8Array, how: Try = {}): Pr
     path,
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(header === undefined ? {} : { header }),
+    ...(hiddenRows === undefined ? {} : { hiddenRows }),
   } as ImportSource;
   await importRecords({
     dataDir: world.dataDir,
@@ -563,5 +566,36 @@ it("an amount that its comma split into two columns is noted, and a column of sm
     assert.match(await notesOf("id,income,note\nA,50000,\nB,58,291\n"), /^A comma may have split .* lines: 3\./);
     assert.equal(await notesOf("id,income,room\nA,50000,12\nB,580,291\n"), "");
     await assert.rejects(notesOf("id,income,\nA,50000,\nB,58,291\n"), /line 3/);
+  });
+});
+
+describe("a workbook", () => {
+  const cell = (text: string, attributes = ""): string => `<table-cell ${attributes}><p>${text}</p></table-cell>`;
+  const row = (cells: string, attributes = ""): string => `<table-row ${attributes}>${cells}</table-row>`;
+  const ods = (rows: string): Uint8Array =>
+    zipSync({
+      "content.xml": strToU8(`<table name="Pay">${row(cell("id") + cell("income") + cell("note"))}${rows}</table>`),
+    });
+  const error = cell("#N/A", 'formula="of:=NA()"');
+
+  it("with hidden rows is refused until it's said whether they count", async () => {
+    const bytes = ods(row(cell("E1") + cell("10")) + row(cell("E2") + cell("20"), 'visibility="filter"'));
+    await within(async (world) => {
+      await assert.rejects(take(world, bytes), /hides line 3.*--hidden-rows keep or --hidden-rows skip.*`hiddenRows`/);
+      assert.deepEqual(await take(world, bytes, { hiddenRows: "skip" }), ["E1 10"]);
+      assert.deepEqual(await take(world, bytes, { hiddenRows: "keep", mode: "correct" }), ["E1 10", "E2 20"]);
+    });
+  });
+
+  it("is refused for an unreliable cell, but only in a column that the mapping reads", async () => {
+    const merged = row(cell("E1") + cell("10", 'number-rows-spanned="2"')) + row(`${cell("E2")}<covered-table-cell/>`);
+    await within(async (world) => {
+      await assert.rejects(
+        take(world, ods(row(error + cell("10")))),
+        /line 2: CELL_UNRELIABLE: .*"id", cell A2 .*error/,
+      );
+      await assert.rejects(take(world, ods(merged)), /line 3: CELL_UNRELIABLE: .*"income", cell B3 is merged/);
+      assert.deepEqual(await take(world, ods(row(cell("E1") + cell("10") + error))), ["E1 10"]);
+    });
   });
 });

@@ -7,6 +7,7 @@ import type { FromValue, ImportMapping } from "./mapping.ts";
 import { refuseOtherMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
 import { type ImportSource, readable, readRows } from "./rows.ts";
+import { createSourceReport, type SourceReport } from "./source-report.ts";
 import { lookThrough, openFile, refuseDoubts, rowOfTable, withHabits } from "./table.ts";
 import { createTimestampCheck, type ImportDoubt } from "./timestamp-check.ts";
 import { resolveTimestamp } from "./timestamps.ts";
@@ -25,6 +26,8 @@ export type ImportPreview = {
   };
   /** What can mean two things, where the mapping needs it. Say the option that each names, and look again. */
   readonly doubts: readonly ImportDoubt[];
+  /** Absent while it's in doubt which lines are rows. */
+  readonly read?: SourceReport;
   readonly leftOut: readonly LeftOut[];
   readonly rows: number;
   /** The first ones, by column. */
@@ -105,10 +108,12 @@ export async function previewRecords(
   };
   const people: Readonly<Record<string, string>>[] = [];
   const timestamps = createTimestampCheck(mapping);
+  const report = createSourceReport(named, source.format);
   let rows = 0;
   const see = (row: Row): void => {
     signal.throwIfAborted();
     rows += 1;
+    report.see(row);
     timestamps.see(row);
     if (people.length < MOST_PEOPLE) people.push(personIn(row, mapping));
     for (const { column, times, sum } of sums) {
@@ -117,7 +122,7 @@ export async function previewRecords(
       if (found !== undefined) sum.add(found.readings.map((reading) => multiplied(reading, times)));
     }
   };
-  const result = (rest: Pick<ImportPreview, "table" | "doubts" | "leftOut">): ImportPreview => ({
+  const result = (rest: Pick<ImportPreview, "table" | "doubts" | "read" | "leftOut">): ImportPreview => ({
     ...rest,
     doubts: [...rest.doubts, timestamps.doubt() ?? []].flat(),
     rows,
@@ -154,11 +159,11 @@ export async function previewRecords(
     const seen = await readable(source, () => lookThroughJson(source, text, mapping.decimal));
     await seeAll();
     const known = { format: "json", encoding: text.encoding } as const;
-    return result({ ...understood(known, { encoding: text.evidence }, seen), leftOut: [] });
+    return result({ ...understood(known, { encoding: text.evidence }, seen), read: report.end(), leftOut: [] });
   }
   if (source.format !== "csv") {
     await seeAll();
-    return result({ doubts: [], leftOut: [] });
+    return result({ doubts: [], read: report.end(), leftOut: [] });
   }
   const table = await readable(source, () => openFile(source));
   if (table.doubts.length > 0) return result({ doubts: table.doubts, leftOut: [] });
@@ -170,7 +175,7 @@ export async function previewRecords(
     return looked;
   });
   if (table.rowDoubts.length > 0) return result({ doubts: table.rowDoubts, leftOut: table.leftOut });
-  return result({ ...understood(table.known, table.evidence, seen), leftOut: table.leftOut });
+  return result({ ...understood(table.known, table.evidence, seen), read: report.end(table), leftOut: table.leftOut });
 }
 
 /** Columns of values, each with what its numbers become. */

@@ -13,6 +13,8 @@ export type Row = {
   readonly nested?: ReadonlySet<string>;
   /** Columns whose cell a workbook doesn't show. */
   readonly hidden?: readonly string[];
+  /** The workbook hides the whole row. */
+  readonly isHidden?: true;
   /** By column, why a workbook's cell has no reliable value. */
   readonly flaws?: ReadonlyMap<string, string>;
   /** The column in which the file ends, without a line end. */

@@ -69,8 +69,7 @@ export function withHabits(source: ImportSource, mapping: ImportMapping): Import
  */
 export async function openFile(source: TableSource): Promise<OpenTable> {
   const { habits = {}, ...said } = source;
-  // Hidden rows are people like any other, and a note names them.
-  const options = { ...said, hiddenRows: said.hiddenRows ?? "keep", expected: { columns: habits.columns ?? [] } };
+  const options = { ...said, expected: { columns: habits.columns ?? [] } };
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
   const table = await openTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
@@ -133,9 +132,9 @@ export function refuseDoubts([doubt]: readonly Doubt[]): void {
   }
   if (doubt.option === "lines" || doubt.option === "hiddenRows" || doubt.option === "column") {
     const flags = doubt.readings.map(({ value }) => toFlag(doubt, value)).join(" or ");
-    throw new TableProblem(
-      `a line is in doubt. ${doubt.question} Say which with ${flags} (in code: the options \`skipLines\` and \`keepLines\`)`,
-    );
+    const inCode =
+      doubt.option === "lines" ? "the options `skipLines` and `keepLines`" : `the option \`${doubt.option}\``;
+    throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with ${flags} (in code: ${inCode})`);
   }
   const values = doubt.readings.map(({ value }) => JSON.stringify(value)).join(" or ");
   throw new TableProblem(
@@ -187,7 +186,7 @@ export async function lookThrough(
  * @param notation Of the table.
  */
 export function rowOfTable(
-  { line, cells, typed, hidden, flaws, isUnended }: RawRow,
+  { line, cells, typed, hidden, isHidden, flaws, isUnended }: RawRow,
   table: OpenTable,
   notation: Notation,
 ): Row {
@@ -209,6 +208,7 @@ export function rowOfTable(
       ? {}
       : { flaws: new Map(flaws.map(({ column, why }) => [table.names[column] ?? "", why])) }),
   };
-  if (hidden !== undefined) return { ...row, hidden: table.names.filter((_, n) => hidden[n]) };
+  if (hidden !== undefined)
+    return { ...row, hidden: table.names.filter((_, n) => hidden[n]), ...(isHidden && { isHidden }) };
   return isUnended === true ? { ...row, unended: table.names[cells.length - 1] ?? "" } : row;
 }

@@ -36,7 +36,11 @@ export function parseTimestamp(date: string): Timestamp | undefined {
   return { moment, day, time, isUtc: /^(Z|.00:00)$/.test(zone) };
 }
 
-/** Whether a name is in the time zone database. An offset isn't: it would be wrong for half of the year. */
+/**
+ * Whether a name is in the time zone database. An offset isn't: it would be wrong for half of the year.
+ *
+ * @param name Such as `Europe/Berlin`.
+ */
 export function isTimeZone(name: string): boolean {
   try {
     return /^[a-z]/i.test(getClock(name).resolvedOptions().timeZone);

@@ -1,0 +1,48 @@
+import type { OpenTable, TableReport } from "@quorate/tables";
+import type { NamedColumns } from "./columns.ts";
+import type { Row } from "./row.ts";
+import type { ImportSource } from "./source.ts";
+
+/** What was read of a source: every line is the heading, one of `rows`, blank, or in `leftOut`. It holds no value of a row. */
+export type SourceReport = Omit<TableReport, "format" | "headerLine"> & {
+  readonly format: TableReport["format"] | ImportSource["format"];
+  /** Absent for JSON and databases. */
+  readonly headerLine?: number;
+};
+
+/** Objects of JSON may each bring new ones. */
+const MAX_COLUMNS = 1_000;
+
+/** Accounts for the rows and columns of a source. */
+export function createSourceReport(
+  { needed, values }: NamedColumns,
+  format: ImportSource["format"],
+): {
+  see(row: Row): void;
+  /** @param table If the source is one, after its rows were read. */
+  end(table?: OpenTable): SourceReport;
+} {
+  const columns = new Set<string>();
+  const hiddenColumns = new Set<string>();
+  const isUsed = (name: string): boolean => needed.has(name) || values.has(name);
+  let rows = 0;
+  return {
+    see(row) {
+      rows += 1;
+      for (const name of row.values.keys()) if (columns.size < MAX_COLUMNS) columns.add(name);
+      if (row.isHidden !== true) for (const name of row.hidden ?? []) hiddenColumns.add(name);
+    },
+    end: (table) => ({
+      format,
+      ...table?.known,
+      rows,
+      used: [...new Set([...needed, ...values])].map((column) => ({ column, as: column })),
+      unused: (table?.names ?? [...columns])
+        .map((name, n) => name || `Column ${n + 1}`)
+        .filter((name) => !isUsed(name)),
+      hiddenColumns: [...hiddenColumns].filter((name) => name !== ""),
+      leftOut: table?.leftOut ?? [],
+      ...(table?.tally ?? { blankLines: 0, keptLines: [], hiddenLines: [] }),
+    }),
+  };
+}
