@@ -43,7 +43,7 @@ export function isHeadingWord(text: string): boolean {
 
 /** Whether a cell could be a heading by its words: `Price` could, although it's also a surname. */
 export function isMadeOfHeadingWords(text: string): boolean {
-  if (text.length > 60 || text.includes("@")) return false;
+  if (text.length > 60 || /@|^no\s/i.test(text)) return false;
   const words = wordsOf(text);
   return words.length > 0 && words.every((word) => HEADING.test(word) || HEADING_PART.test(word));
 }

@@ -22,6 +22,7 @@ const SAMPLE = 500;
 const LABEL =
   /(?:^|[^\p{L}])(?:id|nr|no|year|jahr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
 
+const LATER_CHOICE = /second|third|fourth|fifth|choice|pref|rank|wahl|backup|reserve|alternat/i;
 const COUNT = /ticket|entries|chances?|weight|count|quantity|qty|shares|\blose\b|anzahl|gewicht/i;
 
 /**
@@ -99,7 +100,8 @@ export function chooseColumns(
       const isWeight = isList && maxRank === 0;
       const isCandidate = ({ heading }: Column): boolean =>
         isWeight ? heading === "" || COUNT.test(heading) : !LABEL.test(heading);
-      if (shape !== "number" || !fitting.some(isCandidate)) continue;
+      const isSpare = free().length > open().filter((other) => !other.isOptional).length;
+      if (shape !== "number" || !isSpare || !fitting.some(isCandidate)) continue;
       // A table with the program's own headings may mean to go without amounts.
       if (only === undefined || !isForeign || name !== "amount") return result(columnDoubt(name, fitting, true));
       choice.set(name, only.name);
@@ -124,7 +126,12 @@ export function chooseColumns(
     const chosen = columns.filter(({ name }) => ranks.some((other) => choice.get(other) === name));
     const texts = free().filter(({ shape }) => shape === "name" || chosen.some((one) => one.shape === shape));
     const [next] = free();
-    const pool = rank === "1" ? (texts.length === 0 ? free() : texts) : texts.filter((one) => overlaps(one, chosen));
+    const pool =
+      rank === "1"
+        ? texts.length === 0
+          ? free()
+          : texts
+        : texts.filter((one) => overlaps(one, chosen) || LATER_CHOICE.test(one.heading));
     const isInOrder =
       isHeadless && free().every((one) => one.shape === "name" && (columns.length === 1 || overlaps(one, columns)));
     if (isInOrder && next !== undefined) choice.set(rank, next.name);

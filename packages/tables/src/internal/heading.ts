@@ -165,22 +165,25 @@ function findByValues(lines: readonly Line[]): Line | undefined {
   // Text before a gap may be a row without its number.
   if (before !== undefined && at > MAX_TITLE_LINES) return undefined;
   const rest = below(row, lines);
-  const isAboveValues = row.texts.some(
-    (text, n) =>
-      text !== "" &&
-      !isValue(row.shapes[n] as Shape) &&
-      !PLACEHOLDER.test(text) &&
-      !/^\W*\d/.test(text) &&
-      valueShape(rest, n) !== undefined &&
-      !rest.some(({ texts }) => texts[n] === text),
-  );
+  if (rest.some(({ texts }) => row.texts.some((text, n) => text !== "" && texts[n] === text))) return undefined;
+  const isAboveValues = row.texts.some((text, n) => {
+    const shape = valueShape(rest, n);
+    if (shape === undefined || text === "" || PLACEHOLDER.test(text) || /^\W*\d/.test(text)) return false;
+    // A list may have a name among its addresses, or a code among its numbers.
+    if (shape === "address") return row.filled === 1 && row.shapes[n] === "other";
+    if (row.filled === 1) return !/^\S*\d\S*$/.test(text);
+    // "Ada, sick" is a row: a heading would capitalize both words or neither.
+    return !(/^\p{Ll}+$/u.test(text) && row.texts.every((other, at) => at === n || /^\p{Lu}/u.test(other)));
+  });
   return isAboveValues ? row : undefined;
 }
 
 function withHeading(heading: Line, lines: readonly Line[]): Layout {
   const rest = below(heading, lines);
   const above = lines.filter(({ line }) => line < heading.line);
-  const isLong = above.filter(({ filled }) => filled >= heading.filled).length > MAX_TITLE_LINES;
+  const wide = above.filter(({ filled }) => filled >= heading.filled);
+  const names = wide.filter(({ shapes }) => shapes.every((shape) => shape === "name" || shape === "empty"));
+  const isLong = wide.length > MAX_TITLE_LINES || names.length > 1;
   // Sorting a sheet can move its heading down among the rows.
   const mayBeRow = (row: Line): boolean => {
     if (row.filled < heading.filled * 0.6 || row.texts.some((text) => text.endsWith(":"))) return false;

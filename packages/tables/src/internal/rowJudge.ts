@@ -23,13 +23,15 @@ const TOTAL_WITHIN = new RegExp(
   `(?<![\\p{L}\\p{N}])(?:${TOTAL_WORDS}|ergebnis|gesamt\\p{L}+|σ|∑)(?![\\p{L}\\p{N}])`,
   "iu",
 );
-/** No person or company has such a name, as one may be called Total or Suma. SAP marks its totals with asterisks. */
+/** No person or company has such a name, as one may be called Total or Suma. */
+const ONLY_A_TOTAL = /^(?:(?:sub-? ?|grand |sous-)total|(?:gesamt|end|zwischen)?summe|gesamtergebnis|insgesamt)\s*:?$/i;
+/** SAP marks its totals with asterisks. */
 const SUBTOTAL = /^(?:sub-? ?total|sous-total|zwischensumme|\*+$|summe:? \S)/i;
 const GRAND_TOTAL = /^(?:grand total|(?:gesamt|end)?summe\b|gesamtergebnis|insgesamt)/i;
 /** What spreadsheets call the subtotal of a group. */
 const GROUP_TOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal)$/i;
 const AGGREGATE =
-  /^(?:average|avg|mean|median|count|all|overall|balance|durchschnitt|mittelwert|anzahl|alle|saldo|ø)\.?\s*:?$/i;
+  /^(?:average|avg|mean|median|count|all|overall|balance|durchschnitt|mittelwert|anzahl|alle|saldo|übertrag|carried forward|ø)\.?\s*:?$/i;
 /** What a report says about itself. */
 const REMARK =
   /^(?:(?:printed|generated|exported|created|prepared|downloaded|erstellt|gedruckt|exportiert):? (?:(?:by|on|at|from|with|am|von)\b|\d)|(?:source|notes?|quelle|stand|hinweis|anmerkung):|(?:page|seite) \d+ ?(?:of|von|\/) ?\d+$|end of (?:list|report|file|data)$)/i;
@@ -92,12 +94,17 @@ export function createRowJudge(
       return isSum && shapeOf(label) !== "address" ? ["data", "total?"] : undefined;
     }
     const isLabel = TOTAL_ALONE.test(label);
-    if (!texts.some((text) => shapeOf(text) === "number"))
-      return !isKnown && (isCertain || isLabel || /\d/.test(label)) ? MAYBE_TOTAL : undefined;
+    if (!texts.some((text) => shapeOf(text) === "number")) {
+      if (isKnown || !(isCertain || isLabel || /\d/.test(label))) return undefined;
+      // In a single column, its number is in the next line.
+      if (width === 1 && sums.isNumeric(0)) sinceTotal = MAX_SUMMARY_ROWS - 1;
+      return MAYBE_TOTAL;
+    }
     const { addends, isExact } = sums.compare(row);
     const exact = isExact && !isKnown ? addends : 0;
     let verdict: Verdict;
-    if (isCertain || (isLabel && exact >= 2)) verdict = TOTAL;
+    if (isCertain) verdict = addends > 0 || isSparse || ONLY_A_TOTAL.test(label) ? TOTAL : MAYBE_TOTAL;
+    else if (isLabel && exact >= 2) verdict = TOTAL;
     else if (isWorded && isSparse && exact >= (isLabel || group !== undefined ? 1 : 2)) verdict = TOTAL;
     else if (isLabel && exact === 1) verdict = ["total?", "total"];
     else if (isLabel || addends >= 2 || (isSparse && rows >= 2)) verdict = MAYBE_TOTAL;
@@ -114,6 +121,8 @@ export function createRowJudge(
     const shape = shapeOf(text);
     if (shape === "address") return DATA;
     if (MAYBE_REMARK.test(text) || isHeadingWord(text)) return MAYBE_REMARK_ANYWHERE;
+    // Numbers in a list that began with a code such as A17.
+    if (width === 1 && shape === "number" && /\d/.test(above[0] ?? "")) return DATA;
     const isProse = shape === "other";
     const isUsual = rows === 0 || (loneShapes.has(shape) && (!isProse || proseRows >= rows / 2));
     // A sentence that stands apart from a table of numbers, and has none of its own.
