@@ -127,3 +127,10 @@ test("a result can't control a terminal, and reaches a pipe byte for byte", () =
   pipe.output.raw(bytes);
   assert.deepEqual(pipe.out, [bytes]);
 });
+
+test("what was read of tables joins the one line of JSON", () => {
+  const { output, out } = streams(false, { json: true });
+  for (const rows of [2, 3]) output.addToResult("tables", { rows });
+  output.result({ done: 1 }, []);
+  assert.deepEqual(out, ['{"tables":[{"rows":2},{"rows":3}],"done":1}\n']);
+});
