@@ -70,6 +70,8 @@ describe("a file that needs no change is sent byte for byte", () => {
     "with a column that isn't used": ["draw", "name,points|Ada,50|Ben,1|"],
     "with entrants who lack an email address": ["draw", "name,email|Ada,a@a.org|Sum Wai Chan,|Ben,b@b.org|Chidi Obi,|"],
     "with quotes inside a name": ["draw", 'name|Ada "Addie" Low|Ben|'],
+    "with a semicolon inside a name": ["draw", "name|Ada; Team A|Ben|Dev|"],
+    "with an odd first entry": ["draw", "name|Ada (captain)|Ben|Dev|"],
     "with a blank ballot": ["stv", "1,2|Ada,Bela|,|Bela,Ada|"],
     "with short ballots at its end": ["stv", "1,2|Ada Lund,Bela Roth|Bela Roth|Zoe Quinn|"],
     "with lists of different lengths": ["compare", "first,second|Ada,Bela|Chidi Obi,|"],

@@ -40,13 +40,15 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   const best = Math.max(...left.map(({ share }) => share));
   const found = left.filter(({ share }) => share === best);
   const [only] = found;
-  if (only?.delimiter !== "," || found.length > 1 || !mayBeOneColumn(only.rows))
-    return found.map(({ delimiter }) => delimiter);
-  const isNamed = only.rows.some(
-    (cells) => cells.length === 1 && expected?.columns.some((name) => isSameColumn(name, cells[0] ?? "")),
-  );
-  const other = splits.find(({ delimiter, rows, share }) => delimiter !== "," && share === 0 && rows.length > 0);
-  if (other === undefined) return [","];
+  const other = splits.find(({ share, rows }) => share === 0 && rows.length > 0);
+  if (only === undefined || other === undefined || found.length > 1) return found.map(({ delimiter }) => delimiter);
+  // Below a lone heading that the consumer expects, there is one column, whatever marks its cells hold.
+  const isExpected = (cell = ""): boolean => expected?.columns.some((name) => isSameColumn(name, cell)) === true;
+  const isNamed =
+    only.rows.some((cells) => cells.length === 1 && isExpected(cells[0])) &&
+    !only.divided.some((cells) => cells.some(isExpected));
+  if (only.delimiter !== ",") return [isNamed && only.share < 0.5 ? other.delimiter : only.delimiter];
+  if (!mayBeOneColumn(only.rows)) return [","];
   return isNamed ? [other.delimiter] : [other.delimiter, ","];
 }
 

@@ -123,6 +123,8 @@ export function createRowJudge(
     if (MAYBE_REMARK.test(text) || isHeadingWord(text)) return MAYBE_REMARK_ANYWHERE;
     // Numbers in a list that began with a code such as A17.
     if (width === 1 && shape === "number" && /\d/.test(above[0] ?? "")) return DATA;
+    // One odd entry at the top doesn't make the names below it remarks.
+    if (width === 1 && shape === "name" && proseRows === rows && rows < 3) return DATA;
     const isProse = shape === "other";
     const isUsual = rows === 0 || (loneShapes.has(shape) && (!isProse || proseRows >= rows / 2));
     // A sentence that stands apart from a table of numbers, and has none of its own.
