@@ -122,9 +122,10 @@ describe("an .xlsx package", () => {
   });
 
   it("is refused if the styles that tell dates from numbers are missing", async () => {
-    const links = "xl/_rels/workbook.xml.rels";
-    const linked = parts[links]?.replace("</", '<Relationship Type="x/styles" Target="gone.xml"/></') ?? "";
-    await assertRefused(zip({ ...parts, [links]: linked }), /styles are missing/);
+    const { "xl/styles.xml": _, ...rest } = parts;
+    await assertRefused(zip(rest), /styles are missing/);
+    const plain = xlsxParts(row("<c><v>5</v></c>"))[SHEET] ?? "";
+    assert.deepEqual(await readCells(zip({ ...rest, [SHEET]: plain })), [["5"]]);
   });
 
   it("names a hidden sheet if no other holds a table", async () => {

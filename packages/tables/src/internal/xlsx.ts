@@ -41,10 +41,7 @@ export function openXlsx(archive: Archive): Workbook {
     },
   });
   const readPart = <T>(type: string, read: (part: Iterable<Uint8Array>) => readonly T[]): readonly T[] => {
-    const linked = relationships.find((one) => one.type === type)?.path;
-    const path = linked ?? resolvePath(main, `${type}.xml`);
-    // Without its styles, a date would pass for a number. A missing text is noticed by the cell that needs it.
-    if (type === "styles" && linked !== undefined && !archive.has(path)) throw damaged("its styles are missing");
+    const path = relationships.find((one) => one.type === type)?.path ?? resolvePath(main, `${type}.xml`);
     return archive.has(path) ? read(archive.read(path)) : [];
   };
   const shared: Shared = {

@@ -175,6 +175,8 @@ function readCell({ attributes, formula, value: stored, inline }: StoredCell, sh
     }
     default:
       if (!isStoredNumber(value)) return { text: unescapeText(value) };
+      // Without its style, a date would pass for a number.
+      if (Number(style) > 0 && shared.formats.length === 0) throw damaged("its styles are missing");
       return applyFormat(value, shared.formats[Number(style)], shared.is1904);
   }
 }
