@@ -37,7 +37,7 @@ const withJobs: Record<string, (jobs: SampleJobs, market: WebMarket) => View> = 
     user: requester,
     shows: "gets its whole price",
   }),
-  certificate: ({ certificateLink }) => ({ address: certificateLink, shows: AGREED }),
+  certificate: ({ certificateLink }) => ({ address: certificateLink, shows: "Accepted by 3 of 3 providers" }),
   account: ({ requester }) => ({ address: "#/account", user: requester, shows: "Deposited" }),
   trust: ({ requester }) => ({ address: "#/trust", user: requester, shows: "Only the 3 companies on your list" }),
 };
