@@ -27,7 +27,11 @@ const MIN_TRIED_MS = 30_000;
 const MIN_TRIED_MEMORY_BYTES = 2_048 * MIB;
 const MARGIN = 1.25;
 
-/** Tells whether a run ended at a limit on time, fuel, memory or output, so that a higher one may help. */
+/**
+ * Tells whether a run ended at a limit on time, fuel, memory or output, so that a higher one may help.
+ *
+ * @param result From `previewPackage`.
+ */
 export function hitLimit(result: RunResult): boolean {
   if (result.kind === "report") return result.code === ReportCode.WallTime;
   const causes: readonly FailureCause[] = [
