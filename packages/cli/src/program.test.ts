@@ -78,7 +78,7 @@ test("the commands are those of the guide", () => {
     ].map((name) => `domain ${name}`),
     ...["new", "import", "list", "use", "show", "deposit", "withdraw", "claim"].map((name) => `account ${name}`),
     ...["show", "accept", "allow", "deny", "forget"].map((name) => `trust ${name}`),
-    ...["add", "use", "list", "deploy", "export", "verify-bytecode"].map((name) => `network ${name}`),
+    ...["add", "use", "list", "deploy", "deploy-draws", "export", "verify-bytecode"].map((name) => `network ${name}`),
     "relay setup",
     "relay start",
     "relay install",
