@@ -148,3 +148,21 @@ print(rows.cents.to_numpy(dtype=int).tolist(), rows.to_numpy("int")[0].tolist(),
     "[3000000000, 0] [3000000001, 3000000000]\n[3000000000, 5] [1, 3000000000] bool\n",
   );
 });
+
+test("filecmp tells files of one size apart, also after one changes", async () => {
+  const script = `
+import filecmp
+print(filecmp.cmp("old/a.csv", "new/a.csv"), filecmp.dircmp("old", "new").diff_files)
+for text in "100", "300":
+    with open("new/a.csv", "w") as file:
+        file.write(text)
+    print(filecmp.cmp("old/a.csv", "new/a.csv", shallow=False))
+`;
+  const files = { "old/a.csv": "100", "new/a.csv": "200", "old/b.csv": "1", "new/b.csv": "1" };
+  assert.ok((await output(script, { files })).includes("False ['a.csv']\nTrue\nFalse\n"));
+});
+
+test("the working folder has its plain name after going up", async () => {
+  const script = 'import os; os.chdir("a/b"); os.chdir(".."); print(os.getcwd(), os.listdir())';
+  assert.equal(await output(script, { files: { "a/b/c.txt": "" } }), "/a ['b']\n");
+});

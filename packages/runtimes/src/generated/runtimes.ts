@@ -53,9 +53,9 @@ export const described: readonly Runtime[] = [
         "bytes": 373
       },
       "python-layer-2": {
-        "sha256": "37545ed363befce7528b0780d1cafd8a68c883bfcdf77aebdacfbb0f7bc5a683",
-        "cid": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
-        "bytes": 397336
+        "sha256": "9e3f842efa923a827364f40427410a927b90da8de12188b7bcf1bc66ffd8d522",
+        "cid": "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei",
+        "bytes": 398555
       }
     },
     "earlier": [
@@ -110,9 +110,9 @@ export const described: readonly Runtime[] = [
         "bytes": 373
       },
       "python-layer-2": {
-        "sha256": "37545ed363befce7528b0780d1cafd8a68c883bfcdf77aebdacfbb0f7bc5a683",
-        "cid": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
-        "bytes": 397336
+        "sha256": "9e3f842efa923a827364f40427410a927b90da8de12188b7bcf1bc66ffd8d522",
+        "cid": "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei",
+        "bytes": 398555
       }
     },
     "earlier": [

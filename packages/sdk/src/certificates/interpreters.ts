@@ -16,7 +16,7 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
   {
     "python-start-2": "bafkreid4erhjlr3pho7he4nt62f65flprfe3jqt6qy3lz4agaxf4cwkrle",
-    "python-layer-2": "bafkreibxkrpngy567ttvfcyhqdi4v7mkndeihp6n655oxwwpxmhxxrngqm",
+    "python-layer-2": "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei",
   },
 ];
 

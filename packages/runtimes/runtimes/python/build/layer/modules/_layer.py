@@ -10,6 +10,7 @@ from types import ModuleType
 ADAPTERS = {
     "asyncio": ("_event_loop", "adapt_asyncio"),
     "dateutil.zoneinfo": ("_time_zones", "adapt_dateutil"),
+    "filecmp": ("_standard_library", "adapt_filecmp"),
     "pandas": ("_pandas", "adapt_pandas"),
     "pytz": ("_time_zones", "adapt_pytz"),
     "zoneinfo": ("_time_zones", "adapt_zoneinfo"),

@@ -35,6 +35,7 @@ def adapt() -> None:
     settings.build_time_vars = {}
     # `logging` looks there when it reports a bad format, and would raise instead.
     logging.__path__ = ["<frozen library>/logging"]
+    adapt_chdir()
     adapt_inspect()
     adapt_locale()
     adapt_re()
@@ -43,6 +44,23 @@ def adapt() -> None:
     shutil.register_archive_format("xztar", shutil._make_tarball, [("compress", "xz")], "xz'ed tar-file")
     shutil.register_unpack_format("xztar", [".tar.xz", ".txz"], shutil._unpack_tarfile, [], "xz'ed tar-file")
     shutil._LZMA_SUPPORTED = True
+
+
+def adapt_chdir() -> None:
+    """The C library keeps `..` in the working folder's name."""
+    change = os.chdir
+
+    def chdir(path: str | bytes | os.PathLike) -> None:
+        change(path)
+        change(os.path.normpath(os.getcwd()))
+
+    os.chdir = chdir
+
+
+def adapt_filecmp(filecmp: types.ModuleType) -> None:
+    """All files have the same time, so any two of one size would count as equal. This makes it compare their contents."""
+    get_signature = filecmp._sig
+    filecmp._sig = lambda status: (*get_signature(status)[:2], object())
 
 
 def adapt_inspect() -> None:
