@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { makeWheel } from "./testing/makeWheel.ts";
 import { scriptsOf } from "./testing/scriptsOf.ts";
 
-const { output, failure } = scriptsOf("analysis.py");
+const { output, diagnostics, failure } = scriptsOf("analysis.py");
 
 test("asyncio runs tasks, queues and timeouts, in the order of their timers", async () => {
   const script = `
@@ -165,4 +165,10 @@ for text in "100", "300":
 test("the working folder has its plain name after going up", async () => {
   const script = 'import os; os.chdir("a/b"); os.chdir(".."); print(os.getcwd(), os.listdir())';
   assert.equal(await output(script, { files: { "a/b/c.txt": "" } }), "/a ['b']\n");
+});
+
+test("a script that swallows a MemoryError gets a note", async () => {
+  const script = (bytes: number): string => `try: bytearray(${bytes})\nexcept Exception: pass`;
+  assert.match(await diagnostics(script(2 ** 29)), /refused memory and went on/);
+  assert.equal(await diagnostics(script(2 ** 20)), "");
 });

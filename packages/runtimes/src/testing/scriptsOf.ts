@@ -11,7 +11,9 @@ type Options = {
   readonly env?: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string | Uint8Array>>;
 };
-type Scripts = Readonly<Record<"output" | "failure", (script: string, options?: Options) => Promise<string>>>;
+type Scripts = Readonly<
+  Record<"output" | "diagnostics" | "failure", (script: string, options?: Options) => Promise<string>>
+>;
 
 /**
  * Runs scripts as a job does.
@@ -35,6 +37,11 @@ export function scriptsOf(program: string): Scripts {
       const result = await run(script, options);
       assert.equal(result.kind, "ok", result.kind === "report" ? result.detail : result.diagnostics);
       return new TextDecoder().decode((result as Extract<RunResult, { kind: "ok" }>).output);
+    },
+    async diagnostics(script, options) {
+      const result = await run(script, options);
+      assert.ok(result.kind === "ok", JSON.stringify(result));
+      return result.diagnostics;
     },
     async failure(script, options) {
       const result = await run(script, options);

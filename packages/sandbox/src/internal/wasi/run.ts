@@ -30,6 +30,9 @@ const WASI_MODULE = "wasi_snapshot_preview1";
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
 /** A module up to this size is compiled in less time than it would wait for another thread. */
 const AT_ONCE_BYTES = 2 ** 18;
+/** A handler that was meant for bad data also catches the lack of memory. */
+const MEMORY_REFUSED =
+  "The program was refused memory and went on, so its result may be incomplete. Check it with a higher memory limit.\n";
 const I32 = 0x7f;
 const I64 = 0x7e;
 
@@ -211,6 +214,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
     );
     return ended("OutputExceeded");
   }
+  if (grewBeyond) host.diagnostics.write(new TextEncoder().encode(MEMORY_REFUSED));
   return {
     kind: "ok",
     output,
