@@ -73,3 +73,19 @@ test("released engines keep the alias, so providers still agree on their jobs", 
   const script = readers["main.js"]?.('"data/a.txt", "data/root.txt"', "data/new.txt") ?? "";
   assert.deepEqual(await run("main.js", script, inFolder, "0.32.0+6"), ["15", "new.txt"]);
 });
+
+test("a script that finds out/ and writes there sees those files when it walks the tree", async () => {
+  const script = `import glob, os
+os.makedirs("out/2026")
+open("out/2026/a.csv", "w").close()
+print(glob.glob("**/*.csv", recursive=True))`;
+  assert.deepEqual(await run("main.py", script, {}), ["['out/2026/a.csv']", "out/2026/a.csv"]);
+  assert.deepEqual(await run("main.py", script, {}, "1.2.0"), ["[]", "out/2026/a.csv"]);
+});
+
+test("devices work next to a folder named dev", async () => {
+  const script = `io.open("/dev/null", "w"):write("x"):close()
+io.open("/dev/stdout", "w"):write(io.open("/dev/null"):read("a"), io.open("dev/a.txt"):read("a")):close()`;
+  assert.deepEqual(await run("main.lua", script, { "dev/a.txt": "1" }), ["1"]);
+  assert.deepEqual(await run("main.lua", script, { "dev/a.txt": "1" }, "1.2.0"), ["", "dev/null", "dev/stdout"]);
+});

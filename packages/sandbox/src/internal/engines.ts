@@ -72,6 +72,11 @@ export function isLikeNode(engine: Engine): boolean {
 /** Versions in which `/data` always means the package's root, which hides a file or folder named `data`. */
 const HIDES_DATA: readonly string[] = [...BARE, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
 
+/** Tells whether `out` is listed once it has entries, and `/dev/null` works in a package that has its own folder `dev`. */
+export function hasOrdinaryFolders({ version }: Engine): boolean {
+  return !HIDES_DATA.includes(version);
+}
+
 /**
  * Tells whether `/data` is the package's own file or folder of that name. Otherwise it's an alias for the package's root.
  *

@@ -315,8 +315,8 @@ describe("files that a program writes", () => {
     assert.equal(write(view.getUint32(OUT, true), "ghi"), Errno.Success);
     opened("in.txt", { rights: WRITE });
     assert.deepEqual(written(), { "a.txt": "abcdefghi", "dir/new.csv": "3", "new.csv": "1,2", "out/new.csv": "4" });
-    // What nobody made is not in the way of a program that looks at its folder.
-    assert.deepEqual(names("."), [".cache", "a.txt", "dir", "in.txt", "new.csv"]);
+    // `out` is listed once it has a file. Temporary files and devices stay out of the way.
+    assert.deepEqual(names("."), [".cache", "a.txt", "dir", "in.txt", "new.csv", "out"]);
   });
 
   it("are as long as they are written or made, with zeros between", () => {

@@ -165,7 +165,7 @@ export class WasiHost {
       charge: (fuel) => this.#charge(fuel),
       hold: (bytes) => this.#port?.hold(bytes) === true,
     };
-    this.#tree = new FileTree(data, port, this.#canWrite);
+    this.#tree = new FileTree(data, port, manifest.engine);
     const { root } = this.#tree;
     const input = manifest.stdin === undefined ? new Uint8Array(0) : (files.get(manifest.stdin) as Uint8Array);
     this.#descriptors.set(0, fileDescriptor(makeFile(0n, input), false, false));
@@ -687,7 +687,9 @@ export class WasiHost {
     { writes, appends }: { readonly writes: boolean; readonly appends: boolean },
     result: number,
   ): number {
-    const found = this.#lookUp(fd, path, length);
+    const entry = this.#lookUp(fd, path, length);
+    const unlisted = "errno" in entry && entry.place !== undefined ? this.#tree.findDevice(entry.place) : undefined;
+    const found: Lookup = unlisted === undefined ? entry : { node: unlisted, place: undefined };
     const view = this.#view(result, 4);
     const wants = (flag: number): boolean => (unsigned(flags) & flag) !== 0;
     let node: Node;

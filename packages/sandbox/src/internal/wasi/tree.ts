@@ -1,4 +1,6 @@
+import type { Engine } from "@quorate/core";
 import { FileContent } from "../content.ts";
+import { hasOrdinaryFolders, isBare } from "../engines.ts";
 import { MAX_NAME_BYTES, NO_NAME, SCRATCH, type WrittenFile } from "../result.ts";
 import { Errno } from "./abi.ts";
 import { fail } from "./call-failed.ts";
@@ -24,8 +26,9 @@ export type TreePort = {
 };
 
 const DEVICES = "dev";
+const OUT = "out";
 /** Folders that are there from the start: programs on other systems know them. */
-const FOLDERS = [SCRATCH, "out", DEVICES];
+const FOLDERS = [SCRATCH, OUT, DEVICES];
 
 /** Memory that is counted for a file or folder beside its content, bytes. */
 const NODE_BYTES = 4_096;
@@ -45,28 +48,36 @@ const Price = {
 export class FileTree {
   readonly root: Directory;
   readonly #port: TreePort;
+  readonly #hasOrdinaryFolders: boolean;
+  readonly #devices = new Map<string, File>();
   #nextInode: bigint;
   #held = 0;
 
   /**
    * @param files Of the package, by name.
    * @param port Of the run.
-   * @param canWrite Whether it has the folders that programs write to.
    */
-  constructor(files: ReadonlyMap<string, Uint8Array>, port: TreePort, canWrite: boolean) {
-    const { root, nextInode } = buildTree(files, canWrite ? FOLDERS : []);
+  constructor(files: ReadonlyMap<string, Uint8Array>, port: TreePort, engine: Engine) {
+    const { root, nextInode } = buildTree(files, isBare(engine) ? [] : FOLDERS);
+    this.#hasOrdinaryFolders = hasOrdinaryFolders(engine);
     this.root = root;
     this.#nextInode = nextInode;
     this.#port = port;
   }
 
-  /** Makes a file by which programs reach a stream, such as `/dev/null`; nothing finds it if the package has a folder `dev`. */
+  /** Makes a file by which programs reach a stream, such as `/dev/null`; it isn't listed in a package's own folder `dev`. */
   makeDevice(name: string): File {
     const made = makeFile(this.#nextInode);
     this.#nextInode += 1n;
     const folder = this.root.entries.get(DEVICES);
     if (folder?.kind === "directory" && folder.isHidden) folder.entries.set(name, made);
+    else if (this.#hasOrdinaryFolders) this.#devices.set(name, made);
     return made;
+  }
+
+  /** The device that a free place in the package's own folder `dev` stands for. */
+  findDevice({ folder, name, isFolder }: Place): File | undefined {
+    return !isFolder && folder === this.root.entries.get(DEVICES) ? this.#devices.get(name) : undefined;
   }
 
   /** Entries of a folder. */
@@ -127,8 +138,7 @@ export class FileTree {
       node.parent = to.folder;
       node.isHidden = false;
     }
-    to.folder.entries.set(to.name, node);
-    to.folder.listing = undefined;
+    this.#put(to, node);
   }
 
   /** Makes a file so long; its bytes are its own afterwards. */
@@ -194,8 +204,14 @@ export class FileTree {
     this.#port.charge(Price.node);
     this.#count(node, NODE_BYTES);
     this.#nextInode += 1n;
-    place.folder.entries.set(place.name, node);
-    place.folder.listing = undefined;
+    this.#put(place, node);
+  }
+
+  #put({ folder, name }: Place, node: Node): void {
+    folder.entries.set(name, node);
+    folder.listing = undefined;
+    // A program that finds it there doesn't create it, and would miss its own files when it walks the tree.
+    if (this.#hasOrdinaryFolders && folder.isHidden && folder === this.root.entries.get(OUT)) this.show(folder);
   }
 
   #take({ folder, name }: Place): void {
