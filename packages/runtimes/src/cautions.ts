@@ -1,5 +1,6 @@
 import { ownFiles, type Package } from "@quorate/core";
 import { findPythonCautions } from "./pythonCautions.ts";
+import { findScriptCautions } from "./scriptCautions.ts";
 
 /**
  * What works differently than at home, where the script's own run wouldn't tell why.
@@ -12,7 +13,7 @@ export function cautionsOf(pkg: Package): readonly string[] {
       .filter((name) => ending.test(name))
       .map((name) => new TextDecoder().decode(pkg.files.get(name)))
       .join("\n");
-  const cautions = findPythonCautions(pkg);
+  const cautions = [...findPythonCautions(pkg), ...findScriptCautions(pkg)];
   if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
     cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
   for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
