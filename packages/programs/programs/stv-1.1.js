@@ -94,16 +94,26 @@ function readBallotTable() {
 const LOOKS_LIKE_RANK =
   /^(?:(?:choice|rank|preference|pref|wahl)[#_.-]?\d+|\d{1,3}(?:st|nd|rd|th|\.)?(?:choice|preference|wahl)?|count|votes|weight)$/;
 
+const NO_CHOICE =
+  /^(?:[-._?/]+|#?n\/a|(?:under|over)vote|skipped|blank|none|null|no(?:choice|preference|vote)|abstain|abstention|spoil(?:t|ed)|invalid|enthaltung|ungültig|leer|keine)$/;
+
 // In a table, whatever stands in a cell becomes a candidate: also a dash for "no choice", or two people with the same rank.
 function refuseFalseCandidates(candidates, firstLines) {
   const keys = new Set(candidates.map(({ name }) => nameKey(name)));
-  for (const { id, name } of candidates) {
-    const parts = nameKey(name).split(/[;,=/|]/);
-    if (parts.length > 1 && parts.every((part) => keys.has(part))) {
+  const partsOf = (name) => nameKey(name).split(/[;,=/|>]/);
+  const unordered = candidates.map(({ name }) => partsOf(name).sort().join());
+  for (const [index, { id, name }] of candidates.entries()) {
+    const parts = partsOf(name);
+    // Forms export a whole ranking as one cell. With commas, it shows when another cell has the same names in another order.
+    const isRanking = /[;>]/.test(name) || unordered.lastIndexOf(unordered[index]) !== index;
+    if (parts.length > 1 && (isRanking || parts.every((part) => keys.has(part)))) {
       fail(`${firstLines[id]}: "${name}" names several candidates. Give each a column of their own.`);
     }
-    if (/^(?:[-._?/]+|#?n\/a)$/.test(nameKey(name))) {
-      fail(`${firstLines[id]}: "${name}" would count as a candidate. To skip such cells, say withdrawn="${name}".`);
+    if (NO_CHOICE.test(nameKey(name))) {
+      const all = candidates.filter((other) => NO_CHOICE.test(nameKey(other.name))).map((other) => other.name);
+      fail(
+        `${firstLines[id]}: "${name}" would count as a candidate. To skip such cells, say withdrawn="${[...listOf(option("withdrawn", "")), ...all].join("; ")}". If it can be elected, give it a longer name.`,
+      );
     }
   }
 }

@@ -59,6 +59,10 @@ test("refuses columns and cells that would be miscounted", async () => {
     ["count,1\n5,A\n1,B", /the column "count" wouldn't be counted/],
     ["ballots,1\n5,A\n,B", /line 3: "ballots" is empty/],
     ["1\nA\nB\nA; B", /line 4: "A; B" names several candidates/],
+    ["1\nA;B;C;\nB;C;A;", /line 2: "A;B;C;" names several candidates/],
+    ["1\nA > B\nA > B\nB > C", /line 2: "A > B" names several candidates/],
+    ['1\n"A, B"\n"B, A"', /line 2: "A, B" names several candidates/],
+    ["1,2\nA,skipped\nundervote,B", /would count as a candidate.*withdrawn="skipped; undervote"/],
     ["1,2\n-,A\n-,A\nB,-", /line 2: "-" would count as a candidate.*withdrawn="-"/],
   ] as const;
   for (const [table, said] of refused) assert.match(await run("stv", table, "seats=1"), said);
