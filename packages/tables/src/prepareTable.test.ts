@@ -47,6 +47,12 @@ describe("what has one reading goes through without a question", () => {
       "group,amount|Ada,10|Bela,20|",
     ],
     subtotals: ["totals", "group,amount|N,1|N,2|N Total,3|S,4|S Total,4|Grand Total,7|", "group,amount|N,1|N,2|S,4|"],
+    "a certain total above the rows": [
+      "totals",
+      "group,amount|Insgesamt,9|Ada,4|Bela,5|",
+      "group,amount|Ada,4|Bela,5|",
+    ],
+    "Japanese subtotals": ["totals", "group,amount|N,1|N,2|N 集計,3|S,4|S 集計,4|総計,7|", "group,amount|N,1|N,2|S,4|"],
     "a footer": ["draw", "name|Ada|Bela||Printed on 3 May 2026|", "name|Ada|Bela|"],
     "a repeated heading": ["totals", "group,amount|Ada,1|group,amount|Bela,2|", "group,amount|Ada,1|Bela,2|"],
     "Choice 1 to Choice n": ["stv", "Voter,Choice 2,Choice 1,Choice 3|Emi,Bela,Ada,Dev|", "1,2,3|Ada,Bela,Dev|"],
@@ -77,6 +83,10 @@ describe("a file that needs no change is sent byte for byte", () => {
     "with lists of different lengths": ["compare", "first,second|Ada,Bela|Chidi Obi,|"],
     "with decimal commas": ["totals", "group;amount|Ada;12,5|Bela;3|"],
     "with three decimals beside one": ["totals", "group,amount|Ada,1.125|Bela,2.5|"],
+    "with small gifts that add up by chance": ["totals", "group,amount|Ada,5|Bela,5|Dev,10|Emi,5|Kim,5|Lou,10|"],
+    "with a usual group whose amount is a sum": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Ada,42|Bela,3|"],
+    "with a last person called Max": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Max,12|"],
+    "with one currency, and signs beside their words": ["totals", "group,amount,in,as|Ada,5,EUR,H|Ada,-2,EUR,S|"],
     "with a company called Total Energies": ["totals", "group,amount|Shell,10|Total Energies,7|BP,4|"],
   };
   for (const [title, [program, file]] of Object.entries(cases)) {
@@ -175,6 +185,19 @@ describe("a doubt names the option that decides, and that option gives the right
     "an average": ["totals", `${sums}Average,15|`, ["--skip-lines 4"], sums],
     "a tax below the total": ["totals", `${sums}Total,30|VAT,6|`, ["--skip-lines 5"], sums],
     "a sum below a column": ["statistics", "value|4|9|8|21|", ["--skip-lines 5"], "value|4|9|8|"],
+    "numbers with units that may be the amounts": [
+      "totals",
+      "group,Time|Ada,7:30|Bela,8:15|",
+      ["--column amount=Time"],
+      "group,amount|Ada,7:30|Bela,8:15|",
+    ],
+    "a beneficiary under another heading": [
+      "reward-root",
+      `account,amount,Pay to|${A},5,${B}|`,
+      ["--column 'beneficiary=Pay to'"],
+      `account,amount,beneficiary|${A},5,${B}|`,
+    ],
+    "a dash among names": ["draw", "name|Ada|-|Ben|", ["--skip-lines 3"], "name|Ada|Ben|"],
     "a remark below ballots": ["stv", "1,2|Ada,Bela|Counted by the clerk,|", ["--skip-lines 3"], "1,2|Ada,Bela|"],
     "a point that groups thousands": [
       "totals",
@@ -239,6 +262,52 @@ describe("a doubt names the option that decides, and that option gives the right
   }
 });
 
+describe("exactly the rows that sum up others are in doubt, and either answer works", () => {
+  // A leading ? marks them.
+  const rows = "group,amount|Ada,10|Bela,25|Dev,7|";
+  const cases: Readonly<Record<string, readonly [program: string, file: string]>> = {
+    "a sum with last year's below it": ["totals", `${rows}?Kassenbestand,42|?Vorjahr,38|`],
+    "net, tax and gross": ["totals", `${rows}?Net,42|?VAT,7.98|?Gross,49.98|`],
+    "a sum of two": ["totals", "group,amount|Ada,10|Bela,25|?Jumla,35|"],
+    "a sum above its rows": ["totals", "group,amount|?Club,42|Ada,10|Bela,25|Dev,7|"],
+    "groups below their rows": ["totals", "group,amount|Ada,10|Bela,25|?Youth,35|Dev,7|Emi,9|?Seniors,16|"],
+    "groups above their rows": ["totals", "group,amount|?Youth,35|Ada,10|Bela,25|?Seniors,16|Dev,7|Emi,9|"],
+    "quarters and a year": [
+      "chart",
+      "name,amount|Jan,10|Feb,12|Mar,14|?Q1,36|Apr,5|May,6|Jun,8|?Q2,19|?2026 so far,55|",
+    ],
+    "subtotals in a second column": [
+      "quadratic-funding",
+      "project,donor,amount|P,A,5|P,B,6|?P,beide,11|W,C,5|W,D,7|?W,beide,12|",
+    ],
+    "an average in French": ["totals", `${rows}?Moyenne,14|`],
+    "an average by its digits": ["statistics", "who,value|A,10|B,25|C,8|?Klasse,14.33|"],
+    "an average without a label": ["statistics", "who,value|A,12|B,14|C,19|?,15|"],
+    "a mean and what follows": ["statistics", "who,value|A,12|B,14|C,19|?Mean,15|?SD,3.6|"],
+    "count, lowest and highest": ["statistics", "who,value|A,12|B,14|C,19|?n,3|?Min,12|?Max,19|"],
+    "medians between votes": ["retro-funding", "voter,project,amount|A,L,5|B,L,7|?Median,L,6|A,M,3|B,M,9|"],
+    "a year below the heading": ["statistics", "who,value|?,2026|A,12|B,14|"],
+    "a second table under a year": ["totals", "group,amount|Dues,10|Gifts,25||?Budget,2027|Rent,7|Food,4|"],
+    "weights above bids": ["tender", "bidder,price,quality|?Weight,60,40|A,1200,75|B,1000,80|"],
+  };
+  for (const [title, [program, marked]] of Object.entries(cases)) {
+    it(title, async () => {
+      const settings = program === "tender" ? { weights: "price 60 lowest, quality 40 of 100" } : {};
+      const file = marked.replaceAll("?", "");
+      const lines = marked.split("|").flatMap((line, n) => (line.startsWith("?") ? n + 1 : []));
+      const count = file.split("|").filter(Boolean).length - 1;
+      const { doubts } = await prepare(program, file, { settings });
+      assert.deepEqual(
+        doubts.flatMap((doubt) => doubt.lines),
+        lines,
+      );
+      const skipped = await prepare(program, file, { settings, skipLines: lines });
+      const kept = await prepare(program, file, { settings, keepLines: lines });
+      assert.deepEqual([skipped.input?.report.rows, kept.input?.report.rows], [count - lines.length, count]);
+    });
+  }
+});
+
 it("naming the first choice doesn't drop the others", async () => {
   const file = "Choice 1,Choice 2,Choice 3|Ada,Bela,Dev|";
   for (const columns of [{ 1: "Choice 1" }, { 3: "Choice 3" }])
@@ -267,6 +336,17 @@ it("what no option can mend is refused with its cause", async () => {
     ["totals", "group,amount|Ada,1|Bela;2|Dev,3|", /line 3 has 1 cell/],
     ["totals", "group,amount|Ada,5%|Bela,0.07|", /has percentages, but line 3 has none/],
     ["stv", "Ada,Bela,Dev|1,2,3|2,1,3|", /names of the candidates in order of choice/],
+    ["stv", "Rank [Ada],Rank [Bela],id|1st,2nd,1|2nd,1st,2|", /names of the candidates in order of choice/],
+    ["stv", "voter,rank,candidate|Emi,1,Ada|Emi,2,Bela|", /names of the candidates in order of choice/],
+    ["totals", "group,amount|Ada,$5|Bela,€7|", /lines 2 and 3 have different units/],
+    ["totals", "group,amount,in|Ada,5,USD|Bela,7,EUR|", /lines 2 and 3 have different currencies in the column "in"/],
+    ["totals", "group;amount;S/H|Ada;5;S|Bela;1;S|Ada;7;H|", /one of lines 2 and 4 is a debit/],
+    ["totals", "group,amount|Ada,5|〃,7|", /line 3 has a ditto mark/],
+    [
+      "chart",
+      "Vorname;Name;amount|Ada;Lund;5|Ben;Lund;7|",
+      /lines 2 and 3 have the same "Name" but differ in "Vorname"/,
+    ],
     ["reward-root", `account|${C}|`, /no column for "amount"/],
   ];
   for (const [program, file, message, options] of cases)

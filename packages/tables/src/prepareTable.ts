@@ -3,8 +3,8 @@ import { type ProgramColumn, type ProgramDescription, totalLineAsData } from "@q
 import type { Answers } from "./answers.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { chooseColumns, wantedShape } from "./internal/chooseColumns.ts";
-import { numberIn } from "./internal/numbers.ts";
 import { type Numbers, readsAs, splitsAlike, writeFor } from "./internal/plainCsv.ts";
+import { requireComparable } from "./internal/requireComparable.ts";
 import { TableProblem } from "./internal/splitCsv.ts";
 import { type Cells, interpretCells } from "./readTable.ts";
 import { createReport, type TableReport } from "./report.ts";
@@ -98,9 +98,14 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
   const raw = narrow(cells, names).rows.map((row) => row.cells.map((cell) => cell.trim()));
   const places = names.map((name) => read.indexOf(name));
   const values = raw.map((row, at) => row.map((cell, n) => table.rows[at]?.[places[n] as number] ?? cell));
-  names.forEach((name, n) => {
-    if (isNumber[n]) requireOneScale(raw, n, name, cells, file);
-  });
+  try {
+    requireComparable(
+      cells,
+      names.map((column, n) => ({ column, isNumber: isNumber[n] === true })),
+    );
+  } catch (error) {
+    throw error instanceof TableProblem ? unusable(file, error.message) : error;
+  }
   const empty = cells.rows.filter((_, at) => raw[at]?.every((cell) => cell === "")).map(({ line }) => line);
   const mayBeEmpty = expectTable(program).shape !== undefined || isNumber.every(Boolean);
   if (empty.length > 0 && !mayBeEmpty)
@@ -198,21 +203,4 @@ function hasOwnNames({ columns, source }: Cells, needed: readonly ProgramColumn[
     findColumn(needed, heading.toLowerCase()) === undefined ? [] : [[heading.toLowerCase(), columns[n]] as const],
   );
   return found.length === Object.keys(choice).length && found.every(([name, column]) => choice[name] === column);
-}
-
-/** The program gets 5% as 5, which can't be compared with a plain 0.05. */
-function requireOneScale(
-  rows: readonly (readonly string[])[],
-  place: number,
-  name: string,
-  cells: Cells,
-  file: string | undefined,
-): void {
-  if (!rows.some((row) => row[place]?.endsWith("%"))) return;
-  const at = rows.findIndex((row) => /[1-9]/.test(row[place] ?? "") && numberIn(row[place] ?? "")?.unit === "");
-  if (at >= 0)
-    throw unusable(
-      file,
-      `the column "${name}" has percentages, but line ${cells.rows[at]?.line} has none; write all of them alike`,
-    );
 }

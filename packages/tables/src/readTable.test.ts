@@ -93,3 +93,24 @@ describe("a table", () => {
     assert.doesNotMatch(error.message, /Ada/);
   });
 });
+
+it("Japanese, Chinese and Korean text isn't taken for Greek or Russian, nor the other way around", async () => {
+  const file = (hex: string): Uint8Array =>
+    Buffer.concat([Buffer.from("name,n\n"), Buffer.from(hex, "hex"), Buffer.from(",1\n")]);
+  const names = {
+    shift_jis: ["8e529363", "山田"],
+    gbk: ["d5c5c8fd", "张三"],
+    "euc-kr": ["b1e8c3b6bcf6", "김철수"],
+    big5: ["b3afa46aa4e5", "陳大文"],
+  } as const;
+  for (const [encoding, [hex, name]] of Object.entries(names)) {
+    const [doubt] = (await readTable(file(hex))).doubts;
+    assert.equal(doubt?.readings.find(({ value }) => value === encoding)?.meaning, name);
+    assert.deepEqual((await readTable(file(hex), { encoding })).rows, [[name, "1"]]);
+  }
+  // Анна in Windows-1251, and Hélène on a Mac.
+  for (const hex of ["c0edede0", "488e6c8f6e65"]) {
+    const { doubts } = await readTable(file(hex));
+    assert.ok(doubts.every(({ readings }) => readings.every(({ value }) => !(value in names))));
+  }
+});

@@ -116,3 +116,32 @@ describe("a workbook", () => {
     assert.match(await why(xlsx(header).subarray(0, 300)), /damaged|document without sheets/);
   });
 });
+
+it("a formula over other rows of its column puts a row in doubt, whatever its label", async () => {
+  const row = (name: string, value: number, formula = ""): string =>
+    `<row><c t="str"><v>${name}</v></c><c/><c>${formula && `<f>${formula}</f>`}<v>${value}</v></c></row>`;
+  const linesWith = async (formula: string): Promise<unknown> => {
+    const { doubts } = await readTable(
+      xlsx(header + row("Ada", 4) + row("Bela", 9) + row("Dev", 2) + row("Club", 5, formula)),
+    );
+    return doubts.flatMap(({ lines }) => lines);
+  };
+  for (const formula of [
+    "SUM(C2:C3)",
+    "ROUND(AVERAGE($C$2:$C$4),2)",
+    "C2+C3+C4",
+    "SUBTOTAL(109,Pay[pay])",
+    "of:=SUM([.C2:.C4])",
+  ])
+    assert.deepEqual(await linesWith(formula), [5], formula);
+  for (const formula of [
+    "SUM(A5:B5)",
+    "C4+B5",
+    "C4+1",
+    "SUM(B$2:B5)",
+    "SUM(May!C2:C4)",
+    "of:=SUM([$May.C2:.C4])",
+    "SUM(Pay[@[a]:[b]])",
+  ])
+    assert.deepEqual(await linesWith(formula), [], formula);
+});

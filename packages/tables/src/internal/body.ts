@@ -4,6 +4,7 @@ import { filledIn } from "./layout.ts";
 import { nameLines } from "./lineNumbers.ts";
 import { createRowJudge, type Role, type Verdict } from "./rowJudge.ts";
 import { type RawRow, TableProblem } from "./splitCsv.ts";
+import { createSummaryFinder } from "./summaryRows.ts";
 
 const MAX_ASIDES = 1_000;
 /** Rows that wait to see whether the table goes on. A footer has fewer. */
@@ -45,6 +46,9 @@ export function createBody(
   const both = [...keep].find((line) => skip.has(line));
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
   const judge = createRowJudge(names, expected);
+  const summaries = createSummaryFinder();
+  /** Skipped, although they read like data. The end of the table has to explain that. */
+  const unexplained: number[] = [];
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
   const doubtful: { readonly line: number; readonly text: string; readonly kind: Kind }[] = [];
@@ -68,8 +72,7 @@ export function createBody(
       if (keep.has(line)) keptLines.push(line);
       accept(row);
     } else if (role.endsWith("?") && !skip.has(line)) {
-      const text = cells.filter((cell) => cell.trim() !== "").join(", ");
-      doubtful.push({ line, kind, text: text.slice(0, 200) });
+      doubtful.push({ line, kind, text: showRow(cells) });
     } else {
       leftOut.push({ line, why: role.endsWith("?") ? "you said so" : WHY[kind] });
       if (kind !== "title" && asides.push({ ...row, isTotal: kind === "total" }) > MAX_ASIDES) asides.shift();
@@ -92,19 +95,34 @@ export function createBody(
       settle(row, lead === "title" ? "title" : "title?");
     } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: "it's hidden" });
     else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
-    else seeRow(row, judge.judge(row, isAfterGap));
+    else {
+      const verdict = judge.judge(row, isAfterGap);
+      if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
+      const isUnexplained = verdict[1] === "data" && skip.has(row.line);
+      if (isUnexplained) unexplained.push(row.line);
+      seeRow(row, isUnexplained ? ["total?", "total?"] : verdict);
+    }
   }
 
   function seeRow(row: RawRow, verdict: Verdict): void {
     const [inside, atEnd] = verdict;
-    if (atEnd === "data" && skip.has(row.line) && !isTentative)
-      throw new TableProblem(
-        `line ${row.line} should be skipped, but it looks like any other row; to leave it out, delete it from the file`,
-      );
     if (keep.has(row.line) || (inside === "data" && !skip.has(row.line))) judge.count(row);
     if (atEnd === "data" || inside === "total" || held.length === MAX_HELD) release(0);
     held.push({ row, verdict });
     if (atEnd === "data" || inside === "total") release(0);
+  }
+
+  function doubtSummaries(): void {
+    const found = summaries.end();
+    const ordinary = unexplained.find((line) => !found.some((row) => row.line === line));
+    if (ordinary !== undefined && !isTentative)
+      throw new TableProblem(
+        `line ${ordinary} should be skipped, but it looks like any other row; to leave it out, delete it from the file`,
+      );
+    const settled = new Set([...keep, ...skip, ...[...doubtful, ...leftOut].map(({ line }) => line)]);
+    for (const { line, cells } of found)
+      if (!settled.has(line)) doubtful.push({ line, kind: "total", text: showRow(cells) });
+    doubtful.sort((a, b) => a.line - b.line);
   }
 
   function repeatsHeading({ line, cells }: RawRow): boolean {
@@ -137,6 +155,7 @@ export function createBody(
     end() {
       kept = [];
       release(1);
+      doubtSummaries();
       const isMany = doubtful.length > MAX_QUESTIONS;
       const groups = isMany
         ? (["title", "total", "remark"] as const).map((kind) => doubtful.filter((one) => one.kind === kind))
@@ -160,6 +179,13 @@ const WHY: Readonly<Record<Kind, string>> = {
   total: "it's a total",
   remark: "it's a remark below the table",
 };
+
+function showRow(cells: readonly string[]): string {
+  return cells
+    .filter((cell) => cell.trim() !== "")
+    .join(", ")
+    .slice(0, 200);
+}
 
 function lineDoubt(
   { line, text, kind }: { readonly line: number; readonly text: string; readonly kind: Kind },

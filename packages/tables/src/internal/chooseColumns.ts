@@ -24,6 +24,10 @@ const LABEL =
 
 const LATER_CHOICE = /second|third|fourth|fifth|choice|pref|rank|wahl|backup|reserve|alternat/i;
 const COUNT = /ticket|entries|chances?|weight|count|quantity|qty|shares|\blose\b|anzahl|gewicht/i;
+const PAYEE = /benefici|begünstig|payee|pay ?(?:to|out)|recipient|empfänger/i;
+const RANK = /^(?:rank|ranking|preference|choice|rang|präferenz)$/i;
+/** A number with words around it, or a duration: `100 kg`, `ca. 20`, `7:30`. Not a date or a phone number. */
+const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
 /**
  * Finds a program's columns in a table: by their names, or where only one column can be meant. Anything else is a doubt.
@@ -78,7 +82,13 @@ export function chooseColumns(
   const isHeadless = table.source.known.headerLine === 0;
   // A grid with a column of ranks for each candidate.
   const count = (shape: Shape): number => free().filter((column) => column.shape === shape).length;
-  if (maxRank > 0 && !choice.has("1") && !isHeadless && count("name") < (count("number") > 1 ? 2 : 1))
+  const isGrid =
+    count("name") < (count("number") > 1 ? 2 : 1) ||
+    free().filter(({ shape, cells }) => shape === "name" && cells.every((cell) => rankOf(cell) !== undefined)).length >
+      1;
+  // A line for each rank, not for each ballot.
+  const isByRank = free().some(({ heading, shape }) => shape === "number" && RANK.test(heading));
+  if (maxRank > 0 && !choice.has("1") && !isHeadless && (isGrid || isByRank))
     throw new TableProblem(
       'it has no column "1" for the first choices; each line has to list the names of the candidates in order of choice, under the headings 1, 2, 3 and so on',
     );
@@ -101,7 +111,17 @@ export function chooseColumns(
       const isCandidate = ({ heading }: Column): boolean =>
         isWeight ? heading === "" || COUNT.test(heading) : !LABEL.test(heading);
       const isSpare = free().length > open().filter((other) => !other.isOptional).length;
-      if (shape !== "number" || !isSpare || !fitting.some(isCandidate)) continue;
+      if (!isSpare || shape === "name") continue;
+      if (shape === "address") {
+        if (fitting.some(({ heading }) => PAYEE.test(heading))) return result(columnDoubt(name, fitting, true));
+        continue;
+      }
+      if (!fitting.some(isCandidate)) {
+        // Going on without them would count lines in place of adding amounts.
+        const untidy = maxRank > 0 ? [] : free().filter((one) => isCandidate(one) && hasQuantities(one));
+        if (untidy.length > 0) return result(columnDoubt(name, untidy, true));
+        continue;
+      }
       // A table with the program's own headings may mean to go without amounts.
       if (only === undefined || !isForeign || name !== "amount") return result(columnDoubt(name, fitting, true));
       choice.set(name, only.name);
@@ -140,6 +160,11 @@ export function chooseColumns(
     else break;
   }
   return result();
+}
+
+/** Whether a column of text may be numbers that were typed with units or remarks. */
+function hasQuantities({ shape, cells }: Column): boolean {
+  return shape === "name" && cells.filter((cell) => QUANTITY.test(cell)).length >= cells.length / 4;
 }
 
 /** Whether the ranks were named by hand, so any other text column may be the next one. */

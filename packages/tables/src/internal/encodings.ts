@@ -1,4 +1,5 @@
 import { DOS, EBCDIC } from "./codepages.ts";
+import { findEastAsian } from "./eastAsian.ts";
 import { TableProblem } from "./splitCsv.ts";
 
 /** Turns bytes into text as they come. */
@@ -67,6 +68,7 @@ export type EncodingCheck = { see(bytes: Uint8Array): void; end(): FoundEncoding
 
 /** Words that are kept to tell encodings apart. */
 const MOST_WORDS = 2_000;
+const MOST_LINES = 100;
 
 /** Looks at the bytes of a file to tell its encoding: a letter that is misread makes another person. */
 export function createEncodingCheck(): EncodingCheck {
@@ -76,6 +78,8 @@ export function createEncodingCheck(): EncodingCheck {
   let isPlain = true;
   /** Words with letters beyond ASCII, each byte as a character. */
   const words = new Set<string>();
+  /** The first lines with such words. */
+  const lines: string[] = [];
   const counts = { all: 0, zeroEven: 0, zeroOdd: 0, ebcdic: 0 };
   const take = (bytes: Uint8Array, isLast: boolean): void => {
     if (utf8 === undefined) return;
@@ -97,7 +101,7 @@ export function createEncodingCheck(): EncodingCheck {
       const isAscii = !hasHighBytes(bytes);
       isPlain &&= isAscii;
       take(bytes, false);
-      if (utf8 === undefined && !isAscii && words.size < MOST_WORDS) collectWords(bytes, words);
+      if (utf8 === undefined && !isAscii && words.size < MOST_WORDS) collectWords(bytes, words, lines);
     },
     end() {
       if (marked !== undefined) return { encoding: marked, evidence: "the file begins with its mark" };
@@ -112,7 +116,19 @@ export function createEncodingCheck(): EncodingCheck {
           encoding: "utf-8",
           evidence: isPlain ? "there are plain letters only" : "every letter is valid UTF-8",
         };
-      return chooseAmong(ebcdic > all * 0.8 ? MAINFRAMES : ENCODINGS, [...words]);
+      const found = chooseAmong(ebcdic > all * 0.8 ? MAINFRAMES : ENCODINGS, [...words]);
+      const asian = findEastAsian(lines);
+      if (asian[0] === undefined) return found;
+      const word = Uint8Array.from([...words][0] ?? "", (character) => character.charCodeAt(0));
+      const others = found.readings ?? [
+        { encoding: found.encoding, word: trimWord(createDecoder(found.encoding).decode(word)) },
+      ];
+      const { encoding } = asian[0];
+      return {
+        encoding,
+        evidence: `it isn't UTF-8, and its letters make words as ${encoding}`,
+        readings: [...asian, ...others],
+      };
     },
   };
 }
@@ -140,10 +156,13 @@ function countIn(bytes: Uint8Array, counts: { all: number; zeroEven: number; zer
 }
 
 /** Words with a byte beyond ASCII, with one character at either side. */
-function collectWords(bytes: Uint8Array, words: Set<string>): void {
+function collectWords(bytes: Uint8Array, words: Set<string>, lines: string[]): void {
   const text = Array.from({ length: Math.ceil(bytes.length / 8_192) }, (_, n) =>
     String.fromCharCode(...bytes.subarray(n * 8_192, (n + 1) * 8_192)),
   ).join("");
+  if (lines.length === 0)
+    for (const line of text.split(/[\r\n]+/))
+      if (lines.length < MOST_LINES && /[\x80-\xff]/.test(line)) lines.push(line.slice(0, 1_000));
   for (const [word] of text.matchAll(/[^\r\n\t]?[A-Za-z'\-\x80-\xff]*[\x80-\xff][A-Za-z'\-\x80-\xff]*[^\r\n\t]?/g)) {
     if (words.size >= MOST_WORDS) return;
     words.add(word.slice(0, 60));

@@ -129,7 +129,7 @@ function createSheetHandler(builder: RowBuilder): XmlHandler {
         const [height, width] = [getCount(cell, "number-rows-spanned"), getCount(cell, "number-columns-spanned")];
         if (height > 1 || width > 1)
           builder.merge({ top: line, bottom: line + height - 1, left: column, right: column + width - 1 });
-        builder.put(column, readCell(cell, shown), count);
+        builder.put(column, readCell(cell, shown), count, getAttribute(cell, "formula"));
         column += count;
       } else if (name === "table-row") {
         const count = getCount(row, "number-rows-repeated");

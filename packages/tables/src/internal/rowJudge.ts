@@ -17,7 +17,7 @@ const MAYBE_FOOTER: Verdict = ["data", "remark?"];
 const MAYBE_REMARK_ANYWHERE: Verdict = ["remark?", "remark?"];
 
 const TOTAL_WORDS =
-  "totals?|sum|summen?|gesamt|insgesamt|somme|suma|soma|totale|totaal|totalt|summa|toplam|razem|celkem|yhteensä|összesen|i alt|итого|всего|合計|合计|总计|합계";
+  'totals?|sum|summen?|gesamt|insgesamt|somme|suma|soma|totale|totaal|totalt|summa|toplam|razem|celkem|yhteensä|összesen|i alt|итого|всего|totaux|somma|σύνολο|ukupno|skupaj|spolu|разом|усього|المجموع|סה"כ|合計|合计|总计|總計|総計|小計|小计|集計|汇总|합계|소계';
 const TOTAL_ALONE = new RegExp(`^(?:${TOTAL_WORDS})\\s*:?$`, "iu");
 const TOTAL_WITHIN = new RegExp(
   `(?<![\\p{L}\\p{N}])(?:${TOTAL_WORDS}|ergebnis|gesamt\\p{L}+|σ|∑)(?![\\p{L}\\p{N}])`,
@@ -29,19 +29,23 @@ const ONLY_A_TOTAL = /^(?:(?:sub-? ?|grand |sous-)total|(?:gesamt|end|zwischen)?
 const SUBTOTAL = /^(?:sub-? ?total|sous-total|zwischensumme|\*+$|summe:? \S)/i;
 const GRAND_TOTAL = /^(?:grand total|(?:gesamt|end)?summe\b|gesamtergebnis|insgesamt)/i;
 /** What spreadsheets call the subtotal of a group. */
-const GROUP_TOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal)$/i;
-const AGGREGATE =
-  /^(?:average|avg|mean|median|count|all|overall|balance|durchschnitt|mittelwert|anzahl|alle|saldo|übertrag|carried forward|ø)\.?\s*:?$/i;
+const GROUP_TOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal|集計|汇总)$/i;
+const AGGREGATE = /^(?:count|all|overall|balance|anzahl|alle|saldo|übertrag|carried forward)\.?\s*:?$/i;
+/** Labels of a figure that is computed from the rows, wherever it stands. */
+const STATISTIC =
+  /^(?:(?:average|avg|mean|median|\p{L}*durchschnitt|mittelwert|moyenne|promedio|gemiddelde?|ø)(?: (?:per|pro|je|par|por|of) .+)?|(?:klassen|noten)?schnitt|médiane|mediana|média|średnia|průměr|átlag|keskiarvo|medelvärde|gennemsnit|ortalama|среднее|平均[値值]?|평균|std\.? ?dev|stdev|standard deviation|standardabweichung|variance|varianz)\.?\s*:?$/iu;
 /** What a report says about itself. */
 const REMARK =
   /^(?:(?:printed|generated|exported|created|prepared|downloaded|erstellt|gedruckt|exportiert):? (?:(?:by|on|at|from|with|am|von)\b|\d)|(?:source|notes?|quelle|stand|hinweis|anmerkung):|(?:page|seite) \d+ ?(?:of|von|\/) ?\d+$|end of (?:list|report|file|data)$)/i;
 const MAYBE_REMARK =
-  /^(?:end|ende|eof|draft|entwurf|thanks|thank you|good luck|danke|(?:page|seite) \d+)\W*$|confidential|vertraulich|internal use|^(?:#|\/\/|\*) |^[-=_*]{3,}|:$/i;
+  /^(?:end|ende|eof|draft|entwurf|thanks|thank you|good luck|danke|(?:page|seite) \d+)\W*$|confidential|vertraulich|internal use|^(?:#|\/\/|\*) |^[-=_*]{3,}|^(?:[-–—?]+|#n\/a|#ref!)$|:$/i;
 
 /** Labels that are remembered. */
 const MAX_SEEN = 10_000;
 /** Rows below a grand total that are taken for a summary, such as a tax or an average. */
 const MAX_SUMMARY_ROWS = 10;
+/** The same below an average, or a formula over the rows. */
+const MAX_FIGURES = 3;
 
 /**
  * Tells rows from totals and remarks, one after the other.
@@ -70,6 +74,7 @@ export function createRowJudge(
   let above: readonly string[] = [];
   let rows = 0;
   let sinceTotal = Number.POSITIVE_INFINITY;
+  let sinceFigure = Number.POSITIVE_INFINITY;
   let proseRows = 0;
   let gaps = 0;
 
@@ -82,7 +87,8 @@ export function createRowJudge(
     const isCertain = isSubtotal || GRAND_TOTAL.test(label);
     const isAlone = texts.some((text) => TOTAL_ALONE.test(text) && !above.includes(text));
     const isWorded = isCertain || isAlone || (!isKnown && TOTAL_WITHIN.test(label) && shapeOf(label) !== "address");
-    const isAggregate = AGGREGATE.test(label) && !isKnown;
+    const isStatistic = STATISTIC.test(label) && !isKnown;
+    const isAggregate = isStatistic || (AGGREGATE.test(label) && !isKnown);
     const isSparse = rows > 0 && alwaysFilled.some((is, n) => is && (texts[n] ?? "") === "" && !sums.isNumeric(n));
     if (!isWorded && !isAggregate) {
       if (isKnown || rows < 2) return undefined;
@@ -108,9 +114,12 @@ export function createRowJudge(
     else if (isWorded && isSparse && exact >= (isLabel || group !== undefined ? 1 : 2)) verdict = TOTAL;
     else if (isLabel && exact === 1) verdict = ["total?", "total"];
     else if (isLabel || addends >= 2 || (isSparse && rows >= 2)) verdict = MAYBE_TOTAL;
-    else verdict = ["data", "total?"];
+    else verdict = isStatistic && rows >= 2 ? MAYBE_TOTAL : ["data", "total?"];
     if (verdict[0] !== "data") sums.restart();
-    if (verdict === TOTAL && !isSubtotal) sinceTotal = 0;
+    // Below a total that stands first, the table only begins.
+    if (verdict === TOTAL && !isSubtotal && rows > 0) sinceTotal = 0;
+    // Other figures may follow, under any label.
+    if (isStatistic && rows >= 2) sinceFigure = 0;
     return verdict;
   }
 
@@ -151,9 +160,15 @@ export function createRowJudge(
       const isAfterGap = hasGap && (rows === 0 || gaps < rows);
       if (hasGap) gaps += 1;
       sinceTotal += 1;
+      sinceFigure += 1;
       const texts = row.cells.map((cell) => cell.trim());
       const filled = texts.filter((text) => text !== "");
       const total = expected?.hasNoTotals === true ? undefined : judgeTotal(row, texts);
+      if (row.hasSummaryFormula && expected?.hasNoTotals !== true && total?.[0] !== "total") {
+        sums.restart();
+        sinceFigure = 0;
+        return total?.[1] === "total" ? total : MAYBE_TOTAL;
+      }
       if (total !== undefined) return total;
       let verdict = DATA;
       const place = texts.findIndex((text) => text !== "");
@@ -164,7 +179,9 @@ export function createRowJudge(
       else if (REMARK.test(filled[0] as string) || filled[0]?.endsWith(":")) verdict = MAYBE_FOOTER;
       // The heading of a second table.
       else if (filled.every(isMadeOfHeadingWords) && filled.some(isHeadingWord)) verdict = MAYBE_REMARK_ANYWHERE;
-      return verdict === DATA && sinceTotal <= MAX_SUMMARY_ROWS ? ["data", "total?"] : verdict;
+      const isInSummary =
+        sinceTotal <= MAX_SUMMARY_ROWS || (sinceFigure <= MAX_FIGURES && !seen.has(filled[0] as string));
+      return verdict === DATA && isInSummary ? ["data", "total?"] : verdict;
     },
     count(row) {
       sums.add(row);

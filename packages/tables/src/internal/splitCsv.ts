@@ -11,6 +11,8 @@ export type RawRow = {
   readonly isHidden?: true;
   /** Cells of a workbook whose text isn't a value to rely on. Refuse the table if their column is used. */
   readonly flaws?: readonly CellFlaw[];
+  /** A cell's formula sums up other rows of its column, as `SUM(B2:B9)` does in column B. */
+  readonly hasSummaryFormula?: true;
   /** The file ends in this row, without a line end. */
   readonly isUnended?: true;
 };

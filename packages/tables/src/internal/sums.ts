@@ -57,13 +57,15 @@ export function createSums(width: number): Sums {
   };
 }
 
-function pairOf({ cells, typed }: RawRow, n: number): Pair | undefined {
+/** The number in a row's cell, if it has one. */
+export function pairOf({ cells, typed }: RawRow, n: number): Pair | undefined {
   const readings = numberIn((cells[n] ?? "").trim())?.readings;
   if (readings === undefined) return undefined;
   const point = Number(readings["."] ?? readings[","]);
   return [point, typed?.[n] === true ? point : Number(readings[","] ?? point)];
 }
 
-function isClose(a: number, b: number): boolean {
+/** Whether two sums differ by no more than floating-point error. */
+export function isClose(a: number, b: number): boolean {
   return Math.abs(a - b) <= Math.abs(a) * 1e-11;
 }

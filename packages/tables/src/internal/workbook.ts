@@ -62,6 +62,7 @@ export class RowBuilder {
   #lastLine = 0;
   #cells: string[] = [];
   #typed: boolean[] = [];
+  #hasSummaryFormula = false;
   #flaws: (readonly [number, keyof typeof FLAWS])[] = [];
 
   /** @param maxRows Further rows are ignored. */
@@ -85,8 +86,9 @@ export class RowBuilder {
   }
 
   /** Puts a cell into the current row, `count` times side by side. */
-  put(column: number, { text, isTyped = false, flaw }: Cell, count = 1): void {
+  put(column: number, { text, isTyped = false, flaw }: Cell, count = 1, formula = ""): void {
     if (text === "" || this.isFull) return;
+    this.#hasSummaryFormula ||= formula !== "" && isSummaryOf(columnLetters(column), formula);
     if (column + count > MAX_COLUMNS) throw damaged(`a row has more than ${MAX_COLUMNS} cells`);
     this.#use(Math.max(0, column - this.#cells.length) + count - 1, text.length * count);
     while (this.#cells.length < column) {
@@ -105,6 +107,8 @@ export class RowBuilder {
   endRow(firstLine: number, isHidden: boolean, count = 1): void {
     const [cells, typed, ownFlaws] = [this.#cells, this.#typed, this.#flaws];
     if (cells.length === 0) return;
+    const hasSummaryFormula = this.#hasSummaryFormula;
+    this.#hasSummaryFormula = false;
     [this.#cells, this.#typed, this.#flaws] = [[], [], []];
     if (cells.every((text) => text.trim() === "")) return;
     if (!(firstLine > this.#lastLine)) throw damaged("its rows are out of order");
@@ -126,6 +130,7 @@ export class RowBuilder {
         typed,
         ...(hidden.includes(true) ? { hidden } : {}),
         ...(isHidden ? { isHidden } : {}),
+        ...(hasSummaryFormula ? { hasSummaryFormula } : {}),
         ...(flaws.length > 0 ? { flaws } : {}),
       });
     }
@@ -164,6 +169,21 @@ export class RowBuilder {
     if (this.#usage.impliedCells > MAX_IMPLIED_CELLS) throw tooLarge("it has many millions of empty or repeated cells");
     if (this.#usage.characters > MAX_CHARACTERS) throw tooLarge("its cells hold more text than fits in memory");
   }
+}
+
+/** Whether a formula combines several rows of a column and nothing else. A running balance also refers to another column. */
+function isSummaryOf(letters: string, formula: string): boolean {
+  if (formula.length > 1_000) return false;
+  // OpenDocument writes B2:B9 as [.B2:.B9].
+  const plain = formula.replace(/^\w+:=|\[\.|(?<=:)\.|[\]$\s]/g, "");
+  const references = [...plain.matchAll(/(?<![\w.!])([A-Z]{1,3})(\d+)(?![\w(])/g)];
+  if (plain.includes("!") || references.some(([, column]) => column !== letters)) return false;
+  // Excel's total row of a table refers to its column by name.
+  if (/^SUBTOTAL\(\d+,[^[]*\[[^@#[]+\)$/.test(plain)) return true;
+  const isAggregate = /\b(?:SUM|SUBTOTAL|AVERAGE|MEDIAN|MIN|MAX|COUNTA?|STDEV[.\w]*)\([^()]*\)+(?:[,;]\d\))?$/.test(
+    plain,
+  );
+  return new Set(references.map(([, , line]) => line)).size > 1 && (isAggregate || /^[A-Z\d+]+$/.test(plain));
 }
 
 /** `0` is `A`, `26` is `AA`. */

@@ -129,7 +129,7 @@ export function* readRows(
       else if (parent === "t") cell.inline = (cell.inline ?? "") + text;
     },
     close(name) {
-      if (name === "c") builder.put(column, readCell(cell, shared));
+      if (name === "c") builder.put(column, readCell(cell, shared), 1, cell.formula);
       else if (name === "row") builder.endRow(line, isHidden);
     },
   });
