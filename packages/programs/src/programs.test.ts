@@ -34,7 +34,9 @@ test("a name alone means the newest version", () => {
 
 test("the guide names every program by its title", () => {
   const guide = readFileSync(new URL("../../../docs/guides/programs.md", import.meta.url), "utf8");
-  const rows = [...guide.matchAll(/^\| `([a-z-]+)` \| ([^:\n]+): /gm)].map(([, name, title]) => [name, title]);
+  const rows = [...guide.slice(0, guide.indexOf("\n## ")).matchAll(/^\| `([a-z-]+)` \| ([^:\n]+): /gm)].map(
+    ([, name, title]) => [name, title],
+  );
   assert.deepEqual(
     rows,
     newestPrograms.map(({ name, title }) => [name, title]),
