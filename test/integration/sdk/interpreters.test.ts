@@ -7,6 +7,19 @@ import { identifyProgram } from "@quorate/sdk";
 import { buildPackage } from "@quorate/testkit";
 import { listShownShared } from "../../../packages/sdk/src/certificates/showPackage.ts";
 
+test("a script isn't identified where Ruby would run a file of its own library in its place", () => {
+  const ruby = runtimes.find(({ name }) => name === "ruby");
+  assert.ok(ruby !== undefined);
+  const kinds = ["usr/local/lib/ruby/gems/3.4.0/gems/abbrev-0.1.2/lib/abbrev.rb", "usr.rb", "my/usr/a.rb"].map(
+    (file) => {
+      const manifest = { ...buildPackage().manifest, engine: newestEngine("wasi-p1"), program: file };
+      const files = new Map([[file, utf8("puts 1")]]);
+      return identifyProgram(interpretedBy({ ...ruby, contents: new Map() }, { manifest, files })).kind;
+    },
+  );
+  assert.deepEqual(kinds, ["unidentified", "custom", "custom"]);
+});
+
 for (const runtime of runtimes) {
   test(`a checker knows the interpreter ${runtime.name}, and only with its exact files and arguments`, () => {
     const file = `main${runtime.endings[0]}`;

@@ -109,13 +109,15 @@ function isShared({ shared = {} }: Manifest, name: string, cid: string | undefin
 }
 
 /** A safe file name can't start with a dash, so the interpreter can't take it for an option. */
-function startsScript(manifest: Manifest, { program, args, files }: KnownInterpreter): boolean {
+function startsScript(manifest: Manifest, { program, args, files, builtIn }: KnownInterpreter): boolean {
+  const script = manifest.args[args.length] ?? "";
   return (
     manifest.engine.name === "wasi-p1" &&
     manifest.program === program &&
     Object.entries(files).every(([name, cid]) => isShared(manifest, name, cid)) &&
     args.every((arg, index) => manifest.args[index] === arg) &&
-    isSafeFileName(manifest.args[args.length] ?? "")
+    isSafeFileName(script) &&
+    script.split("/")[0] !== builtIn
   );
 }
 

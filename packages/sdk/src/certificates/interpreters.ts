@@ -7,6 +7,8 @@ export type KnownInterpreter = {
   readonly args: readonly string[];
   /** CIDs by file name. */
   readonly files: Readonly<Record<string, string>>;
+  /** A folder that is built into it, and covers a package's folder of that name. */
+  readonly builtIn?: string;
 };
 
 const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
@@ -41,7 +43,10 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
  */
 export const knownInterpreters: readonly KnownInterpreter[] = [
   plain("Lua 5.4.4", "lua-5.4.4.wasm", "bafkreihu3fzk4wrsqpolno2tqr6d2sezg2vwu5m3zialmduxangj2ni2bq"),
-  plain("Ruby 3.4.1", "ruby-3.4.1.wasm", "bafybeieyxgpyuost5fl3npb7b2s7p23kif2z3fhfqamswqa5i47r4tysfm"),
+  {
+    ...plain("Ruby 3.4.1", "ruby-3.4.1.wasm", "bafybeieyxgpyuost5fl3npb7b2s7p23kif2z3fhfqamswqa5i47r4tysfm"),
+    builtIn: "usr",
+  },
   plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
   ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
   ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
