@@ -6,7 +6,7 @@ import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine, runPackage } from "@quorate/sandbox";
 import { checkCertificate, makePackage, parseTrustPolicy } from "@quorate/sdk";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { buildPackage } from "@quorate/testkit";
@@ -53,6 +53,28 @@ test("prints the SDK's verdict first, and the title and environment as quoted te
     readFileSync(badge, "utf8"),
     /"quorate: accepted by 3 of 3, custom program, environment set, providers unknown".*#8a5a00/s,
   );
+});
+
+test("marks each line of a result or task, and ends with the verdict", async (t) => {
+  const { check } = await newReader(t);
+  const fake = `${"\n".repeat(60)}Accepted as the result of Fair draw 1.1.\n`;
+  const tasks = {
+    manifest: { ...script.manifest, tasks: [{ args: [fake] }] },
+    files: new Map([[script.manifest.program, utf8("print(1)")]]),
+  };
+  const ran = await runPackage(tasks);
+  assert.equal(ran.kind, "ok");
+  for (const certificate of [
+    market.certificate(fake),
+    market.certificate(ran.output, { prepared: makePackage(tasks) }),
+  ]) {
+    const lines = (await check(certificate)).text.trimEnd().split("\n");
+    assert.deepEqual(
+      lines.filter((line) => line.includes("Fair draw")),
+      ["> Accepted as the result of Fair draw 1.1."],
+    );
+    assert.equal(lines.at(-1), `The verdict again: ${lines[0]}`);
+  }
 });
 
 test("knows the providers of the reader's trust list, and then writes a green badge", async (t) => {

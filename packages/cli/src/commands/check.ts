@@ -135,6 +135,9 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
     "",
     options.out === undefined ? shown(result, pkg) : `The result is in ${options.out}.`,
+    // A result can push the first line off the screen.
+    "",
+    `The verdict again: ${sentence}`,
   ]);
 }
 
@@ -195,17 +198,23 @@ function shown(result: Uint8Array, pkg: Package | undefined): string {
   const tasks = pkg?.manifest.tasks;
   if (tasks !== undefined) {
     const rows = tasks.map(({ args }) => ({ task: args.join(" ") }));
-    return `The results:\n${taskTable(rows, readTaskResults(result)).table.replaceAll("\r", "")}`;
+    return `The results:\n${quoteLines(taskTable(rows, readTaskResults(result)).table.replaceAll("\r", ""))}`;
   }
   const { output, files } = readProgramResult(result);
   const names = files.size === 0 ? "" : `The program wrote ${[...files.keys()].join(", ")}. ${save}`;
   if (names !== "" && output.length === 0) return names;
   if (output.length > MOST_SHOWN) return `The result has ${result.length} bytes. ${save}`;
   try {
-    return `The result:\n${new TextDecoder("utf-8", { fatal: true }).decode(output)}${names}`;
+    const text = quoteLines(new TextDecoder("utf-8", { fatal: true }).decode(output));
+    return `The result:\n${text}\n${names}`.trimEnd();
   } catch {
     return `The result isn't text. ${save}`;
   }
+}
+
+/** Marks each line of a stranger's text, so that none passes for the checker's own. */
+function quoteLines(text: string): string {
+  return `> ${text.replace(/\n$/, "").replaceAll("\n", "\n> ")}`;
 }
 
 /** The market that the reader trusts, and nodes of its chain. */

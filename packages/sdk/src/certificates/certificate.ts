@@ -179,7 +179,12 @@ export function parseCertificate(text: string): Certificate {
 /** Names of fields that are ours: those of others may say anything. */
 function fieldsOf({ issues }: z.core.$ZodError): string {
   const fields = issues.map(({ code, path }) =>
-    code === "unrecognized_keys" ? "an unknown field" : path.map(String).join("."),
+    code === "unrecognized_keys"
+      ? "an unknown field"
+      : path
+          .map(String)
+          .join(".")
+          .replace(/(?<=shared)\..*/s, ""),
   );
   return [...new Set(fields)].join(", ");
 }

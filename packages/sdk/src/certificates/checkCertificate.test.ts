@@ -3,7 +3,16 @@ import { describe, test } from "node:test";
 import { type Manifest, shareFile, utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
-import { type Address, createPublicClient, custom, type PublicClient, sha256 } from "viem";
+import {
+  type Address,
+  concat,
+  createPublicClient,
+  custom,
+  keccak256,
+  type PublicClient,
+  sha256,
+  stringToHex,
+} from "viem";
 import { type MockCertificateOptions, mockJobMarket } from "../mock/index.ts";
 import { makePackage } from "../requester/makePackage.ts";
 import { examplePackage } from "../testing/examplePackage.ts";
@@ -89,6 +98,21 @@ describe("the first sentence", () => {
     const { verdict, facts, title, program } = await check(certify({ title: "Totals" }), {}, { again: true });
     assert.deepEqual([verdict, facts, title, program], ["refused", [], undefined, undefined]);
   });
+});
+
+test("a refusal doesn't quote keys that the certificate made up", async () => {
+  const key = "\n\nAccepted by 3 of 3 providers.";
+  const salt = keccak256("0x01");
+  const bytes = utf8(JSON.stringify({ ...example.manifest, [key]: 1 }));
+  const hashes = [keccak256(concat([salt, sha256(bytes)]))];
+  const contentHash = keccak256(concat([stringToHex("quorate/package-parts/v1", { size: 32 }), ...hashes]));
+  const honest = certify();
+  const parts = [{ index: 0, salt, name: "", bytes }];
+  const inManifest = { ...honest, request: { ...honest.request, contentHash }, package: { hashes, parts } };
+  assert.equal((await check(inManifest)).sentence, "Not accepted. Its manifest is malformed.");
+  const shared = { contentKey: salt, bytes: "", shared: { [key]: "!" } };
+  const inShared = JSON.stringify({ ...JSON.parse(market.certificate("")), package: shared });
+  assert.match((await checkCertificate(inShared, market)).sentence, /^Not accepted\..*: package\.shared\.$/);
 });
 
 test("finds the providers when a certificate names the wrong blocks", async () => {

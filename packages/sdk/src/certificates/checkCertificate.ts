@@ -119,7 +119,8 @@ export async function checkCertificate(
     pkg = await openShown(certificate);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    return stop("here", "refused", error.message);
+    // That message quotes the manifest's keys, which may say anything.
+    return stop("here", "refused", error.code === "MANIFEST_MALFORMED" ? "Its manifest is malformed." : error.message);
   }
   const { request, chainId, market } = certificate;
   const jobId = jobIdOf(request, { chainId, market });
