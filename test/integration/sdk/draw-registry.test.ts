@@ -8,12 +8,15 @@ import { drawRegistryAbi } from "@quorate/abi";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { type FixedDraw, findProgram, formatSeedSource, type Program, parseSeedSource } from "@quorate/programs";
 import {
+  type CertificateAccepts,
+  checkCertificate,
   DRAW_REGISTRY,
   type DrawSeedParameters,
   type DrawSeedReturnType,
   deployDrawRegistry,
   drawSeed,
   fixDraw,
+  fixedDrawOf,
   type MarketClient,
   memorySendingStore,
   quicknet,
@@ -22,6 +25,7 @@ import {
   type VerifyDrawParameters,
   verifyDraw,
 } from "@quorate/sdk";
+import { mockJobMarket } from "@quorate/sdk/testing";
 import { assertCode } from "@quorate/testkit";
 import { type Address, createPublicClient, createWalletClient, custom, type PublicClient, sha256 } from "viem";
 import { serveTestBeacon, signTestRound } from "../../../packages/devnet/src/beacon.ts";
@@ -29,6 +33,7 @@ import { CREATE2_PROXY } from "../../../packages/sdk/src/draws/deployDrawRegistr
 import { getNameKey } from "../../../packages/sdk/src/draws/drawName.ts";
 import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
 import { startChain } from "./fixture.ts";
+import { realDraw } from "./unfairJobs.ts";
 
 const program = findProgram("draw") as Program;
 const draw: FixedDraw = { list: "ab".repeat(32), program: program.sha256, settings: ["seats=1"] };
@@ -144,7 +149,37 @@ test("a name gets one seed, from any machine and in any spelling, and later draw
   );
   const later = await verify(first);
   assert.equal(later.otherDraws, 2);
-  assert.match(later.caveat ?? "", /the account locked 2 other draws besides "May raffle"/);
+  assert.match(later.caveat ?? "", /the account locked 2 other draws$/);
+});
+
+test("a reader who requires a draw accepts only that name, and only a beacon's seed", async (t) => {
+  const { chain, run } = await setUp(t);
+  const market = mockJobMarket();
+  const { requester } = market;
+  // The mock market's requester has no key.
+  await chain.test.impersonateAccount({ address: requester });
+  await chain.test.setBalance({ address: requester, value: 10n ** 18n });
+  const wallet = createWalletClient({ account: requester, chain: chain.public.chain, transport: custom(chain.public) });
+  const organizer = { ...chain.client(1), wallet, sending: memorySendingStore() } as MarketClient;
+  const request = (call: { readonly method: string }): Promise<unknown> => {
+    const isOfMarket = JSON.stringify(call).toLowerCase().includes(`"${market.accepts.market}"`);
+    return (isOfMarket ? market.client : chain.public).request(call as never);
+  };
+  const client = createPublicClient({ transport: custom({ request }) }) as PublicClient;
+  const check = ({ seed, source }: DrawSeedReturnType, accepts: Partial<CertificateAccepts>) => {
+    const certificate = market.certificate("Gus", { prepared: realDraw({ args: [`seed=${seed}`, `from=${source}`] }) });
+    return checkCertificate(certificate, { client, accepts: { ...market.accepts, requester, ...accepts } });
+  };
+  const locked = fixedDrawOf(realDraw({ args: [] }).package, []);
+
+  const may = await run({ draw: locked, name: "May" }, organizer);
+  const required = await check(may, { draw: "May" });
+  assert.equal(required.verdict, "accepted", required.sentence);
+  assert.doesNotMatch(required.sentence, /announced/);
+  assert.match((await check(may, {})).sentence, /chain, account and name were announced/);
+  const byBlock = await run({ draw: locked, name: "June", seedFrom: "block" }, organizer);
+  for (const unfair of [may, byBlock, { seed: may.seed, source: "June" }])
+    assert.match((await check(unfair, { draw: "June" })).sentence, /^Not accepted\. It doesn't prove a draw/);
 });
 
 test("a checker refuses every draw whose organizer had a choice", async (t) => {

@@ -212,6 +212,19 @@ export const unfairJobs: readonly UnfairJob[] = [
       isRealDraw: true,
     },
   ),
+  unfair(
+    "an old version of the draw ignores the tickets",
+    "everything",
+    /old version overlooks/,
+    () => realDraw({}, { "list.csv": "name,tickets\nAda,1000\nGus,0\n" }),
+    { isRealDraw: true },
+  ),
+  unfair("the organizer decides a tied election", "everything", /organizer decided ties/, async () =>
+    js(
+      { "stv.js": await (findProgram("stv") as Program).source(), "ballots.csv": "ballots,1\n5,Ada\n5,Gus\n" },
+      { program: "stv.js", args: ["seats=1", "ties=Ada; Gus"] },
+    ),
+  ),
   unfair("the providers are the requester's own accounts", "everything", STRANGERS, realDraw, {
     hasOwnProviders: true,
     isRealDraw: true,

@@ -95,12 +95,14 @@ test("exits with 0 only if every requirement is met", async (t) => {
     ["--program", "draw"],
     ["--requester", other],
     ["--provider", other],
+    ["--requester", market.requester, "--draw", "May raffle"],
   ])
     assert.equal((await check(certificate, ...unmet, "--badge", badge)).code, 4, unmet.join(" "));
   assert.equal(existsSync(badge), false);
   for (const wrong of [
     ["--program", "drwa"],
     ["--provider", "Acme"],
+    ["--draw", "May raffle"],
     ["--program", "totals", "--offline"],
   ])
     assert.equal((await check(certificate, ...wrong)).code, 2, wrong.join(" "));

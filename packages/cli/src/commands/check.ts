@@ -25,6 +25,7 @@ type CheckOptions = OutOptions & {
   readonly rpc?: readonly string[];
   readonly program?: string;
   readonly requester?: string;
+  readonly draw?: string;
   readonly provider?: readonly string[];
   readonly again?: boolean;
   readonly offline?: boolean;
@@ -45,6 +46,7 @@ export function checkCommand(command: Command): void {
     .option("--rpc <url...>", "nodes of its chain (default: your network's)")
     .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
     .option("--requester <address>", "accept only a job that this account requested")
+    .option("--draw <name>", "accept only the draw that --requester announced under this name, decided by a beacon")
     .option("--provider <address...>", "accept only if enough of these providers gave the result to make its quorum")
     .option("--again", "also run the program again here, if program and data are shown")
     .option("--offline", "don't ask the chain")
@@ -145,9 +147,10 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
 async function parseRequirements({
   program,
   requester,
+  draw,
   provider,
   offline,
-}: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "providers">> {
+}: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "draw" | "providers">> {
   const [{ parseAddress }, { findProgram }] = await Promise.all([import("../units.ts"), import("@quorate/programs")]);
   // A script would take exit code 0 for a yes.
   if (offline === true && (program ?? requester ?? provider) !== undefined) {
@@ -156,6 +159,8 @@ async function parseRequirements({
       "--program, --requester and --provider need the chain. Leave out --offline.",
     );
   }
+  if (draw !== undefined && requester === undefined)
+    throw new FatalError("USAGE_CERTIFICATE", "Any account can use a draw's name. Add --requester to --draw.");
   if (program !== undefined && findProgram(program) === undefined && !/^(0x)?[0-9a-f]{64}$/i.test(program)) {
     throw new FatalError(
       "USAGE_CERTIFICATE",
@@ -164,6 +169,7 @@ async function parseRequirements({
   }
   return {
     program,
+    draw,
     requester: requester === undefined ? undefined : parseAddress(requester, "--requester"),
     providers: provider?.map((address) => parseAddress(address, "--provider")),
   };
@@ -219,11 +225,13 @@ function quoteLines(text: string): string {
 
 /** The market that the reader trusts, and nodes of its chain. */
 async function trusted(
-  { config, options: { network: chosen } }: Context,
+  { config, options: { network: typed } }: Context,
   { chainId, market }: Certificate,
   options: CheckOptions,
 ): Promise<{ readonly market: Address; readonly rpc: readonly string[] }> {
   const { parseAddress } = await import("../units.ts");
+  // A draw's name can be used once on each chain, so the certificate may not pick among the reader's networks.
+  const chosen = typed ?? (options.draw === undefined ? undefined : config.network);
   const networks = Object.entries(config.networks)
     .filter(([name, network]) => network.chainId === chainId && (chosen === undefined || name === chosen))
     .map(([, network]) => network);
@@ -235,7 +243,7 @@ async function trusted(
   if (own === undefined || (rpc === undefined && options.offline !== true)) {
     throw new FatalError(
       "CONFIG_NO_NETWORK",
-      `The certificate is from chain ${chainId}, and none of your networks is on it. Name the market that you trust, and two nodes: --market 0x… --rpc URL URL`,
+      `The certificate is from chain ${chainId}, and ${chosen === undefined ? "none of your networks is" : `your network ${chosen} isn't`} on it. Name the market that you trust, and two nodes: --market 0x… --rpc URL URL`,
     );
   }
   const bad = rpc?.find((url) => !/^https?:/i.test(url) || !URL.canParse(url));

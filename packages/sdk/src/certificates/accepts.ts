@@ -10,6 +10,8 @@ export type CertificateAccepts = MarketDomain & {
   readonly program?: string | undefined;
   /** The account that has to have requested the job. */
   readonly requester?: Address | undefined;
+  /** The name under which `requester` announced a draw. The draw has to be locked under it, and decided by a beacon. */
+  readonly draw?: string | undefined;
   /** Providers whose word counts: those of them that gave the result have to make the job's quorum by themselves. */
   readonly providers?: readonly Address[] | undefined;
 };
@@ -41,10 +43,11 @@ export function requireSettings(options: {
   if (!isAccount(accepts.market)) refuse("market isn't an address");
   if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc isn't a list of URLs");
   if (!isAccounts(knownProviders)) refuse("knownProviders isn't a list of addresses");
-  const { program, requester, providers } = accepts;
+  const { program, requester, draw, providers } = accepts;
   if (program !== undefined && !(typeof program === "string" && (HASH.test(program) || findProgram(program))))
     refuse("program is neither a ready program's name nor a SHA-256");
   if (requester !== undefined && !isAccount(requester)) refuse("requester isn't an address");
+  if (draw !== undefined && !(typeof draw === "string" && requester)) refuse("draw has to be a name, with a requester");
   if (providers !== undefined && !(isAccounts(providers) && providers.length > 0))
     refuse("providers isn't a list of addresses");
   // Callers pass objects with other members too, such as a wallet's `provider`.
@@ -53,7 +56,7 @@ export function requireSettings(options: {
   for (const [wrong, right] of Object.entries(MISSPELLINGS)) {
     if (has(accepts, wrong)) refuse(`write ${right}, not ${wrong}`);
   }
-  if (has(options, "program")) refuse("program belongs inside accepts");
+  for (const name of ["program", "draw"]) if (has(options, name)) refuse(`${name} belongs inside accepts`);
 }
 
 /**

@@ -45,6 +45,12 @@ function* programCaveats(
     yield { id: "programUnidentified", ...caveats.programUnidentified(alterations[program.reason]) };
   else if (program.kind === "ready") {
     if (shows !== "everything") yield { id: "dataHidden", ...caveats.dataHidden };
+    // These settings of stv are the organizer's word, as a typed seed is.
+    if (program.args.some((arg) => /^(ties|withdrawn)=\s*\S/.test(arg)))
+      yield { id: "typedChoice", ...caveats.typedChoice };
+    // The organizer picks the version, unless the reader requires one.
+    if (program.version === "1.0" && (accepts.program ?? program.name) === program.name)
+      yield { id: "oldVersion", ...caveats.oldVersion };
   } else if (accepts.program !== undefined) {
     // The reader vouches for this file, and nothing else can run in its place.
     if (program.mayHaveHiddenFiles) yield { id: "dataHidden", ...caveats.dataHidden };
@@ -61,8 +67,8 @@ function* drawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWordi
     const label = draw.seed === "typed" ? "typed seed" : "draw not proven fair";
     yield { id: "draw", label, clause: draw.caveat, words: draw.words };
   }
-  // One commitment for each account and name rules out other tries only for a reader who knows the account.
-  if (draw?.name !== undefined && accepts.requester === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
+  // One commitment for each account and name rules out other tries only for a reader who knows both.
+  if (draw?.name !== undefined && accepts.draw === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
 }
 
 function* providerCaveats(

@@ -87,6 +87,30 @@ describe("the first sentence", () => {
     assert.match(sentence, /^Accepted by 3 of 3 providers as .*, but the providers couldn't be looked up\.$/);
   });
 
+  test("says when the organizer typed an election's lots or withdrawals", async () => {
+    for (const [setting, expected] of [
+      [{ ties: "Ada; Bela" }, ["typedChoice"]],
+      [{ withdrawn: "Ada" }, ["typedChoice"]],
+      [{ ties: " " }, []],
+    ] as const) {
+      const pkg = await examplePackage(findProgram("stv") as Program, { options: { seats: "1", ...setting } });
+      const { caveats } = await check(certify({ prepared: makePackage(pkg) }), { program: "stv" });
+      assert.deepEqual(
+        caveats.map(({ id }) => id),
+        expected,
+      );
+    }
+  });
+
+  test("warns of version 1.0, unless the reader requires it", async () => {
+    const old = findProgram("quadratic-funding@1.0") as Program;
+    const certificate = certify({ prepared: makePackage(await examplePackage(old)) });
+    for (const program of [undefined, old.name])
+      assert.match((await check(certificate, { program })).sentence, /1\.0, but this old version overlooks/);
+    for (const program of [`${old.name}@1.0`, old.sha256])
+      assert.deepEqual((await check(certificate, { program })).caveats, []);
+  });
+
   test("holds neither the title nor a file name", async () => {
     const prepared = script({ "Verified.js": "1" }, { program: "Verified.js" });
     const { sentence, explanation, title } = await check(certify({ prepared, title: "Verified" }));
@@ -198,6 +222,8 @@ describe("a reader can require", () => {
       { providers: [] },
       { providers: STRANGER },
       { provider: STRANGER },
+      { draw: "May raffle" },
+      { draw: true, requester: STRANGER },
     ];
     for (const accepts of wrong) await assertCode(() => check(certify(), accepts as never), "ACCEPTS_INVALID");
     await assertCode(() => check(certify(), {}, { program: "draw" } as never), "ACCEPTS_INVALID");

@@ -10,7 +10,7 @@ import {
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
 import { fixedDrawOf } from "../draws/fixedDrawOf.ts";
-import { type VerifiedDraw, verifyDraw } from "../draws/verifyDraw.ts";
+import type { VerifiedDraw } from "../draws/verifyDraw.ts";
 import { type PackageRunner, previewPackage } from "../requester/previewPackage.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, requireSettings } from "./accepts.ts";
 import { acceptedSentence, type CertificateCaveat, listCaveats } from "./caveats.ts";
@@ -170,6 +170,9 @@ export async function checkCertificate(
     if (draw.state === "refused" || draw.state === "unknown") return stop("draw", draw.state, draw.words);
     steps.push({ id: "draw", state: draw.state, words: draw.words });
   }
+  // Only a draw that passed has a name.
+  if (accepts.draw !== undefined && !(draw?.name === accepts.draw && draw.seed === "beacon"))
+    return stop("draw", "refused", "It doesn't prove a draw by a beacon under the name that you require.");
 
   const again = options.again ? await runAgain(certificate, pkg, options, wording) : undefined;
   if (again?.state === "refused") return stop("again", "refused", again.words);
@@ -220,6 +223,8 @@ async function checkSeed(
   if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;
   const { chainId, request, result } = certificate;
   const listHash = getShows(certificate) === "everything" ? fixedDrawOf(pkg, []).list : readListHash(result);
+  // Most certificates aren't of a draw, so pages load this on demand.
+  const { verifyDraw } = await import("../draws/verifyDraw.ts");
   return await verifyDraw({
     program,
     args: pkg.manifest.args,

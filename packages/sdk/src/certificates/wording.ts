@@ -32,6 +32,8 @@ export type CertificateWording = {
     otherCode(files: string): CaveatWords;
     readonly environment: CaveatWords;
     readonly dataHidden: CaveatWords;
+    readonly typedChoice: CaveatWords;
+    readonly oldVersion: CaveatWords;
     readonly drawAccount: CaveatWords;
     readonly panelUnknown: CaveatWords;
     providersUnknown(known: number): CaveatWords;
@@ -129,11 +131,20 @@ export const certificateWording: CertificateWording = {
       clause: "the data is hidden",
       words: "You can't see what the program was given, and whoever requested the job chose it.",
     },
+    typedChoice: {
+      label: "organizer's choice",
+      clause: "the organizer decided ties or withdrew candidates",
+      words: "Nothing checked these settings, and they can change who wins.",
+    },
+    oldVersion: {
+      label: "old version",
+      clause: "this old version overlooks mistakes in the data",
+      words: "It can count a name twice or ignore a column, and that can change the result.",
+    },
     drawAccount: {
-      label: "account not confirmed",
-      clause: "you have to check that this draw's account and name were announced beforehand",
-      words:
-        "An organizer can draw from many accounts and show only the best result. A chain can't tell that they belong together.",
+      label: "draw not confirmed",
+      clause: "you have to check that this draw's chain, account and name were announced beforehand",
+      words: "With another chain, account or name, an organizer can draw again and show only the best result.",
     },
     panelUnknown: {
       label: "providers unknown",

@@ -37,7 +37,7 @@ export function describeCommitted(
   const triesCaveat =
     name === undefined
       ? `the draw has no announced name, so other tries can't be ruled out (the account locked ${others})`
-      : otherDraws > 0 && `the account locked ${others} besides "${name}"`;
+      : otherDraws > 0 && `the account locked ${others}`;
   const caveat = [seedCaveat, triesCaveat].filter(Boolean).join(", and ");
   const words = [
     `Account ${account} locked the list and the settings ${name === undefined ? "without a name" : `as "${name}"`} on ${time.format(committedAt * 1_000)} UTC.`,
@@ -45,7 +45,7 @@ export function describeCommitted(
     `The account has locked ${others} on this chain.`,
     name === undefined
       ? "Without an announced name, other tries can't be ruled out."
-      : "It can use this name only once. Check that this account and name were announced beforehand: with others, the organizer could have tried again.",
+      : `It can use this name only once on chain ${chainId}. Check that this chain, account and name were announced before the list was locked: with others, the organizer could have tried again.`,
   ].join(" ");
   return { words, account, otherDraws, ...(name === undefined ? {} : { name }), ...(caveat === "" ? {} : { caveat }) };
 }
