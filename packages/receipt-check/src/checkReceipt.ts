@@ -252,9 +252,14 @@ function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, 
 } {
   const { rpc, now = Math.floor(Date.now() / 1_000) } = options ?? {};
   const given = (options?.accepts ?? {}) as AcceptedReceipts;
-  const accepts = { ...given, verificationKeys: readKeys(given.verificationKeys) };
-  const { maxAgeS, ...others } = accepts;
-  checkAccepts({ ...others, maxAge: maxAgeS, now });
+  // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
+  const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
+  const accepts = { ...given, maxAgeS, verificationKeys: readKeys(given.verificationKeys) };
+  checkAccepts({ ...accepts, maxAge: maxAgeS, now });
+  for (const name of ["challenge", "maxAgeS"] as const) {
+    if (Reflect.get(options, name) !== undefined && accepts[name] === undefined)
+      throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${name} belongs inside accepts.`);
+  }
   const { location } = globalThis as { readonly location?: { readonly href: string } };
   const isUrl = (text: unknown): boolean => {
     try {

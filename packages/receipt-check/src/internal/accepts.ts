@@ -95,7 +95,8 @@ export function checkAccepts(parameters: VerifyReceiptParameters): CheckedAccept
   const what = "What you accept is malformed";
   const { chainId, market, providers, verifiers, maxAge } = parseWith(
     acceptsSchema,
-    parameters,
+    // `checkReceipt` calls it maxAgeS. Ignoring that would let older receipts pass.
+    parameters?.maxAge === undefined ? { ...parameters, maxAge: Reflect.get(parameters ?? {}, "maxAgeS") } : parameters,
     "ACCEPTS_INVALID",
     what,
   );

@@ -11,6 +11,7 @@ import {
   receiptLink,
   returnedReceipt,
 } from "../index.ts";
+import { verifyReceipt } from "../receipt.ts";
 import { type MockReceiptKind, mockQueryMarket } from "./index.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
@@ -41,6 +42,23 @@ test("a check finds of each receipt what its kind says, once a person came back 
     assert.equal(checked.isYes, kind === "yes");
   }
   await assertCode(() => market.visit("https://app.example/"), "WISH_INVALID");
+});
+
+test("a maximum age or a challenge isn't ignored for its spelling or its place", async () => {
+  const market = mockQueryMarket();
+  const receipt = market.receipt({ statement, papers });
+  const accepts = { ...market.accepts, statement, person: personOf(papers) };
+  const now = Math.floor(Date.now() / 1_000) + 10 * 86_400;
+  for (const age of [{ maxAge: 86_400 }, { maxAgeS: 86_400 }]) {
+    const { steps } = await checkReceipt(receipt, { accepts: { ...accepts, ...age }, now });
+    assert.equal(steps[0]?.code, "RECEIPT_STALE");
+    await assertCode(
+      () => verifyReceipt(parseReceipt(receipt), { ...accepts, ...age, verificationKeys: undefined, now }),
+      "RECEIPT_STALE",
+    );
+  }
+  for (const outside of [{ challenge: { text: "a", signature: "0x00" } }, { maxAgeS: 1 }])
+    await assertCode(() => checkReceipt(receipt, { accepts, ...outside }), "ACCEPTS_INVALID");
 });
 
 test("its chain is served to other processes, with settings that are plain JSON", async () => {
