@@ -12,6 +12,7 @@ import { describeMoney, describeOutcome, settle, watch } from "./follow.ts";
 import { type MapOptions, mapProgram, resumeMap } from "./map.ts";
 import {
   collect,
+  confirm,
   describeSelection,
   explainMissing,
   type OfferOptions,
@@ -51,7 +52,14 @@ export async function runJob(
   requireRoom(options);
   parseDuration(options.wait, "--wait");
   if (options.offers !== undefined) parseWhole(options.offers, "--offers", 1, 256);
-  const draft = await draftJob(context, program, options);
+  const draft = await draftJob(context, program, options, undefined, () =>
+    confirm(
+      context,
+      "Lock this list and its settings on chain? A locked draw can't be changed, even if you don't open the job.",
+      "This run locked nothing, and you haven't paid.",
+      options,
+    ),
+  );
   const requester = await requesterOf(context, { signs: true, judges: true });
   const { chainId, market } = context.network().network;
   const terms = [chainId, market, context.address(), draft.wishes, draft.label, options.public];

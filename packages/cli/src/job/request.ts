@@ -84,12 +84,14 @@ export type Requested = { readonly jobId: Hex; readonly token: Token; readonly b
  * @param program - Path of the program, or name of a ready one.
  * @param options - As typed.
  * @param check - Is told the most that opening it can take, and may throw.
+ * @param confirmLock - Called before a draw is locked on chain, which can't be undone. It may throw.
  */
 export async function draftJob(
   context: Context,
   program: string,
   options: RequestOptions,
   check: (bound: bigint) => void = () => {},
+  confirmLock: () => Promise<void> = async () => {},
 ): Promise<Draft> {
   const { output } = context;
   viaOf(options);
@@ -128,8 +130,9 @@ export async function draftJob(
   const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
   if (locked !== undefined) {
     output.step(`this list was locked for ${locked}, so that version draws`);
-    return await draftJob(context, locked, options, check);
+    return await draftJob(context, locked, options, check, confirmLock);
   }
+  if (pkg.isRehearsal) await confirmLock();
   const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await laterNumber(context, pkg, options)) : pkg;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
   return { pkg: { manifest, files }, wishes, token, label: options.label ?? basename(program).slice(0, MAX_LABEL) };
