@@ -134,3 +134,11 @@ test("what was read of tables joins the one line of JSON", () => {
   output.result({ done: 1 }, []);
   assert.deepEqual(out, ['{"tables":[{"rows":2},{"rows":3}],"done":1}\n']);
 });
+
+test("a terminal gets short binary output in hex, and only the size of a long one", () => {
+  const { output, out } = streams(true);
+  output.raw(Uint8Array.from({ length: 64 }, (_, at) => (at < 32 ? 0xab : 0)));
+  output.raw(new Uint8Array(1_000));
+  assert.deepEqual(String(out[0]).split("\n").slice(1), [`  0x${"ab".repeat(32)}`, `  0x${"00".repeat(32)}`, ""]);
+  assert.match(String(out[1]), /^The output is 1000 bytes .*--out FILE.*\n$/);
+});

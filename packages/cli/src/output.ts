@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isQuorateError, visibleText } from "@quorate/core";
@@ -94,7 +95,7 @@ export function createOutput(options: OutputOptions): Output {
     raw(bytes) {
       clear();
       if (stdout.isTTY !== true) stdout.write(bytes);
-      else stdout.write(visibleText(new TextDecoder().decode(bytes).replaceAll("\r\n", "\n")));
+      else stdout.write(formatForTerminal(bytes));
     },
     failure(error) {
       clear();
@@ -110,6 +111,21 @@ export function createOutput(options: OutputOptions): Output {
       if (page !== undefined) stderr.write(`  see: ${page}\n`);
     },
   };
+}
+
+/** Binary output up to this size is shown in hex: a hash, or a few ABI words. */
+const MAX_HEX_BYTES = 256;
+
+function formatForTerminal(bytes: Uint8Array): string {
+  if (isUtf8(bytes) && !bytes.includes(0)) return visibleText(new TextDecoder().decode(bytes).replaceAll("\r\n", "\n"));
+  const words =
+    bytes.length > MAX_HEX_BYTES
+      ? []
+      : (Buffer.from(bytes)
+          .toString("hex")
+          .match(/.{1,64}/g) ?? []);
+  const lines = words.map((word) => `  0x${word}\n`).join("");
+  return `The output is ${bytes.length} bytes that aren't UTF-8 text. To keep them, add --out FILE or redirect the output.\n${lines}`;
 }
 
 /** Where a page of the manual is: beside the packages of a checkout, or in the installed package. Others name pages, too. */
