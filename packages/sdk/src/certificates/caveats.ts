@@ -106,7 +106,9 @@ export function acceptedSentence(
   if (program.kind === "custom" && accepts.program !== undefined)
     text = wording.resultOf(text, wording.programs.required(program.language));
   const clauses = caveats.map(({ clause }) => clause);
-  const last = clauses.pop();
-  if (last !== undefined) text = wording.but(text, clauses.length === 0 ? last : wording.and(clauses.join(", "), last));
+  const [first = "", second = ""] = clauses;
+  // Clauses have commas of their own, so a longer list needs semicolons.
+  if (clauses.length > 0)
+    text = wording.but(text, clauses.length === 2 ? wording.and(first, second) : clauses.join("; "));
   return `${text}.`;
 }

@@ -68,7 +68,7 @@ describe("the first sentence", () => {
     const { sentence } = await check(certify({ shows: "result" }), {}, { knownProviders: [], again: true });
     assert.equal(
       sentence.slice(sentence.indexOf(",")),
-      ", but the program is hidden and could have printed anything, none of the providers that agreed is on your trust list, and it couldn't be run again here.",
+      ", but the program is hidden and could have printed anything; none of the providers that agreed is on your trust list; it couldn't be run again here.",
     );
   });
 
