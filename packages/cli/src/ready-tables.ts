@@ -37,7 +37,7 @@ export async function withPreparedTables(
       prepared.set(name, bytes);
       continue;
     }
-    const file = data.length === 1 ? `${data[0]}`.replace(/^table\.csv=/, "") : name;
+    const file = data.length === 1 ? `${data[0]}`.replace(`${name}=`, "") : name;
     // Options describe the main table. Last month's list has other lines, and may have other columns.
     const isExtra = extras.includes(name);
     const headings = program.columns.flatMap((one) => (one.isOptional ? [] : one.name)).join(",");

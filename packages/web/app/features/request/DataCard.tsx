@@ -111,7 +111,11 @@ export function DataCard({
               <li key={file.name}>
                 <FileRow
                   file={file}
-                  note={index === 0 && prepared.sheet ? count(prepared.sheet.rows.length, "line") : undefined}
+                  note={
+                    index === 0 && prepared.sheet?.doubts.length === 0
+                      ? count(prepared.sheet.rows.length, "line")
+                      : undefined
+                  }
                   icon={<FileText size={18} aria-hidden />}
                   onRemove={() => {
                     changeFiles({ ...files, data: files.data.filter(({ name }) => name !== file.name) });
