@@ -22,3 +22,15 @@ test("sends the previous list of reward-root, also when both lists have the same
     assert.deepEqual([text("previous.csv"), text("rewards.csv")], [list(1), list(2)]);
   }
 });
+
+test("sends a BLT file unchanged, and warns if it isn't UTF-8", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-blt-"));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  for (const encoding of ["utf8", "latin1"] as const) {
+    const bytes = Buffer.from('2 1\n3 1 2 0\n0\n"Bär"\n"Lund"\n"Ward"\n', encoding);
+    writeFileSync(join(folder, "ward.blt"), bytes);
+    const { files, notes = [] } = await packageOf("stv", { data: [join(folder, "ward.blt")] }, folder);
+    assert.ok(bytes.equals(files.get("ward.blt") ?? Buffer.of()));
+    assert.equal(/isn't UTF-8/.test(notes.join()), encoding === "latin1");
+  }
+});

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { FatalError, type Package } from "@quorate/core";
 import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
 import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
@@ -33,7 +34,12 @@ export async function withPreparedTables(
   const tables: FileReport[] = [];
   let added: Readonly<Record<string, string>> = {};
   for (const [name, bytes] of files) {
-    if (name === manifest.program || program.columns.length === 0 || nativeFormat(program, name, bytes) !== undefined) {
+    const isTable = name !== manifest.program && program.columns.length > 0;
+    if (!isTable || nativeFormat(program, name, bytes) !== undefined) {
+      if (isTable && !isUtf8(bytes))
+        notes.push(
+          `${name} isn't UTF-8, so some letters in its names will be garbled. To keep them, save it as UTF-8.`,
+        );
       prepared.set(name, bytes);
       continue;
     }
