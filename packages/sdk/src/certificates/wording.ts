@@ -139,7 +139,7 @@ export const certificateWording: CertificateWording = {
     oldVersion: {
       label: "old version",
       clause: "this old version overlooks mistakes in the data",
-      words: "It can count a name twice or ignore a column, and that can change the result.",
+      words: "This version of the program can count a name twice or ignore a column, and that can change the result.",
     },
     drawAccount: {
       label: "draw not confirmed",
