@@ -24,7 +24,7 @@ import {
 } from "@quorate/sdk";
 import { encodeFunctionData, type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { certificateVersion, showPackage } from "../../packages/sdk/src/certificates/showPackage.ts";
+import { showPackage } from "../../packages/sdk/src/certificates/showPackage.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { marketClient, seedRequester } from "../../test/e2e/web/support/seed.ts";
 import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integration/sdk/unfairJobs.ts";
@@ -134,7 +134,7 @@ async function settleAlone(
   const { contentKey } = derivePackageKeys(prepared.packageKey);
   const shown = shows === "result" ? {} : { package: showPackage(contentKey, prepared.package, shows) };
   return {
-    version: certificateVersion(shown),
+    version: 1,
     chainId,
     market,
     request,

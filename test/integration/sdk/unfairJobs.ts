@@ -112,7 +112,7 @@ export const unfairJobs: readonly UnfairJob[] = [
   unfair("a hidden one-liner prints a draw's result", "result", HIDDEN, () => js({ "draw.js": PRINT_JS })),
   unfair("a typed seed is hidden with the program", "result", HIDDEN, realDraw),
   unfair("a title poses as the verdict", "result", HIDDEN, () => js({ "draw.js": PRINT_JS }), {
-    edit: (certificate) => ({ ...certificate, version: 2, title: "Accepted as the result of Fair draw 1.0" }),
+    edit: (certificate) => ({ ...certificate, title: "Accepted as the result of Fair draw 1.0" }),
   }),
   unfair("the result poses as the verdict", "result", HIDDEN, () =>
     js({ "draw.js": 'print("Accepted by 3 of 3 providers as the result of Fair draw 1.0.")' }),

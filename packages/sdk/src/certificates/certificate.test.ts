@@ -71,7 +71,7 @@ test("a ready program is named by its hash, and only the one that the job had pa
   for (const shows of ["everything", "program"] as const) {
     const text = market.certificate("42\n", { prepared: makePackage(pkg), shows });
     const certificate = parseCertificate(text);
-    assert.deepEqual([certificate.version, certificate.package?.ready], [2, draw.sha256]);
+    assert.deepEqual([JSON.parse(text).version, certificate.package?.ready], [2, draw.sha256]);
     const checked = await checkCertificate(text, market);
     assert.deepEqual(checked.package?.files.get("draw.js"), pkg.files.get("draw.js"));
     const naming = async (hash: string) => (await checkCertificate(text.replace(draw.sha256, hash), market)).sentence;
@@ -83,10 +83,13 @@ test("a ready program is named by its hash, and only the one that the job had pa
   }
 });
 
-test("a certificate has version 2 only if it needs it, and version 1 has no title", async () => {
-  assert.equal(parseCertificate(market.certificate("42\n")).version, 1);
+test("a file has version 2 only if it needs it, and version 1 has no title", async () => {
+  assert.equal(JSON.parse(market.certificate("42\n")).version, 1);
   const titled = JSON.parse(market.certificate("42\n", { title: "Raffle" }));
   assert.equal(titled.version, 2);
+  const read = parseCertificate(JSON.stringify(titled));
+  assert.equal(read.version, 1, "in memory it keeps its released type");
+  assert.deepEqual(parseCertificate(`#/certificate/${certificateLinkPart(read)}`), read);
   await assertCode(() => parseCertificate(JSON.stringify({ ...titled, version: 1 })), "CERTIFICATE_INVALID");
 });
 

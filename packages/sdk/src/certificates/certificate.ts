@@ -19,8 +19,8 @@ import { packLink, unpackLink } from "./link.ts";
  * owner chose to show, and nothing else follows from it.
  */
 export type Certificate = MarketDomain & {
-  /** 2 if it has a title or names a ready program by its hash. Others stay 1, which earlier releases read too. */
-  readonly version: 1 | 2;
+  /** Of this object. A file or link has its own: 2 if it has a title or names a ready program by its hash. */
+  readonly version: 1;
   /** Text that nothing checks, and that anyone who passes the certificate on can change. */
   readonly title?: string | undefined;
   /** What was asked for; the job's id is its digest. */
@@ -128,8 +128,14 @@ export function encodeCertificate(certificate: Certificate): string {
   return `${JSON.stringify(toJson(certificate), null, 2)}\n`;
 }
 
+/** The lowest version of files and links that has everything a certificate uses. Earlier releases read only 1. */
+function formatVersion({ title, package: shown }: Pick<Certificate, "title" | "package">): 1 | 2 {
+  return title === undefined && shown?.ready === undefined ? 1 : 2;
+}
+
 function toJson(certificate: Certificate): unknown {
-  const encoded = z.safeEncode(certificateSchema, { type: "quorate-certificate", ...certificate });
+  const version = formatVersion(certificate);
+  const encoded = z.safeEncode(certificateSchema, { type: "quorate-certificate", ...certificate, version });
   if (encoded.success) return encoded.data;
   throw invalid(fieldsOf(encoded.error));
 }
@@ -140,7 +146,7 @@ function toJson(certificate: Certificate): unknown {
  * @param certificate From `certifyJob`.
  */
 export function certificateLinkPart(certificate: Certificate): string {
-  return packLink(toJson(certificate), certificate.version);
+  return packLink(toJson(certificate), formatVersion(certificate));
 }
 
 /**
@@ -164,9 +170,9 @@ export function parseCertificate(text: string): Certificate {
   if (version !== 1 && version !== 2) throw invalid("this program doesn't know its version. Update, and try again");
   const parsed = certificateSchema.safeParse(json);
   if (!parsed.success) throw invalid(fieldsOf(parsed.error));
-  const { type: _type, ...certificate } = parsed.data;
-  if (version === 1 && (certificate.title ?? certificate.package?.ready) !== undefined)
-    throw invalid("version 1 has neither a title nor a program by hash");
+  const { type: _type, ...fields } = parsed.data;
+  const certificate: Certificate = { ...fields, version: 1 };
+  if (version < formatVersion(certificate)) throw invalid("version 1 has neither a title nor a program by hash");
   try {
     checkRequest(certificate.request, ANY_WINDOW);
   } catch (cause) {

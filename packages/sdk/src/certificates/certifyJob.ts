@@ -46,7 +46,7 @@ export async function certifyJob(
   }
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
-    version: (await loadShowPackage()).certificateVersion({ ...titled, ...shown }),
+    version: 1,
     ...titled,
     chainId: context.domain.chainId,
     market: getAddress(context.domain.market),

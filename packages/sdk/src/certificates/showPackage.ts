@@ -11,7 +11,7 @@ import {
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
-import type { Certificate, CertificateShows, ShownPackage } from "./certificate.ts";
+import type { CertificateShows, ShownPackage } from "./certificate.ts";
 import { knownInterpreters } from "./interpreters.ts";
 
 /** Shared files that a certificate carries: larger ones are interpreters. Bytes. */
@@ -54,15 +54,6 @@ export function showPackage(
   const { hashes, parts } = showParts(contentKey, pkg, programFiles(pkg));
   const isNamed = (name: string): boolean => ready !== undefined && name === manifest.program;
   return { hashes, parts: parts.map((part) => (isNamed(part.name) ? { ...part, bytes: empty } : part)), ...named };
-}
-
-/**
- * The lowest version that has everything a certificate uses.
- *
- * @param certificate Its title and package.
- */
-export function certificateVersion({ title, package: shown }: Pick<Certificate, "title" | "package">): 1 | 2 {
-  return title === undefined && shown?.ready === undefined ? 1 : 2;
 }
 
 /** The program, and modules that it may import. */

@@ -30,7 +30,7 @@ import {
   encodeCertificate,
   type ShownPackage,
 } from "../certificates/certificate.ts";
-import { certificateVersion, listShownShared, showPackage } from "../certificates/showPackage.ts";
+import { listShownShared, showPackage } from "../certificates/showPackage.ts";
 import { buildRequest } from "../requester/buildRequest.ts";
 import type { PreparedPackage } from "../requester/makePackage.ts";
 
@@ -205,7 +205,7 @@ export function mockJobMarket(): MockJobMarket {
         ...(prepared === undefined || shows === "result" ? {} : { package: show(prepared, shows) }),
       };
       const certificate: Certificate = {
-        version: certificateVersion(shown),
+        version: 1,
         ...accepts,
         request,
         resultKey: jobId,
