@@ -2,8 +2,8 @@ import { type FatalError, isQuorateError } from "@quorate/core";
 import {
   type Answers,
   type AnyDoubt,
-  type Doubt,
   describeReport,
+  type TableDoubt,
   type TableReport,
   toFlag,
   withAnswer,
@@ -56,7 +56,7 @@ export type Settling = {
   readonly refuse: (
     message: string,
     options: { cause?: unknown; details?: Readonly<Record<string, string>> },
-    doubt?: Doubt,
+    doubt?: TableDoubt,
   ) => FatalError;
   /** Replaces the list of options, for a file that they don't apply to. */
   readonly advice?: string | undefined;
@@ -68,7 +68,7 @@ export type Settling = {
  * @param read - Reads it with the answers so far.
  * @throws What `refuse` makes of a table that can't be read, or of its doubts if nobody can be asked.
  */
-export async function settleDoubts<T extends { readonly doubts: readonly Doubt[] }>(
+export async function settleDoubts<T extends { readonly doubts: readonly TableDoubt[] }>(
   { file, answers: given, ask, refuse, advice }: Settling,
   read: (answers: Answers) => Promise<T>,
 ): Promise<T> {
@@ -81,7 +81,7 @@ export async function settleDoubts<T extends { readonly doubts: readonly Doubt[]
     if (ask === undefined) {
       // Later doubts may depend on the first answer, but not if it's about a single line.
       const doubts = doubt.option === "lines" ? seen.doubts.filter(({ option }) => option === "lines") : [doubt];
-      const ways = (one: Doubt): string =>
+      const ways = (one: TableDoubt): string =>
         advice ??
         `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${toFlag(one, value)}  ${meaning}`).join("")}`;
       const message = doubts.map((one) => `${file}: ${questionOf(one)} ${ways(one)}`).join("\n");

@@ -16,7 +16,9 @@ export { type ImportMapping, importMappingSchema } from "./internal/import/mappi
 export { type Preset, presets, proposeMapping } from "./internal/import/presets.ts";
 export {
   type ColumnSummary,
+  type ImportInspection,
   type ImportPreview,
+  inspectRecords,
   previewRecords,
   readColumns,
   readDoubts,

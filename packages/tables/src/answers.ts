@@ -1,7 +1,7 @@
 import { shellWord } from "@quorate/core";
 import type { ColumnChoice } from "./columns.ts";
 import { toRanges } from "./internal/lineNumbers.ts";
-import type { Doubt, ReadOptions } from "./types.ts";
+import type { ReadOptions, TableDoubt } from "./types.ts";
 
 /** Everything that somebody has said about a table. */
 export type Answers = Omit<ReadOptions, "name" | "expected"> & {
@@ -10,7 +10,7 @@ export type Answers = Omit<ReadOptions, "name" | "expected"> & {
 };
 
 /** A doubt about a table, or one that a consumer adds with an option of its own. */
-export type AnyDoubt = Omit<Doubt, "option"> & { readonly option: string };
+export type AnyDoubt = Omit<TableDoubt, "option"> & { readonly option: string };
 
 /**
  * Adds the answer to a doubt. Read the table again with the result.

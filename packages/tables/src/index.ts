@@ -14,7 +14,7 @@ export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./inte
 export type { Bytes } from "./internal/source.ts";
 export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/splitCsv.ts";
 export { type OpenText, openText } from "./internal/text.ts";
-export { type OpenTable, openTable } from "./openTable.ts";
+export { inspectTable, type OpenTable, openTable } from "./openTable.ts";
 export {
   expectTable,
   neededColumns,
@@ -32,9 +32,11 @@ export type {
   DecidingOption,
   Doubt,
   Expected,
+  InterpretedTable,
   LeftOut,
   ReadOptions,
   Table,
+  TableDoubt,
   Tally,
   Understood,
 } from "./types.ts";

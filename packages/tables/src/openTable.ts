@@ -4,7 +4,7 @@ import { findLayout } from "./internal/heading.ts";
 import { openSheet } from "./internal/sheetSource.ts";
 import type { Bytes, Source } from "./internal/source.ts";
 import { type RawRow, TableProblem } from "./internal/splitCsv.ts";
-import type { Aside, Doubt, LeftOut, ReadOptions, Tally, Understood } from "./types.ts";
+import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood } from "./types.ts";
 
 /** A table whose columns are known, and whose rows come as they are asked for. */
 export type OpenTable = {
@@ -16,7 +16,7 @@ export type OpenTable = {
   readonly titles: readonly string[];
   readonly doubts: readonly Doubt[];
   /** Doubts about single lines and hidden rows; complete once the rows were read to their end. Don't use the rows while there is one. */
-  readonly rowDoubts: readonly Doubt[];
+  readonly rowDoubts: readonly TableDoubt[];
   /** Complete once the rows were read to their end. */
   readonly tally: Tally;
   /** Lines that are no part of the table; complete once the rows were read to their end. */
@@ -32,9 +32,39 @@ export type OpenTable = {
  *
  * @param bytes Opens the file anew each time: it's read more than once, and held only if it's a workbook.
  * @param options What is known of it.
- * @throws TableProblem
+ * @throws TableProblem, also at the end of the rows if a line is in doubt. {@link inspectTable} lets you ask instead.
  */
 export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
+  const table = await inspectTable(bytes, options);
+  return {
+    ...table,
+    async *rows() {
+      yield* table.rows();
+      refuseRowDoubts(table);
+    },
+  };
+}
+
+/**
+ * Refuses to guess about lines for a caller that knows only `doubts`. Those come first, since their answers may change the lines.
+ *
+ * @param table Read to its end.
+ * @throws TableProblem that names the option which decides.
+ */
+export function refuseRowDoubts({ doubts, rowDoubts: [doubt] }: OpenTable): void {
+  if (doubt === undefined || doubts.length > 0) return;
+  const options = doubt.option === "lines" ? "`skipLines` or `keepLines`" : `\`${doubt.option}\``;
+  throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with the option ${options}`);
+}
+
+/**
+ * Opens a table like {@link openTable}, for a caller that settles its `rowDoubts` as well.
+ *
+ * @param bytes Opens the file anew each time.
+ * @param options What is known of it.
+ * @throws TableProblem
+ */
+export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
   const source = await openSource(bytes, options);
   const layout = findLayout(source.head, options);
   if (layout.names.length === 0) throw new TableProblem("it holds no table");
@@ -44,7 +74,7 @@ export async function openTable(bytes: Bytes, options: ReadOptions): Promise<Ope
   const isTentative = !isSplit || layout.doubt !== undefined;
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
-  const rowDoubts: Doubt[] = [];
+  const rowDoubts: TableDoubt[] = [];
   const tally: Tally = { blankLines: 0, keptLines: [], hiddenLines: [] };
   return {
     known: { ...source.known, headerLine: layout.headerLine },

@@ -9,7 +9,7 @@ import { TableProblem } from "./internal/splitCsv.ts";
 import { type Cells, interpretCells } from "./readTable.ts";
 import { createReport, type TableReport } from "./report.ts";
 import { narrow, requireValues, unusable } from "./selectColumns.ts";
-import type { Doubt, Expected } from "./types.ts";
+import type { Expected, TableDoubt } from "./types.ts";
 import { writeTable } from "./writeTable.ts";
 
 /** What reading a table needs to know of a ready program. */
@@ -30,7 +30,7 @@ export type PreparedTable = {
   /** The file's column for each of the program's, as far as that's settled. */
   readonly choice: ColumnChoice;
   /** While there is one, there is no `input`. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly TableDoubt[];
   readonly input?: {
     readonly bytes: Uint8Array;
     /** False if `bytes` is the file itself. */

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { readTable } from "./readTable.ts";
+import { openTable } from "./openTable.ts";
+import { readOfficeTable } from "./readOfficeTable.ts";
+import { interpretCells, readCells, readTable } from "./readTable.ts";
 import type { ReadOptions } from "./types.ts";
 
 const latin1 = (text: string): Uint8Array => Buffer.from(text, "latin1");
@@ -113,4 +115,17 @@ it("Japanese, Chinese and Korean text isn't taken for Greek or Russian, nor the 
     const { doubts } = await readTable(file(hex));
     assert.ok(doubts.every(({ readings }) => readings.every(({ value }) => !(value in names))));
   }
+});
+
+it("a line in doubt is refused for callers that know only the released doubts", async () => {
+  const bytes = Buffer.from("name,amount\nAda,4\nBela,9\nTotal,20\n");
+  const advice = /Is line 4 a total, or data\?.*`skipLines` or `keepLines`/;
+  await assert.rejects(readTable(bytes), { code: "TABLE_UNREADABLE", message: advice });
+  await assert.rejects(readOfficeTable("pay.csv", bytes), { code: "TABLE_UNREADABLE", message: advice });
+  await assert.rejects(async () => {
+    for await (const _rows of (await openTable(() => [bytes], {})).rows());
+  }, advice);
+  assert.equal((await readTable(bytes, { skipLines: [4] })).rows.length, 2);
+  assert.equal((await readTable(bytes, { keepLines: [4] })).rows.length, 3);
+  assert.equal(interpretCells(await readCells(bytes), {}).doubts[0]?.option, "lines");
 });

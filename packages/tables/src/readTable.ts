@@ -3,8 +3,8 @@ import { type DateOrder, dateReadings } from "./internal/dates.ts";
 import { createEvidence, type Notation } from "./internal/evidence.ts";
 import { type DecimalMark, numberIn } from "./internal/numbers.ts";
 import { type RawRow, TableProblem } from "./internal/splitCsv.ts";
-import { type OpenTable, openTable } from "./openTable.ts";
-import type { ReadOptions, Table } from "./types.ts";
+import { inspectTable, type OpenTable, refuseRowDoubts } from "./openTable.ts";
+import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 
 /**
  * Reads a table as people, Windows and spreadsheets save it, and says how it was understood. Nothing is guessed: what can mean two
@@ -12,10 +12,18 @@ import type { ReadOptions, Table } from "./types.ts";
  *
  * @param bytes The whole file.
  * @param options What is known of it. Give an option that a doubt names, and read again.
- * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table.
+ * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table. A doubt about single lines or
+ * hidden rows is refused too: {@link readCells} and {@link interpretCells} let you ask instead.
  */
 export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
-  return interpretCells(await readCells(bytes, options), options);
+  const cells = await readCells(bytes, options);
+  try {
+    refuseRowDoubts(cells.source);
+  } catch (error) {
+    throw error instanceof TableProblem ? unreadable(options.name, error) : error;
+  }
+  const table = interpretNotation(cells, options);
+  return { ...table, doubts: [...cells.source.doubts, ...table.doubts] };
 }
 
 /** A table whose cells are still as they stand in the file. */
@@ -37,7 +45,7 @@ export type Cells = {
  */
 export async function readCells(bytes: Uint8Array, options: ReadOptions = {}): Promise<Cells> {
   try {
-    const source = await openTable(() => [bytes], options);
+    const source = await inspectTable(() => [bytes], options);
     const rows: RawRow[] = [];
     for await (const piece of source.rows()) for (const row of piece) rows.push(row);
     return { bytes, columns: uniqueNames(source.names), rows, source };
@@ -55,7 +63,13 @@ const MAYBE_TEXT = /%$|^\d{1,3}([., ])\d{2,3}(\1\d{2,3})+$/;
  * @param cells From {@link readCells}.
  * @param options What is known of their notation.
  */
-export function interpretCells(
+export function interpretCells(cells: Cells, options: Pick<ReadOptions, "decimal" | "dates">): InterpretedTable {
+  const table = interpretNotation(cells, options);
+  return { ...table, doubts: [...cells.source.doubts, ...cells.source.rowDoubts, ...table.doubts] };
+}
+
+/** Its doubts are only those about numbers and dates. */
+function interpretNotation(
   { columns, rows: raw, source }: Cells,
   options: Pick<ReadOptions, "decimal" | "dates">,
 ): Table {
@@ -84,7 +98,7 @@ export function interpretCells(
     },
     leftOut: source.leftOut,
     tally: source.tally,
-    doubts: [...source.doubts, ...source.rowDoubts, ...notation.doubts],
+    doubts: notation.doubts,
   };
 }
 

@@ -1,6 +1,6 @@
 import { nameLines } from "./internal/lineNumbers.ts";
 import type { Cells } from "./readTable.ts";
-import type { LeftOut, Table, Tally, Understood } from "./types.ts";
+import type { InterpretedTable, LeftOut, Tally, Understood } from "./types.ts";
 
 /** What was read of a file. Each of its lines is the heading, one of `rows`, blank, or in `leftOut`. */
 export type TableReport = Omit<Understood, "evidence" | "kinds"> &
@@ -23,7 +23,7 @@ export type TableReport = Omit<Understood, "evidence" | "kinds"> &
  */
 export function createReport(
   { columns, rows, source }: Cells,
-  { understood: { decimal, dates } }: Table,
+  { understood: { decimal, dates } }: InterpretedTable,
   used: TableReport["used"],
 ): TableReport {
   const shown = rows.find(({ isHidden }) => isHidden !== true);

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { type Cells, interpretCells } from "./readTable.ts";
 import { createReport, type TableReport } from "./report.ts";
-import type { ReadOptions, Table } from "./types.ts";
+import type { InterpretedTable, ReadOptions } from "./types.ts";
 
 /**
  * Reads a table of which only some columns count, as for tasks. The others stay as they're written, and neither raise nor settle a doubt.
@@ -15,7 +15,7 @@ export function selectColumns(
   cells: Cells,
   options: ReadOptions,
   wanted: readonly string[] = cells.columns,
-): { readonly table: Table; readonly report: TableReport } {
+): { readonly table: InterpretedTable; readonly report: TableReport } {
   const { columns } = cells;
   const names = columns.filter((name) => wanted.includes(name));
   requireValues(cells, names, options.name);

@@ -74,19 +74,23 @@ export type ColumnKind = {
 
 /** Something that can mean two things, and the option that decides. Until then the cells stay as they are in the file. */
 export type Doubt = {
-  /** `lines` is decided by `keepLines` or `skipLines`, and `column` by `columns`. `withAnswer` applies any answer. */
-  readonly option: DecidingOption | "lines" | "hiddenRows" | "column";
+  readonly option: DecidingOption;
   /** What is in doubt, in words that hold no value of the table. */
   readonly question: string;
   readonly line?: number;
-  /** All lines that the answer applies to, for `lines` and `hiddenRows`. */
-  readonly lines?: readonly number[];
-  /** The table's column, or the program's for the option `column`. */
   readonly column?: string;
   /** As it stands in the file: for whoever may see the table, not for logs. */
   readonly text?: string;
   /** Values of the option, each with what the text would mean. */
   readonly readings: readonly { readonly value: string | number; readonly meaning: string }[];
+};
+
+/** A {@link Doubt}, or one about single lines, hidden rows or the choice of a column. `withAnswer` applies the answer to any of them. */
+export type TableDoubt = Omit<Doubt, "option"> & {
+  /** `lines` is decided by `keepLines` or `skipLines`. `column` is decided by `columns`, and names the program's column. */
+  readonly option: DecidingOption | "lines" | "hiddenRows" | "column";
+  /** All lines that the answer applies to, for `lines` and `hiddenRows`. */
+  readonly lines?: readonly number[];
 };
 
 /** Lines that are no part of the table. */
@@ -109,6 +113,9 @@ export type Table = {
   /** The first cell of each column whose number may have been meant as text: it lost a `%`, or may be a list like `64,128,256`. */
   readonly rewritten?: readonly { readonly column: string; readonly from: string; readonly to: string }[];
 };
+
+/** A {@link Table} with doubts of every kind. */
+export type InterpretedTable = Omit<Table, "doubts"> & { readonly doubts: readonly TableDoubt[] };
 
 /** A total or a remark among the rows, or below them. */
 export type Aside = RawRow & { readonly isTotal: boolean };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { strToU8, zipSync } from "fflate";
-import { openTable } from "./openTable.ts";
-import { readTable } from "./readTable.ts";
+import { inspectTable } from "./openTable.ts";
+import { readCells, readTable } from "./readTable.ts";
 
 const zip = (parts: Record<string, string>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
@@ -87,7 +87,7 @@ describe("a workbook", () => {
   it("tells which cells are hidden", async () => {
     const hiddenIn = async (bytes: Uint8Array): Promise<unknown> => {
       const found: unknown[] = [];
-      for await (const rows of (await openTable(() => [bytes], {})).rows())
+      for await (const rows of (await inspectTable(() => [bytes], {})).rows())
         found.push(...rows.map(({ hidden, isHidden }) => [hidden, isHidden]));
       return found;
     };
@@ -121,10 +121,10 @@ it("a formula over other rows of its column puts a row in doubt, whatever its la
   const row = (name: string, value: number, formula = ""): string =>
     `<row><c t="str"><v>${name}</v></c><c/><c>${formula && `<f>${formula}</f>`}<v>${value}</v></c></row>`;
   const linesWith = async (formula: string): Promise<unknown> => {
-    const { doubts } = await readTable(
+    const { source } = await readCells(
       xlsx(header + row("Ada", 4) + row("Bela", 9) + row("Dev", 2) + row("Club", 5, formula)),
     );
-    return doubts.flatMap(({ lines }) => lines);
+    return source.rowDoubts.flatMap(({ lines }) => lines);
   };
   for (const formula of [
     "SUM(C2:C3)",

@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { ImportMapping, ImportPreview, ImportReport, StateSummary } from "@quorate/domain";
+import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
 import { withMembers } from "@quorate/service";
 import { type Answers, describeReport, withAnswer } from "@quorate/tables";
 import type { Command } from "commander";
@@ -82,7 +82,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   const ask = options.dryRun === true ? undefined : createAsk(context, options);
   const isAsking = ask !== undefined;
   /** Asks until the file leaves nothing open. */
-  const settle = async <T extends Pick<ImportPreview, "doubts">>(look: () => Promise<T>): Promise<T> => {
+  const settle = async <T extends Pick<ImportInspection, "doubts">>(look: () => Promise<T>): Promise<T> => {
     for (;;) {
       const seen = await look();
       const [doubt] = seen.doubts;
@@ -133,9 +133,9 @@ export async function importRecords(context: Context, path: string, options: Imp
   };
 
   /** Says what the source holds, in words that may go into a log. */
-  const look = async (): Promise<ImportPreview> => {
+  const look = async (): Promise<ImportInspection> => {
     output.progress("looking through the records");
-    const preview = await settle(() => domain.previewRecords({ source, mapping: mapping(), definition }, signal)).catch(
+    const preview = await settle(() => domain.inspectRecords({ source, mapping: mapping(), definition }, signal)).catch(
       advise,
     );
     if (preview.read !== undefined) {
@@ -270,7 +270,7 @@ function countsOf(report: {
 }
 
 /** What was understood, and the first people as they would be stored: for the terminal of whoever imports them. */
-function describe({ table, doubts, leftOut, rows, people, values }: ImportPreview): readonly string[] {
+function describe({ table, doubts, leftOut, rows, people, values }: ImportInspection): readonly string[] {
   const lines: string[] = [];
   if (table !== undefined) {
     const { known, evidence, decimal, dates } = table;
@@ -321,7 +321,7 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportPrevie
 /** Asks which time zone an export's days are from. */
 async function askTimeZone(
   { output, signal }: Context,
-  { question, text }: ImportPreview["doubts"][number],
+  { question, text }: ImportInspection["doubts"][number],
 ): Promise<string> {
   output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
   const { isTimeZone } = await loadDomain();

@@ -1,4 +1,4 @@
-import type { Aside, Doubt, LeftOut, ReadOptions, Tally } from "../types.ts";
+import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../types.ts";
 import { type Layout, lineAfter } from "./heading.ts";
 import { filledIn } from "./layout.ts";
 import { nameLines } from "./lineNumbers.ts";
@@ -19,7 +19,7 @@ type End = {
   readonly leftOut: readonly LeftOut[];
   /** The last totals and remarks. */
   readonly asides: readonly Aside[];
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly TableDoubt[];
   readonly tally: Tally;
 };
 
@@ -190,7 +190,7 @@ function showRow(cells: readonly string[]): string {
 function lineDoubt(
   { line, text, kind }: { readonly line: number; readonly text: string; readonly kind: Kind },
   lines: readonly number[],
-): Doubt {
+): TableDoubt {
   const isOne = lines.length === 1;
   return {
     option: "lines",
@@ -205,7 +205,7 @@ function lineDoubt(
   };
 }
 
-function hiddenDoubt(lines: readonly number[]): Doubt {
+function hiddenDoubt(lines: readonly number[]): TableDoubt {
   return {
     option: "hiddenRows",
     question: `The workbook hides ${nameLines(lines)}. Do hidden rows count?`,

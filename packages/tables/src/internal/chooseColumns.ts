@@ -1,7 +1,7 @@
 import type { ProgramColumn } from "@quorate/programs";
 import type { ColumnChoice } from "../columns.ts";
 import type { Cells } from "../readTable.ts";
-import type { Doubt } from "../types.ts";
+import type { TableDoubt } from "../types.ts";
 import { isSameColumn, isValue, rankOf, type Shape, shapeOf } from "./cellShapes.ts";
 import { TableProblem } from "./splitCsv.ts";
 
@@ -42,7 +42,7 @@ export function chooseColumns(
   needed: readonly ProgramColumn[],
   table: Cells,
   said: ColumnChoice,
-): { readonly choice: ColumnChoice; readonly doubt?: Doubt } {
+): { readonly choice: ColumnChoice; readonly doubt?: TableDoubt } {
   const columns = describe(table);
   const choice = new Map(Object.entries(said));
   const free = (): readonly Column[] => {
@@ -52,7 +52,7 @@ export function chooseColumns(
   const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
   const ranks = Array.from({ length: maxRank }, (_, n) => String(n + 1));
   const plain = needed.filter(({ seriesUpTo }) => seriesUpTo === undefined);
-  const result = (doubt?: Doubt): ReturnType<typeof chooseColumns> => ({
+  const result = (doubt?: TableDoubt): ReturnType<typeof chooseColumns> => ({
     choice: Object.fromEntries(
       [...ranks, ...plain.map(({ name }) => name)].flatMap((name) => {
         const column = choice.get(name);
@@ -62,7 +62,7 @@ export function chooseColumns(
     ...(doubt === undefined ? {} : { doubt }),
   });
 
-  let twice: Doubt | undefined;
+  let twice: TableDoubt | undefined;
   for (const name of [...plain.map((column) => column.name), ...ranks]) {
     if (choice.has(name)) continue;
     const taken = new Set(choice.values());
@@ -206,7 +206,7 @@ function missing(name: string, columns: readonly Column[]): TableProblem {
   return new TableProblem(`it has no column for "${name}", only ${names}; add one`);
 }
 
-function columnDoubt(name: string, columns: readonly Column[], isOptional: boolean): Doubt {
+function columnDoubt(name: string, columns: readonly Column[], isOptional: boolean): TableDoubt {
   return {
     option: "column",
     question: /^\d+$/.test(name) ? `Which column is choice ${name}?` : `Which column is "${name}"?`,

@@ -1,3 +1,4 @@
+import { FatalError } from "@quorate/core";
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
 import { datesIn, multiplied, numberIn, timestampIn, toBirthDay } from "./cells.ts";
@@ -25,7 +26,7 @@ export type ImportPreview = {
     readonly evidence: OpenTable["evidence"];
   };
   /** What can mean two things, where the mapping needs it. Say the option that each names, and look again. */
-  readonly doubts: readonly ImportDoubt[];
+  readonly doubts: readonly Doubt[];
   /** Absent while it's in doubt which lines are rows. */
   readonly read?: SourceReport;
   readonly leftOut: readonly LeftOut[];
@@ -34,6 +35,15 @@ export type ImportPreview = {
   readonly people: readonly Readonly<Record<string, string>>[];
   /** What each column of values adds up to, exactly. */
   readonly values: readonly ColumnSummary[];
+};
+
+/** An {@link ImportPreview} with doubts of every kind: also those about single lines, hidden rows and timestamps. */
+export type ImportInspection = Omit<ImportPreview, "doubts"> & { readonly doubts: readonly ImportDoubt[] };
+
+type PreviewInput = {
+  readonly source: ImportSource;
+  readonly mapping: ImportMapping;
+  readonly definition?: DatasetDefinition | undefined;
 };
 
 /** A column of values, as they would be stored. */
@@ -89,16 +99,34 @@ const DIGITS = 18;
  *
  * @param input Source and mapping; the dataset's definition, to hold the columns against it.
  * @param signal Ends it.
+ * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value. A doubt about single lines, hidden rows or
+ * timestamps is refused once no other is left: {@link inspectRecords} lets you ask instead.
+ */
+export async function previewRecords(input: PreviewInput, signal?: AbortSignal): Promise<ImportPreview> {
+  const seen = await inspectRecords(input, signal);
+  const doubts = seen.doubts.filter(isAboutNotation);
+  const [other] = seen.doubts;
+  if (doubts.length > 0 || other === undefined) return { ...seen, doubts };
+  const option = other.option === "lines" ? "`skipLines` or `keepLines`" : `\`${other.option}\``;
+  const place = other.option === "timestamps" || other.option === "timeZone" ? "mapping" : "source";
+  throw new FatalError("SOURCE_UNREADABLE", `${other.question} Say it with ${option} in the ${place}.`);
+}
+
+function isAboutNotation(doubt: ImportDoubt): doubt is Doubt {
+  return ["encoding", "delimiter", "sheet", "decimal", "dates", "header"].includes(doubt.option);
+}
+
+/**
+ * Reads a source like {@link previewRecords}, and returns doubts of every kind.
+ *
+ * @param input Source and mapping; the dataset's definition, to hold the columns against it.
+ * @param signal Ends it.
  * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value.
  */
-export async function previewRecords(
-  input: {
-    readonly source: ImportSource;
-    readonly mapping: ImportMapping;
-    readonly definition?: DatasetDefinition | undefined;
-  },
+export async function inspectRecords(
+  input: PreviewInput,
   signal: AbortSignal = new AbortController().signal,
-): Promise<ImportPreview> {
+): Promise<ImportInspection> {
   const { mapping, definition } = input;
   const source = withHabits(input.source, mapping);
   const named = columnsOf(mapping);
@@ -122,7 +150,7 @@ export async function previewRecords(
       if (found !== undefined) sum.add(found.readings.map((reading) => multiplied(reading, times)));
     }
   };
-  const result = (rest: Pick<ImportPreview, "table" | "doubts" | "read" | "leftOut">): ImportPreview => ({
+  const result = (rest: Pick<ImportInspection, "table" | "doubts" | "read" | "leftOut">): ImportInspection => ({
     ...rest,
     doubts: [...rest.doubts, timestamps.doubt() ?? []].flat(),
     rows,
@@ -130,10 +158,10 @@ export async function previewRecords(
     values: sums.map(({ sum, ...value }) => ({ ...value, ...sum.end() })),
   });
   const understood = (
-    known: NonNullable<ImportPreview["table"]>["known"],
+    known: NonNullable<ImportInspection["table"]>["known"],
     evidence: OpenTable["evidence"],
     { found, notation }: Awaited<ReturnType<typeof lookThrough>>,
-  ): Pick<ImportPreview, "table" | "doubts"> => ({
+  ): Pick<ImportInspection, "table" | "doubts"> => ({
     table: {
       known,
       decimal: [...new Set([...named.values].flatMap((name) => notation.decimal.get(name) ?? []))],

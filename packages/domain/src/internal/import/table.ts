@@ -4,12 +4,12 @@ import {
   type DateOrder,
   type DecidingOption,
   type DecimalMark,
-  type Doubt,
+  inspectTable,
   isSameColumn,
   type OpenTable,
-  openTable,
   type RawRow,
   type ReadOptions,
+  type TableDoubt,
   TableProblem,
   toFlag,
 } from "@quorate/tables";
@@ -71,7 +71,7 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
   const { habits = {}, ...said } = source;
   const options = { ...said, expected: { columns: habits.columns ?? [] } };
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
-  const table = await openTable(bytes, options);
+  const table = await inspectTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
   for (const { option, readings } of table.doubts) {
     const said = habits[option as keyof Habits];
@@ -82,7 +82,7 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
         : said;
     if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
   }
-  const open = decided.length === 0 ? table : await openTable(bytes, { ...options, ...Object.fromEntries(decided) });
+  const open = decided.length === 0 ? table : await inspectTable(bytes, { ...options, ...Object.fromEntries(decided) });
   if (open.known.headerLine === 0 && options.header === undefined && open.doubts.length === 0)
     throw new TableProblem(NO_HEADING);
   const names =
@@ -94,12 +94,12 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
 async function sheetWith(
   columns: readonly string[] = [],
   sheets: readonly string[],
-  bytes: Parameters<typeof openTable>[0],
+  bytes: Parameters<typeof inspectTable>[0],
   options: ReadOptions,
 ): Promise<string | undefined> {
   const fitting: string[] = [];
   for (const sheet of sheets) {
-    const { names } = await openTable(bytes, { ...options, sheet });
+    const { names } = await inspectTable(bytes, { ...options, sheet });
     if (columns.every((column) => names.some((name) => isSameColumn(name, column)))) fitting.push(sheet);
   }
   return columns.length > 0 && fitting.length === 1 ? fitting[0] : undefined;
@@ -124,7 +124,7 @@ export function spelledAs(wanted: readonly string[], names: readonly string[]): 
  * @param doubts Of a table.
  * @throws TableProblem that names the option which decides.
  */
-export function refuseDoubts([doubt]: readonly Doubt[]): void {
+export function refuseDoubts([doubt]: readonly TableDoubt[]): void {
   if (doubt === undefined) return;
   if (doubt.option === "header") {
     const lines = doubt.readings.flatMap(({ value }) => (value === 0 ? [] : `--header ${value}`));

@@ -1,4 +1,4 @@
-import type { Doubt } from "@quorate/tables";
+import type { TableDoubt } from "@quorate/tables";
 import { timestampIn } from "./cells.ts";
 import type { RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -14,7 +14,9 @@ import {
 } from "./timestamps.ts";
 
 /** Something that can mean two things, and the option or member of the mapping that decides. `timeZone` has no list of readings. */
-export type ImportDoubt = Omit<Doubt, "option"> & { readonly option: Doubt["option"] | "timestamps" | "timeZone" };
+export type ImportDoubt = Omit<TableDoubt, "option"> & {
+  readonly option: TableDoubt["option"] | "timestamps" | "timeZone";
+};
 
 /** A cell whose day is in doubt. */
 type Found = {

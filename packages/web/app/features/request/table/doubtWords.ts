@@ -1,4 +1,4 @@
-import type { Doubt } from "@quorate/tables";
+import type { TableDoubt } from "@quorate/tables";
 import { listLines } from "./howRead.ts";
 
 /**
@@ -6,9 +6,9 @@ import { listLines } from "./howRead.ts";
  *
  * @param doubt - Of a table.
  */
-export function doubtWords(doubt: Doubt): Doubt {
+export function doubtWords(doubt: TableDoubt): TableDoubt {
   const { option, column, line, lines = [], readings } = doubt;
-  const worded = (question: string, meaningOf: (value: string | number, meaning: string) => string): Doubt => ({
+  const worded = (question: string, meaningOf: (value: string | number, meaning: string) => string): TableDoubt => ({
     ...doubt,
     question,
     readings: readings.map(({ value, meaning }) => ({ value, meaning: meaningOf(value, meaning) })),

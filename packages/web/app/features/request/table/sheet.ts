@@ -6,12 +6,12 @@ import {
   type Cells,
   type ColumnChoice,
   expectTable,
+  type InterpretedTable,
   interpretCells,
   neededColumns,
   prepareTable,
   readCells,
   selectColumns,
-  type Table,
   type TableReport,
   writeTable,
 } from "@quorate/tables";
@@ -19,7 +19,7 @@ import { explain } from "../../../lib/explain.ts";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 
 /** A table as it was understood, with its report once nothing is in doubt. */
-export type Sheet = Table & { readonly report?: TableReport | undefined };
+export type Sheet = InterpretedTable & { readonly report?: TableReport | undefined };
 
 /** What somebody said about a table that can be read in several ways. */
 export type Reading = Omit<Answers, "columns">;
