@@ -74,7 +74,10 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 
   const [job, question] = await Promise.all([runExample("job"), runExample("question")]);
-  assert.match(question ?? "", /^(True|False): annual income is at least 100.*^\1\nAs registered by/ms);
+  assert.match(
+    question ?? "",
+    /^(True|False): (annual income is at least 100[^\n]*)\n.*^\1\nThe receipt is good(?:\. Yes:|, and its answer is no\. No: it is not true that) \2\. As registered by/ms,
+  );
   const winners = (JSON.parse(job ?? "") as { winners: { name: string }[] }).winners.map(({ name }) => name);
   assert.equal(new Set(winners).size, 3);
   const names = readFileSync(join(folder, "names.csv"), "utf8").split("\n");
