@@ -124,9 +124,9 @@ async function fillIn(page: Page): Promise<void> {
   await page.getByText("For each line of a table").click();
   await page.getByRole("button", { name: "params.csv", exact: true }).click();
   await expect(page.getByText("analysis.py rate=0.5 name=half")).toBeVisible();
-  // A task takes 6 million steps, and a job has room for four times that: two fit into one.
+  // A task takes nearly 8 million steps, and a job has room for four times that: two fit into one.
   await page.getByRole("button", { name: "Arguments, input and limits" }).click();
-  await page.getByLabel("Compute limit").fill("58");
+  await page.getByLabel("Compute limit").fill("76");
   await page.getByRole("button", { name: "Run it here" }).click();
   await expect(page.getByText("It runs.")).toBeVisible();
   await page.getByRole("button", { name: "Next: the price" }).click();
