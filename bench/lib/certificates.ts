@@ -55,6 +55,8 @@ export async function measureCertificates() {
   const made: (Omit<Genuine, "another"> & Awaited<ReturnType<typeof check>>)[] = [];
   for (const program of programs) {
     const certificates = await certify(local, program);
+    // The requester starts with too little for every version of every program.
+    await local.fund(certificates.everything.request.requester, 500);
     made.push({ ...certificates, ...(await check(local, reader, program, certificates.everything)) });
     console.log(`${program.title} ${program.version}: accepted, and checked in four ways`);
   }
