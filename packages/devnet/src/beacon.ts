@@ -14,7 +14,8 @@ export function signTestRound(round: number): string {
 }
 
 /**
- * Serves the test beacon's rounds as a drand relay does, each once its time has come.
+ * Serves the test beacon's rounds as a drand relay does, each once its time has come: on the real clock, which doesn't wait for the
+ * next block, or on the chain's.
  *
  * @param getTime Unix seconds on the local chain, whose clock may be ahead of the real one.
  * @param next Gets all other requests.
@@ -28,7 +29,8 @@ export function serveTestBeacon(getTime: () => Promise<number>, next: RequestLis
       response.end(JSON.stringify(body));
     };
     getTime().then(
-      (time) => {
+      (chainTime) => {
+        const time = Math.max(chainTime, Math.floor(Date.now() / 1_000));
         const latest = Math.floor((time - testBeacon.genesis) / testBeacon.period) + 1;
         const round = wanted === "latest" ? latest : Number(wanted);
         if (round > latest) return reply(425, { error: "This round isn't out yet." });
