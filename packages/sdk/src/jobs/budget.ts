@@ -1,0 +1,32 @@
+import { leastQuorum } from "@quorate/core";
+import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/buildRequest.ts";
+
+/** Seats, spares and shadows that the contract takes for one job. */
+const MAX_PANEL = 16;
+
+/** The most that one job can cost, in base units. */
+export function getMaxJobCost(options: JobWishes): bigint {
+  return escrowBoundOf(completeWishes(options));
+}
+
+/**
+ * The options of a second panel. Its quorum is never below the first panel's.
+ *
+ * @param seats Default: the next odd number, which is the next size that outvotes one more faulty provider.
+ */
+export function getSecondPanelOptions(first: JobWishes, seats?: number): JobWishes {
+  const terms = completeWishes(first);
+  const size = seats ?? Math.min(MAX_PANEL, terms.seats + 1 + (terms.seats % 2));
+  return {
+    ...first,
+    seats: size,
+    quorum: Math.max(terms.quorum, leastQuorum(size)),
+    spares: Math.min(terms.spares, MAX_PANEL - size),
+    shadows: 0,
+  };
+}
+
+/** The most that a run can cost, in base units: a first panel that is paid in full, and the second one if it's allowed. */
+export function getMaxRunCost(options: JobWishes, secondPanel: boolean): bigint {
+  return getMaxJobCost(options) + (secondPanel ? getMaxJobCost(getSecondPanelOptions(options)) : 0n);
+}

@@ -1,0 +1,23 @@
+import { createRequester, type Requester, type RequesterOptions } from "../requester/createRequester.ts";
+import type { PackageRunner } from "../requester/previewPackage.ts";
+import type { RunStore } from "./runStore.ts";
+
+/** Options of {@link createJobClient}. */
+export type JobClientOptions = RequesterOptions & {
+  /** Holds the progress of runs, batches and series. Keys stay in the key store. */
+  readonly runStore: RunStore;
+  /** Runs programs on this machine. Default: the sandbox, in this thread. */
+  readonly run?: PackageRunner | undefined;
+  /** Runs a program again on exactly the providers' engine, before anyone is accused of a wrong result. Default: `run`. */
+  readonly referenceRun?: PackageRunner | undefined;
+  /** Wraps everything that may send a transaction, for example in a lock that other processes see. */
+  readonly sending?: (<T>(send: () => Promise<T>) => Promise<T>) | undefined;
+};
+
+/** What the job workflows act on. Its `requester` has their single steps. */
+export type JobClient = JobClientOptions & { readonly requester: Requester };
+
+/** Creates the client that `runJob` and the other workflows take. */
+export function createJobClient(options: JobClientOptions): JobClient {
+  return { ...options, requester: createRequester(options) };
+}

@@ -1,0 +1,4 @@
+export * from "./budget.ts";
+export * from "./client.ts";
+export { memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
+export type * from "./types.ts";

@@ -1,0 +1,162 @@
+import type { Request } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
+import type { Address, Hex } from "viem";
+import type { JobWishes } from "../requester/buildRequest.ts";
+import type { ReceivedOffer } from "../requester/examineOffer.ts";
+import type { JobView } from "../requester/jobView.ts";
+import type { MakePackageParameters } from "../requester/makePackage.ts";
+import type { OpenedJob } from "../requester/openSelectedJob.ts";
+import type { PublishVia } from "../requester/publish.ts";
+import type { Selection } from "../trust/selectOffers.ts";
+
+/** What to run, and on which terms. */
+export type RunParameters = {
+  readonly package: Omit<MakePackageParameters, "packageKey">;
+  /** Terms of the first job. A second panel gets the same ones with more seats. */
+  readonly options: JobWishes;
+  /**
+   * `two-first` pays two providers, which have to agree, and asks three only if they don't. It needs a second panel.
+   * Default `majority`: the seats of `options`.
+   */
+  readonly replication?: "majority" | "two-first" | undefined;
+  /**
+   * Whether a job that ends without a quorum, with reports, or with a wrong result is requested again from other providers.
+   * Default true, except with a callback, where a contract has already been told the first outcome.
+   */
+  readonly secondPanel?: boolean | undefined;
+  /** The most that all jobs of the run may cost together, in base units. Default: what both panels can cost. */
+  readonly maxTotal?: bigint | undefined;
+  /**
+   * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Pass the result of a run of
+   * exactly this package if you have one. Default true.
+   */
+  readonly localRun?: boolean | RunResult | undefined;
+  /** Providers to choose before cheaper ones for the first panel. The trust policy still applies. */
+  readonly preferred?: readonly Address[] | undefined;
+  /**
+   * An idempotency key: calls with the same one share a run, also after it has finished. Without it, a call continues an unfinished
+   * run of the same package and terms from the last 12 hours.
+   */
+  readonly id?: string | undefined;
+  /** Your name for the job. It stays in the key store. */
+  readonly label?: string | undefined;
+  /** Lets everyone read the program, data and result. Default false. */
+  readonly public?: boolean | undefined;
+  readonly via?: PublishVia | undefined;
+};
+
+/** How a settled job ended. `wrong`: a quorum agreed, but the local run contradicts it. */
+export type AttemptOutcome = "result" | "failed" | "reported" | "inconclusive" | "wrong";
+
+/** One job of a run. */
+export type RunAttempt = {
+  readonly jobId: Hex;
+  /** Set once the job is settled. */
+  readonly end?:
+    | {
+        readonly outcome: AttemptOutcome;
+        /** Base units, without gas. */
+        readonly cost: bigint;
+        /** Providers that held a seat. */
+        readonly panel: readonly Address[];
+        /** Those that revealed something other than the local run's result. */
+        readonly dishonest: readonly Address[];
+        /** Those that were late, declined, or reported that they couldn't run it. */
+        readonly unable: readonly Address[];
+      }
+    | undefined;
+};
+
+/** The saved state of a run: one or two jobs under one budget. It holds no keys and no data. */
+export type Run = {
+  readonly version: 1;
+  /** Its key in the run store. */
+  readonly key: string;
+  /** Unix ms. */
+  readonly createdAt: number;
+  readonly secondPanel: boolean;
+  /** Base units. It never rises. */
+  readonly maxTotal: bigint;
+  readonly via: PublishVia;
+  readonly public: boolean;
+  readonly preferred: readonly Address[];
+  /** Trusted providers that made an offer for the first job. */
+  readonly candidates: readonly Address[];
+  /** Oldest first. The last one has the result, if any does. */
+  readonly attempts: readonly RunAttempt[];
+  /** Unix ms. Set once the result was handed over, or it's certain that there won't be one. */
+  readonly finishedAt?: number | undefined;
+};
+
+/** What the requester is asked to agree to, once, before the first payment. */
+export type RunProposal = {
+  readonly jobId: Hex;
+  readonly request: Request;
+  readonly selection: Selection;
+  /** What opening this job puts in escrow, in base units. */
+  readonly escrow: bigint;
+  readonly secondPanel: boolean;
+  /** The most that the run can cost, a second panel included, in base units. */
+  readonly maxTotal: bigint;
+};
+
+/** Progress of a run. */
+export type RunEvent =
+  | { readonly type: "localRun"; readonly purpose: "preview" | "verify" | "recover" }
+  /** An earlier call had started this run. */
+  | { readonly type: "resumed"; readonly jobId: Hex; readonly run: Run }
+  | {
+      readonly type: "requested";
+      readonly jobId: Hex;
+      readonly request: Request;
+      readonly run: Run;
+      readonly missingRelays: readonly string[];
+    }
+  | { readonly type: "offer"; readonly jobId: Hex; readonly offer: ReceivedOffer; readonly selection: Selection }
+  | { readonly type: "selected"; readonly jobId: Hex; readonly selection: Selection }
+  | { readonly type: "opened"; readonly jobId: Hex; readonly opened: OpenedJob }
+  | { readonly type: "status"; readonly jobId: Hex; readonly view: JobView }
+  | { readonly type: "settled"; readonly jobId: Hex; readonly end: NonNullable<RunAttempt["end"]>; readonly run: Run }
+  /** A second panel follows the job `jobId`. */
+  | { readonly type: "secondPanel"; readonly jobId: Hex; readonly reason: AttemptOutcome; readonly seats: number };
+
+/** The result of a run. It matches the settled hash, and the local run if there was one. */
+export type RunOutput = {
+  /** The job that has the result. Certify this one. */
+  readonly jobId: Hex;
+  /** `readProgramResult` splits it into output and files. */
+  readonly bytes: Uint8Array;
+  /** The program's standard output, decoded as UTF-8. */
+  readonly text: string;
+  readonly resultHash: Hex;
+  /** The provider that delivered it, or the requester if it was recomputed. */
+  readonly from: Address;
+  /** False if only one RPC endpoint vouches for the settlement. */
+  readonly confirmed: boolean;
+  /** Whether a local run gave the same result. */
+  readonly verified: boolean;
+  /** Whether no provider delivered, so that the local run's bytes were used. */
+  readonly recomputed: boolean;
+  /** What all jobs of the run cost, in base units, without gas. */
+  readonly cost: bigint;
+  /** Providers of any of its jobs that revealed something other than the local run's result. */
+  readonly dishonest: readonly Address[];
+  readonly run: Run;
+};
+
+/** Callbacks and timeouts of a run. */
+export type RunOptions = {
+  /** Stops this call. What was paid goes on, and the same call continues it. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  /** Asked before the first payment. False ends the call with `RUN_DECLINED`. Default: agree. */
+  readonly confirm?: ((proposal: RunProposal) => boolean | Promise<boolean>) | undefined;
+  /** Saves the result. The run counts as finished only after this resolves, so a crash in between doesn't pay again. */
+  readonly onResult?: ((output: RunOutput) => void | Promise<void>) | undefined;
+  /** How long to wait for offers. Default 120,000. */
+  readonly offersTimeoutMs?: number | undefined;
+  /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
+  readonly minOffers?: number | undefined;
+  /** How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local run. */
+  readonly deliveryTimeoutMs?: number | undefined;
+};
