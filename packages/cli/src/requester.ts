@@ -1,19 +1,15 @@
 import { join } from "node:path";
 import { viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type Hex, systemClock, unixSeconds } from "@quorate/core";
-import {
-  buildHistory,
-  createRequester,
-  deriveRequesterSecrets,
-  memoryKeyStore,
-  type Requester,
-  readJobs,
-} from "@quorate/sdk";
+import { buildHistory, deriveRequesterSecrets, memoryKeyStore, type Requester, readJobs } from "@quorate/sdk";
+import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
 import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
 import type { Context } from "./context.ts";
 import { keptJob } from "./kept-jobs.ts";
 import { findKey } from "./key-files.ts";
+import { preview } from "./preview.ts";
 import { relaysOf } from "./relay-client.ts";
+import { getRunStore } from "./run-store.ts";
 import { readTrust } from "./trust-file.ts";
 
 /** Purpose of the secret that job files are encrypted under, as `KeyAccount.deriveSecret` takes it. */
@@ -52,17 +48,26 @@ async function sealOldJobs(context: Context): Promise<void> {
   }
 }
 
-/**
- * The requester's client of a state folder.
- *
- * @param context - Of the command.
- * @param options - Whether the chosen key signs; whether offers are judged, which may need the market's history; the job where
- *   it is only watched, which needs none of its keys, so no passphrase.
- */
-export async function requesterOf(
+/** What a command needs of its client. */
+export type ClientNeeds = {
+  /** Whether the chosen key signs. */
+  readonly signs: boolean;
+  /** Whether offers are judged, which may need the market's history. */
+  readonly judges?: boolean;
+  /** A job that's only watched. That takes none of its keys, so no passphrase. */
+  readonly watches?: Hex;
+};
+
+/** The single steps of {@link getJobClient}. */
+export async function requesterOf(context: Context, needs: ClientNeeds): Promise<Requester> {
+  return (await getJobClient(context, needs)).requester;
+}
+
+/** The client that the SDK's workflows take, with the keys, runs and trust policy of the state folder. */
+export async function getJobClient(
   context: Context,
-  options: { readonly signs: boolean; readonly judges?: boolean; readonly watches?: Hex },
-): Promise<Requester> {
+  options: ClientNeeds = { signs: true, judges: true },
+): Promise<JobClient> {
   const { network } = context.network();
   const policy = readTrust(context.home);
   const sources = network.rpc.map((url) => viemBlockSource(url, { limits: network.rpcLimits }));
@@ -84,7 +89,7 @@ export async function requesterOf(
   const watched = options.watches === undefined ? undefined : await keptJob(context.home, options.watches);
   const keyStore = options.watches === undefined ? jobStore(context) : memoryKeyStore();
   if (options.signs) await sealOldJobs(context);
-  return createRequester({
+  return createJobClient({
     client,
     relays: relaysOf(context),
     keyStore,
@@ -96,5 +101,8 @@ export async function requesterOf(
     // A job that the same key requested elsewhere, with keys that it can derive again, opens here too.
     ...(options.signs ? { earlierSecrets: await deriveRequesterSecrets(client) } : {}),
     logger: context.logger,
+    runStore: getRunStore(context.home),
+    run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
+    sending: context.sending,
   });
 }
