@@ -10,6 +10,8 @@ export type BrowserRecords = {
   put(id: string, text: string): Promise<void>;
   get(id: string): Promise<string | undefined>;
   list(): Promise<readonly string[]>;
+  /** Sorted. */
+  keys(): Promise<readonly string[]>;
   delete(id: string): Promise<void>;
 };
 
@@ -42,6 +44,7 @@ export function browserRecords(name: string): BrowserRecords {
       }),
     get: (id) => run((database) => database.get("records", id.toLowerCase())),
     list: () => run((database) => database.getAll("records")),
+    keys: () => run((database) => database.getAllKeys("records")),
     delete: (id) => run((database) => database.delete("records", id.toLowerCase())),
   };
 }

@@ -1,3 +1,4 @@
+export * from "./browserRunStore.ts";
 export * from "./budget.ts";
 export * from "./client.ts";
 export { memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
