@@ -10,7 +10,7 @@ export {
 export { type Networks, networkKey, useNetworks } from "./networks.ts";
 export { promptsInWords } from "./prompts.ts";
 export { type FoundPurse, findPurses, newPurse, purseOf } from "./purse.ts";
-export { useRequester } from "./requester.ts";
+export { useJobClient, useRequester } from "./requester.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./SessionProvider.tsx";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { Amount, type Balances, type TokenUnit, useBalances, useToken } from "./tokens.tsx";

@@ -1,13 +1,15 @@
-import { createRequester, type MarketClient, type Requester, type TrustPolicy } from "@quorate/sdk";
+import type { MarketClient, Requester, TrustPolicy } from "@quorate/sdk";
+import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
 import { useMemo } from "react";
-import { jobStore } from "../data/stores.ts";
+import { jobStore, runStore } from "../data/stores.ts";
 import { open } from "../workers/open.ts";
 import { pack } from "../workers/pack.ts";
+import { runInWorker } from "../workers/run.ts";
 import { useSession } from "./SessionProvider.tsx";
 import { useSecrets } from "./secret.ts";
 import { useTrust } from "./trust.ts";
 
-/** Options of {@link useRequester}. */
+/** Options of {@link useJobClient}. */
 export type RequesterChoice = {
   /** Whether the keys of a new job are random although the wallet's secret was unlocked. */
   readonly hasRandomKeys?: boolean;
@@ -17,12 +19,13 @@ export type RequesterChoice = {
   readonly trustPolicy?: TrustPolicy;
 };
 
-/**
- * The requester's client for the connected account; without one it can read and watch, and sends nothing.
- *
- * @param choice - Keys, account, whom to trust.
- */
-export function useRequester({ hasRandomKeys = false, purse, trustPolicy }: RequesterChoice = {}): Requester {
+/** The single steps of {@link useJobClient}. */
+export function useRequester(choice: RequesterChoice = {}): Requester {
+  return useJobClient(choice).requester;
+}
+
+/** The client of the SDK's job workflows for the connected account. Without an account it can read and watch, but not send. */
+export function useJobClient({ hasRandomKeys = false, purse, trustPolicy }: RequesterChoice = {}): JobClient {
   const { jobs, relays, sources, network, account } = useSession();
   const trust = useTrust();
   const { history } = trust;
@@ -33,11 +36,13 @@ export function useRequester({ hasRandomKeys = false, purse, trustPolicy }: Requ
   const selfHelp = purse !== undefined || account?.isBurner === true ? "late" : "off";
   return useMemo(() => {
     const [secret] = hasRandomKeys ? [] : (secrets ?? []);
-    return createRequester({
+    return createJobClient({
       client,
       relays,
       sources,
       keyStore: jobStore,
+      runStore,
+      run: runInWorker,
       trustPolicy: policy,
       history,
       fromBlock: network.fromBlock,

@@ -98,7 +98,7 @@ export async function putDurably(
 }
 
 /** A change that another tab, or this one, made. */
-export type Change = { readonly store: keyof QuorateSchema; readonly key: string };
+export type Change = { readonly store: keyof QuorateSchema | "runs"; readonly key: string };
 
 const listeners = new Set<(change: Change) => void>();
 const channel = typeof BroadcastChannel === "undefined" ? undefined : new BroadcastChannel("quorate/changes");
@@ -116,7 +116,7 @@ function tell(change: Change): void {
  * @param store - Store.
  * @param key - Key in the store.
  */
-export function notify(store: keyof QuorateSchema, key: string): void {
+export function notify(store: Change["store"], key: string): void {
   const change: Change = { store, key };
   tell(change);
   channel?.postMessage(change);

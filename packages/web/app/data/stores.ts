@@ -1,5 +1,6 @@
 import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk";
-import { openDatabase, putDurably } from "./db.ts";
+import { browserRunStore, type RunStore } from "@quorate/sdk/jobs";
+import { notify, openDatabase, putDurably } from "./db.ts";
 
 /**
  * The requester's key store in IndexedDB. Records of damaged entries are left out of lists and named by
@@ -29,3 +30,18 @@ function readable(text: string): JobRecord[] {
     return [];
   }
 }
+
+const runs = browserRunStore();
+
+/** The progress of runs and batches. Every tab hears of a change, as `runs`. */
+export const runStore: RunStore = {
+  ...runs,
+  async put(key, value) {
+    await runs.put(key, value);
+    notify("runs", key);
+  },
+  async delete(key) {
+    await runs.delete(key);
+    notify("runs", key);
+  },
+};
