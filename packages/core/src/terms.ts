@@ -45,7 +45,7 @@ export function roleOfPlace(terms: Pick<Terms, "seats" | "spares">, place: numbe
  * @param terms Terms of the job.
  * @returns Base units.
  */
-export function escrowOf(terms: Terms): bigint {
+export function escrowOf(terms: Pick<Terms, "seats" | "spares" | "places" | "standbyBps" | "carrierFee">): bigint {
   let highest = 0n;
   let sum = terms.carrierFee;
   terms.places.forEach(({ price }, place) => {

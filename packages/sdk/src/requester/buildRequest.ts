@@ -1,62 +1,27 @@
 import {
   type Address,
   checkRequest,
-  DEFAULT_STANDBY_BPS,
-  defaultCarrierFee,
   defaultWindowLimits,
   Flag,
-  leastQuorum,
   type Request,
   shareOf,
   type WindowLimits,
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { bytesToBigInt, type Hex } from "viem";
+import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "../jobs/options.ts";
 import type { PreparedPackage } from "./makePackage.ts";
 
-const DEFAULT_CALLBACK_GAS = 200_000;
-
-/** What a requester decides about a job; everything but token and price has a default. */
-export type JobWishes = {
-  /** ERC-20 token of every amount. */
-  readonly token: Address;
-  /** Highest price per place, base units. */
-  readonly priceCeiling: bigint;
-  /** What each provider locks, base units. Default: the price ceiling. */
-  readonly bond?: bigint;
-  /** For the account whose call settles, base units. Default: a twentieth of the price ceiling. */
-  readonly carrierFee?: bigint;
-  /** Default 3. */
-  readonly seats?: number;
-  /** Default: the least majority of the seats. */
-  readonly quorum?: number;
-  /** Default 1. */
-  readonly spares?: number;
-  /** Default 0. */
-  readonly shadows?: number;
-  /** Call-out fee, ten thousandths of the price. Default 1000. */
-  readonly calloutBps?: number;
-  /** Standby fee of an unused spare, ten thousandths of its price. Default 500. */
-  readonly standbyBps?: number;
-  /** Seconds. Default 3600. */
-  readonly commitWindow?: number;
-  /** Seconds. Default 3600. */
-  readonly revealWindow?: number;
-  /** Seats and spares may be on probation. Default false. */
-  readonly acceptProbation?: boolean;
-  /** Seats may vote by a set that all of them signed, which saves two transactions. Default false. */
-  readonly setVotes?: boolean;
-  /** Contract that the market tells of the settlement. Default: none. */
-  readonly callback?: Address;
-  /** Gas that the callback gets, at most 1000000. Default: 200000 with a callback. */
-  readonly callbackGas?: number;
-  /** How long offers are collected before `open` must come, seconds. Default 3600. */
-  readonly offerWindow?: number;
-};
+/**
+ * The terms of a job.
+ *
+ * @deprecated Use `JobOptions` from `@quorate/sdk/jobs`.
+ */
+export type JobWishes = JobOptions;
 
 /** Parameters of {@link buildRequest}. */
 export type BuildRequestParameters = {
-  readonly wishes: JobWishes;
+  readonly wishes: JobOptions;
   /** Account that pays and opens. */
   readonly requester: Address;
   readonly prepared: Pick<PreparedPackage, "encrypted" | "contentHash" | "requirementsHash">;
@@ -76,29 +41,29 @@ export type BuildRequestParameters = {
  * @param wishes What the requester decided.
  */
 export function completeWishes(
-  wishes: JobWishes,
+  wishes: JobOptions,
 ): Omit<
   Request,
   "requester" | "packageHash" | "contentHash" | "requirementsHash" | "encryptionKey" | "expiry" | "nonce"
 > {
-  const seats = wishes.seats ?? 3;
+  const options = resolveJobOptions(wishes);
   return {
-    token: wishes.token,
-    priceCeiling: wishes.priceCeiling,
-    bond: wishes.bond ?? wishes.priceCeiling,
-    carrierFee: wishes.carrierFee ?? defaultCarrierFee(wishes.priceCeiling),
-    seats,
-    quorum: wishes.quorum ?? leastQuorum(seats),
-    spares: wishes.spares ?? 1,
-    shadows: wishes.shadows ?? 0,
-    calloutBps: wishes.calloutBps ?? 1_000,
-    standbyBps: wishes.standbyBps ?? DEFAULT_STANDBY_BPS,
-    commitWindow: wishes.commitWindow ?? 3_600,
-    revealWindow: wishes.revealWindow ?? 3_600,
-    flags:
-      (wishes.acceptProbation === true ? Flag.AcceptProbation : 0) + (wishes.setVotes === true ? Flag.SetVotes : 0),
-    callback: wishes.callback ?? ZERO_ADDRESS,
-    callbackGas: wishes.callbackGas ?? (wishes.callback === undefined ? 0 : DEFAULT_CALLBACK_GAS),
+    token: options.token,
+    priceCeiling: options.priceCeiling,
+    bond: options.bond,
+    carrierFee: options.carrierFee,
+    seats: options.seats,
+    quorum: options.quorum,
+    spares: options.spares,
+    shadows: options.shadows,
+    calloutBps: options.calloutBps,
+    standbyBps: options.standbyBps,
+    commitWindow: options.commitWindow,
+    revealWindow: options.revealWindow,
+    // The single steps use set votes only when they're asked to.
+    flags: (options.acceptProbation ? Flag.AcceptProbation : 0) + (wishes.setVotes === true ? Flag.SetVotes : 0),
+    callback: options.callback ?? ZERO_ADDRESS,
+    callbackGas: options.callbackGas,
   };
 }
 
@@ -118,7 +83,7 @@ export function buildRequest(parameters: BuildRequestParameters): Request {
     contentHash: prepared.contentHash,
     requirementsHash: prepared.requirementsHash,
     encryptionKey: parameters.encryptionKey,
-    expiry: parameters.now + (wishes.offerWindow ?? 3_600),
+    expiry: parameters.now + (wishes.offerWindow ?? JOB_DEFAULTS.offerWindow),
     nonce: parameters.nonce ?? bytesToBigInt(crypto.getRandomValues(new Uint8Array(32))),
   };
   checkRequest(request, parameters.windowLimits ?? defaultWindowLimits);

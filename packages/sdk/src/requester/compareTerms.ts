@@ -6,13 +6,13 @@ import {
   type TermsFigure,
   type TermsObjection,
 } from "@quorate/core";
-import { completeWishes, type JobWishes } from "./buildRequest.ts";
+import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "../jobs/options.ts";
 import type { KnownProvider } from "./listProviders.ts";
 
 /** A job as providers would see it. */
 export type PlannedJob = {
   /** Without a price, every price will do. */
-  readonly wishes: Omit<JobWishes, "priceCeiling"> & { readonly priceCeiling?: bigint };
+  readonly wishes: Omit<JobOptions, "priceCeiling"> & { readonly priceCeiling?: bigint };
   /** Engine and limits: `requirementsOf(manifest)`. */
   readonly requirements: Requirements;
   /** Size of the encrypted package: `encryptedBytes(package)`. */
@@ -62,7 +62,7 @@ const ROUNDS = 4;
 export function compareTerms(providers: readonly KnownProvider[], job: PlannedJob): TermsComparison {
   const answers = providers.map((provider) => answerOf(provider, job)).sort(byPrice);
   const takers = answers.filter(({ objections }) => objections.length === 0);
-  const needed = Math.min(job.wishes.seats ?? 3, providers.length);
+  const needed = Math.min(job.wishes.seats ?? JOB_DEFAULTS.seats, providers.length);
   const others = answers.filter(({ objections }) => objections.length > 0);
   const objections = others.flatMap((other) => other.objections);
   const lasting = objections.filter(({ figure }) => figure === undefined);
@@ -82,7 +82,7 @@ function byPrice({ price: a = 0n }: TermsAnswer, { price: b = 0n }: TermsAnswer)
 function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   const { wishes, requirements, packageBytes } = job;
   const { priceCeiling } = wishes;
-  const request = completeWishes({ ...wishes, priceCeiling: priceCeiling ?? 0n });
+  const request = resolveJobOptions({ ...wishes, priceCeiling: priceCeiling ?? 0n });
   const bond = priceCeiling === undefined ? wishes.bond : request.bond;
   const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
   const { profile, terms } = provider;

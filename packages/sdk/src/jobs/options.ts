@@ -1,0 +1,121 @@
+import {
+  type Address,
+  DEFAULT_STANDBY_BPS,
+  defaultCarrierFee,
+  leastQuorum,
+  MAX_CALLBACK_GAS,
+  MAX_CALLOUT_BPS,
+  MAX_PLACES,
+  MAX_STANDBY_BPS,
+} from "@quorate/core";
+
+/** The terms of a job. Everything but the token and the price has a default. Amounts are in base units. */
+export type JobOptions = {
+  /** ERC-20 token of every amount. */
+  readonly token: Address;
+  /** Maximum price per provider. */
+  readonly priceCeiling: bigint;
+  /** What each provider locks. Default: the maximum price. */
+  readonly bond?: bigint;
+  /** Settlement fee, for the account whose call settles. Default: 5% of the maximum price. */
+  readonly carrierFee?: bigint;
+  /** Providers that vote. Default 3. */
+  readonly seats?: number;
+  /** Default: the smallest majority of the seats. */
+  readonly quorum?: number;
+  /** Providers that stand by in case one is late. Default 1. */
+  readonly spares?: number;
+  /** Providers that run the program without a vote. Default 0. */
+  readonly shadows?: number;
+  /** No-result fee, in basis points of the price. Default 1000. */
+  readonly calloutBps?: number;
+  /** Standby fee of an unused spare, in basis points of its price. Default 500. */
+  readonly standbyBps?: number;
+  /** Seconds. Default 3600. */
+  readonly commitWindow?: number;
+  /** Seconds. Default 3600. */
+  readonly revealWindow?: number;
+  /** Seats and spares may be on probation. Default false. */
+  readonly acceptProbation?: boolean;
+  /** Seats may vote by a set that all of them signed, which saves two transactions. Default false. */
+  readonly setVotes?: boolean;
+  /** Contract that the market calls when the job settles. Default: none. */
+  readonly callback?: Address;
+  /** Gas for the callback, at most 1000000. Default: 200000 with a callback. */
+  readonly callbackGas?: number;
+  /** Seconds until the request expires if it isn't opened. Default 3600. */
+  readonly offerWindow?: number;
+};
+
+/** {@link JobOptions} with every default filled in. */
+export type ResolvedJobOptions = Required<Omit<JobOptions, "callback">> & Pick<JobOptions, "callback">;
+
+type FixedOption =
+  | "seats"
+  | "spares"
+  | "shadows"
+  | "calloutBps"
+  | "standbyBps"
+  | "commitWindow"
+  | "revealWindow"
+  | "offerWindow"
+  | "callbackGas";
+
+/** The defaults that don't depend on another option. {@link resolveJobOptions} has the rest. */
+export const JOB_DEFAULTS: Readonly<Record<FixedOption, number>> = {
+  seats: 3,
+  spares: 1,
+  shadows: 0,
+  calloutBps: 1_000,
+  standbyBps: DEFAULT_STANDBY_BPS,
+  commitWindow: 3_600,
+  revealWindow: 3_600,
+  offerWindow: 3_600,
+  callbackGas: 200_000,
+};
+
+/** A range that includes both ends. */
+export type Bounds = { readonly min: number; readonly max: number };
+
+const MIN_SEATS = 2;
+
+/** What every market accepts. `panel` is seats, spares and shadows together. Each market sets its own limits for windows. */
+export const JOB_LIMITS: Readonly<Record<Exclude<FixedOption, `${string}Window`> | "quorum" | "panel", Bounds>> = {
+  panel: { min: MIN_SEATS, max: MAX_PLACES },
+  seats: { min: MIN_SEATS, max: MAX_PLACES },
+  quorum: { min: MIN_SEATS, max: MAX_PLACES },
+  spares: { min: 0, max: MAX_PLACES - MIN_SEATS },
+  shadows: { min: 0, max: MAX_PLACES - MIN_SEATS },
+  calloutBps: { min: 0, max: MAX_CALLOUT_BPS },
+  standbyBps: { min: 0, max: MAX_STANDBY_BPS },
+  callbackGas: { min: 1, max: MAX_CALLBACK_GAS },
+};
+
+/** The quorums that can decide among this many seats: more than half, so that two results can't both win. */
+export function getQuorumBounds(seats: number): Bounds {
+  return { min: leastQuorum(seats), max: seats };
+}
+
+/** Fills in the defaults. Resolving twice changes nothing. The options are checked when the job is requested. */
+export function resolveJobOptions(options: JobOptions): ResolvedJobOptions {
+  const { token, priceCeiling, callback, seats = JOB_DEFAULTS.seats } = options;
+  return {
+    token,
+    priceCeiling,
+    bond: options.bond ?? priceCeiling,
+    carrierFee: options.carrierFee ?? defaultCarrierFee(priceCeiling),
+    seats,
+    quorum: options.quorum ?? getQuorumBounds(seats).min,
+    spares: options.spares ?? JOB_DEFAULTS.spares,
+    shadows: options.shadows ?? JOB_DEFAULTS.shadows,
+    calloutBps: options.calloutBps ?? JOB_DEFAULTS.calloutBps,
+    standbyBps: options.standbyBps ?? JOB_DEFAULTS.standbyBps,
+    commitWindow: options.commitWindow ?? JOB_DEFAULTS.commitWindow,
+    revealWindow: options.revealWindow ?? JOB_DEFAULTS.revealWindow,
+    offerWindow: options.offerWindow ?? JOB_DEFAULTS.offerWindow,
+    acceptProbation: options.acceptProbation === true,
+    setVotes: options.setVotes === true,
+    ...(callback === undefined ? {} : { callback }),
+    callbackGas: options.callbackGas ?? (callback === undefined ? 0 : JOB_DEFAULTS.callbackGas),
+  };
+}
