@@ -6,3 +6,4 @@ export { argumentsOf, markTypedSeed, numberFromElsewhere, settingsOf, settingsPr
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
 export { type Reward, rewardOf } from "./rewardOf.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seedSource.ts";
+export { type ResultSummary, summarizeResult } from "./summaries.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { argumentsOf, findProgram, type Program } from "@quorate/programs";
-import { newestEngine, runPackage } from "@quorate/sandbox";
+import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
 
 /** Default limits of the command line and the web app. */
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
@@ -18,6 +18,14 @@ export async function run(
   table: string | Readonly<Record<string, string>>,
   ...settings: readonly string[]
 ): Promise<string> {
+  const result = await runProgram(name, table, ...settings);
+  if (result.kind === "ok") return new TextDecoder().decode(result.output);
+  assert.ok(result.kind === "failed" && result.exitCode === 1, JSON.stringify(result));
+  return result.diagnostics.trim();
+}
+
+/** Like {@link run}, with the sandbox's whole result. */
+export async function runProgram(...[name, table, ...settings]: Parameters<typeof run>): Promise<RunResult> {
   const program = findProgram(name);
   assert.ok(program !== undefined);
   const encoder = new TextEncoder();
@@ -28,10 +36,7 @@ export async function run(
   const files = new Map(Object.entries(texts).map(([file, text]) => [file, encoder.encode(text)]));
   const engine = newestEngine("quickjs");
   const manifest = { version: 1, engine, program: "program.js", args: settings, env: {}, limits } as const;
-  const result = await runPackage({ manifest, files });
-  if (result.kind === "ok") return new TextDecoder().decode(result.output);
-  assert.ok(result.kind === "failed" && result.exitCode === 1, JSON.stringify(result));
-  return result.diagnostics.trim();
+  return await runPackage({ manifest, files });
 }
 
 /** Like {@link run}, for a run that has to give a result. */

@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { findProgram, programs, type ResultSummary, summarizeResult } from "@quorate/programs";
+import { exampleSettings, runProgram } from "./run.ts";
+
+async function summarize(...given: Parameters<typeof runProgram>): Promise<ResultSummary | undefined> {
+  const result = await runProgram(...given);
+  assert.equal(result.kind, "ok");
+  return summarizeResult(findProgram(given[0])?.sha256 ?? "", result.output);
+}
+
+/** The headline, and the table's first row, of each program's example. */
+const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = {
+  draw: ["Daria and Chidi won, out of 5 names. Stated source of the seed: an example", "1|Daria"],
+  stv: ["Ada and Bela are elected, from 10 ballots.", "1|Ada elected"],
+  "quadratic-funding": ["A pool of 1000.00 for 2 projects.", "Playground|3|20|575.11"],
+  "retro-funding": ["A total of 10000.00 for 3 projects.", "Library|3|700|6666.67"],
+  "reward-root": [/^The Merkle root is 0x[0-9a-f]{64}, for a total of 42500000000000000000 base units\.$/],
+  tender: ["North Pier ranks first, with 92.00 points.", "1|North Pier|92.00|60.00|32.00"],
+  settlement: ["2 meters used 154.5, for a total of 61.80.", "Flat 1|1040|1150|110|44.00"],
+  "price-index": ["The index is 103.70 in 2027, with 2026 as 100 (2 items, method laspeyres).", "2026|100.00"],
+  totals: ["4 lines in 2 groups, with a total of 20.75.", "Ada|2|13.75"],
+  compare: ["2 on both lists, 1 only on the first, and 1 only on the second.", "Daria|only in the first|1|0"],
+  statistics: ["5 numbers, with an average of 5 and a median of 4.", "Sum|25"],
+  chart: ["A chart with 3 bars.", "Monday|120"],
+};
+
+for (const program of programs) {
+  const name = `${program.name}@${program.version}`;
+  test(`summarizes the example of ${name}`, async () => {
+    const [headline, row] = EXAMPLES[program.name] ?? assert.fail("Add a summary for this program.");
+    const summary = await summarize(name, program.example.text, ...exampleSettings(program));
+    if (typeof headline === "string") assert.equal(summary?.headline, headline);
+    else assert.match(summary?.headline ?? "", headline);
+    assert.equal(summary?.table?.rows[0]?.join("|"), row);
+  });
+}
+
+test("names every bidder of a tie, and money that isn't paid out", async () => {
+  const tie = await summarize("tender", "bidder,price\nAda,5\nBela,5\nChidi,9\n", "weights=price 100 lowest");
+  assert.equal(tie?.headline, "Ada and Bela tie for first place, with 100.00 points.");
+  const capped = await summarize(
+    "quadratic-funding",
+    "project,donor,amount\nPark,Ada,1\nPark,Bela,1\n",
+    "pool=9",
+    "cap=4",
+  );
+  assert.equal(capped?.headline, "A pool of 9.00 for 1 project. 5.00 of it isn't paid out.");
+});
+
+test("summarizes the other shapes that settings and columns give", async () => {
+  assert.deepEqual(await summarize("totals", "group\nAda\nAda\n"), {
+    headline: "2 lines in 1 group.",
+    table: { columns: ["Group", "Lines"], rows: [["Ada", "2"]] },
+  });
+  const account = `0x${"1".repeat(40)}`;
+  const proof = await summarize("reward-root", `account,amount\n${account},7\n`, `for=${account}`);
+  assert.match(proof?.headline ?? "", /^0x1{40} has earned 7 base units under the Merkle root 0x[0-9a-f]{64}\.$/);
+});
+
+test("gives no summary for another program, or for a result of the wrong shape", () => {
+  assert.equal(summarizeResult("0".repeat(64), utf8('{"chart":[]}')), undefined);
+  for (const { sha256 } of programs)
+    for (const text of ["", "null", "{}", "[]", '{"winners":[{"name":{}}],"chart":[null]}'])
+      assert.equal(summarizeResult(sha256, utf8(text)), undefined, text);
+});
