@@ -1,5 +1,6 @@
 export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
+export { lineOfMember, readWrittenJson } from "@quorate/core/node";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { emptyLog } from "./database/empty-log.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
@@ -10,12 +11,10 @@ export { type CheckResult, type HealthOptions, type HealthServer, startHealthSer
 export { createLogger, type LoggerOptions, type LogLevel, limitInfo } from "./host/logger.ts";
 export { createMetrics, type Metrics } from "./host/metrics.ts";
 export {
-  lineOfMember,
   loadPolicyFile,
   PolicyError,
   type PolicyProblem,
   parsePolicy,
-  readWrittenJson,
   withMembers,
 } from "./host/policy-file.ts";
 export { endpointName, redact } from "./host/redact.ts";
