@@ -90,9 +90,11 @@ export {
   revertDataOf,
   toContractError,
 } from "./errors.ts";
+export * from "./ethers.ts";
 export type { ProviderSigner } from "./internal/judgeSigner.ts";
 export { canBatchCalls } from "./internal/sendBatch.ts";
 export { isContractAccount } from "./isContractAccount.ts";
+export * from "./network.ts";
 export { findPrograms, publishProgram } from "./programs/programRelays.ts";
 export * from "./programs/publishedProgram.ts";
 export { queryContractErrors } from "./queryContractErrors.ts";

@@ -1,3 +1,5 @@
+export * from "./connect/connect.ts";
+export type { ConnectOptions } from "./connect/context.ts";
 export { type FileQueryStoreOptions, fileQueryStore } from "./queries/fileQueryStore.ts";
 export { fileSubjectStore } from "./queries/fileSubjectStore.ts";
 export {

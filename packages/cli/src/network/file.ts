@@ -1,34 +1,10 @@
 import { FatalError, urlSetting } from "@quorate/core";
-import * as z from "zod";
-import { type Network, networkSchema } from "../config.ts";
+import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import type { Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { given } from "../given.ts";
 import { readJsonFile } from "../json-file.ts";
 import { readToken, tokensOfNetwork } from "../token.ts";
-
-/** What is the same for everybody at a market. Whom one believes, and what one pays for gas, is never taken from a file. */
-const SHARED = [
-  "chainId",
-  "market",
-  "queryMarket",
-  "fromBlock",
-  "deployments",
-  "token",
-  "tokens",
-  "relays",
-  "beaconRelays",
-  "verifierAddresses",
-  "verifiers",
-  "verificationKeys",
-] as const;
-
-/** What others need to join a market. `rpc` has only nodes that anybody may use. */
-export type NetworkFile = Pick<Network, (typeof SHARED)[number]> & { readonly rpc?: readonly string[] };
-
-const sharedOf = (network: object): NetworkFile =>
-  given(Object.fromEntries(SHARED.map((name) => [name, Reflect.get(network, name)]))) as NetworkFile;
-
-const headSchema = z.looseObject({ version: z.literal(1), rpc: z.array(urlSetting).min(1).optional() });
 
 /**
  * Reads a network file.
@@ -37,16 +13,7 @@ const headSchema = z.looseObject({ version: z.literal(1), rpc: z.array(urlSettin
  * @throws FatalError `USAGE_FILE`
  */
 export function readNetworkFile(path: string): NetworkFile {
-  return readJsonFile(path, "network file", (json) => {
-    const head = headSchema.safeParse(json);
-    // A network has a node, and a file needn't.
-    const rest = networkSchema.safeParse({ ...sharedOf(head.data ?? {}), rpc: ["http://localhost"] });
-    if (head.success && rest.success) return { ...sharedOf(rest.data), ...given({ rpc: head.data.rpc }) };
-    const cause = (head.error ?? rest.error) as z.ZodError;
-    throw new FatalError("USAGE_FILE", `This isn't a network file:\n${z.prettifyError(cause)}\nAsk for it again.`, {
-      cause,
-    });
-  });
+  return readJsonFile(path, "network file", parseNetworkFile);
 }
 
 /**
@@ -56,7 +23,7 @@ export function readNetworkFile(path: string): NetworkFile {
  * @param publicRpc - Nodes that anybody may use.
  */
 export function networkFileOf(network: Network, publicRpc: readonly string[] | undefined): object {
-  return { version: 1, ...given({ rpc: publicRpc }), ...sharedOf(network) };
+  return { version: 1, ...given({ rpc: publicRpc }), ...getSharedSettings(network) };
 }
 
 /**
@@ -78,7 +45,13 @@ export async function webConfigOf(context: Context, publicRpc: readonly string[]
   }
   const read = await Promise.all(tokensOfNetwork(network).map((address) => readToken(context, address)));
   const tokens = read.map(({ address, symbol, decimals }) => ({ address, symbol, decimals }));
-  const { token: _token, deployments: _deployments, verifierAddresses: _addresses, ...shared } = sharedOf(network);
+  const {
+    token: _token,
+    deployments: _deployments,
+    verifierAddresses: _addresses,
+    foundingProviders: _founders,
+    ...shared
+  } = getSharedSettings(network);
   return { version: 1, networks: [{ name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens }] };
 }
 

@@ -1,6 +1,7 @@
 import { addresses } from "@quorate/abi";
 import { chainOf, isLocalChain, keepsUp, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
+import type { NetworkFile } from "@quorate/sdk";
 import { endpointName } from "@quorate/service";
 import { createPublicClient, isAddressEqual } from "viem";
 import * as z from "zod";
@@ -13,7 +14,7 @@ import { type Caller, patientTransport } from "../patient-transport.ts";
 import { loadQueries } from "../queries.ts";
 import { parseToken, tokensOfNetwork } from "../token.ts";
 import { parseAddress } from "../units.ts";
-import { type NetworkFile, readNetworkFile, requireUrls } from "./file.ts";
+import { readNetworkFile, requireUrls } from "./file.ts";
 
 /** Options of `network add`. */
 export type NetworkOptions = {

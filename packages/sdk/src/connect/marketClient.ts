@@ -1,0 +1,108 @@
+import { chainOf, nodeTransport } from "@quorate/chain";
+import { FatalError, RetryableError } from "@quorate/core";
+import {
+  type Chain,
+  createPublicClient,
+  createWalletClient,
+  custom,
+  defineChain,
+  fallback,
+  type LocalAccount,
+  type PublicClient,
+  type WalletClient,
+} from "viem";
+import type { MarketClient } from "../client.ts";
+import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
+import { read } from "../internal/read.ts";
+import type { Network } from "../network.ts";
+
+/** A viem wallet client with an account, a viem account, or an ethers v6 signer. */
+export type Wallet = WalletClient | LocalAccount | EthersSigner;
+
+/**
+ * Creates the client of a network's job market, and checks that wallet, endpoint and market are on the same chain. Without an
+ * endpoint in the network, it reads through the wallet.
+ *
+ * @throws FatalError `WALLET_MISSING`, `WRONG_CHAIN`, `USAGE_NETWORK`, `CONTRACT_MISSING`; RetryableError `NODE_UNREACHABLE`
+ */
+export async function createMarketClient(network: Network, given: Wallet): Promise<MarketClient> {
+  const { chainId, market, rpc, rpcLimits, agreement, maxFeeGwei } = network;
+  const { account, own } = await inspectWallet(given);
+  // A local account signs for whichever chain it's told, so its client's declared chain is all there is to check.
+  if (own?.chain !== undefined) requireChain("wallet", own.chain.id, chainId);
+  if (own !== undefined && (own.chain === undefined || account === undefined))
+    requireChain("wallet", await getChainId(own, "wallet"), chainId);
+  const transport =
+    rpc.length > 0
+      ? fallback(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
+      : own && custom(own, { retryCount: 0 });
+  if (transport === undefined)
+    throw new FatalError(
+      "USAGE_NETWORK",
+      'The network file lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
+    );
+  const chain = toChain(network);
+  const node = createPublicClient({ chain, transport, pollingInterval: 1_000 }) as PublicClient;
+  requireChain("RPC endpoint", await getChainId(node, "RPC endpoint"), chainId);
+  if ((await read(node.getCode({ address: market }))) === undefined)
+    throw new FatalError(
+      "CONTRACT_MISSING",
+      `There's no market at ${market} on chain ${chainId}. Check the network file.`,
+    );
+  return {
+    public: node,
+    wallet: account === undefined ? (own as WalletClient) : createWalletClient({ account, chain, transport }),
+    chainId,
+    market,
+    ...(agreement !== undefined && { agreement }),
+    ...(maxFeeGwei !== undefined && { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) }),
+  };
+}
+
+/** Finds a wallet's local account, and its own connection to a chain. It has at least one of them. */
+async function inspectWallet(wallet: Wallet): Promise<{ account?: LocalAccount; own?: WalletClient }> {
+  if (typeof wallet === "object" && wallet !== null) {
+    if ("type" in wallet && wallet.type === "local") return { account: wallet as LocalAccount };
+    const isEthers = "getAddress" in wallet;
+    const client = isEthers ? await fromEthersSigner(wallet as EthersSigner) : (wallet as WalletClient);
+    const own = isEthers && !(wallet as EthersSigner).provider ? {} : { own: client };
+    if (client.account?.type === "local") return { account: client.account, ...own };
+    if (client.account !== undefined) return own;
+  }
+  // The value stays out of the message: it may be a private key.
+  throw new FatalError(
+    "WALLET_MISSING",
+    "wallet must be a viem account, a viem wallet client with an account, or an ethers v6 signer. For a private key, pass privateKeyToAccount(key) from viem/accounts.",
+  );
+}
+
+async function getChainId(client: { getChainId(): Promise<number> }, what: string): Promise<number> {
+  try {
+    return await client.getChainId();
+  } catch (cause) {
+    throw new RetryableError(
+      "NODE_UNREACHABLE",
+      `Can't reach the chain through the ${what}. Check its URL, and that it's running.`,
+      { cause },
+    );
+  }
+}
+
+function requireChain(what: string, found: number, required: number): void {
+  if (found === required) return;
+  throw new FatalError(
+    "WRONG_CHAIN",
+    `The ${what} is on chain ${found}, but the market is on chain ${required}. Nothing was signed. Switch it to chain ${required}.`,
+    { details: { found, required } },
+  );
+}
+
+function toChain({ chainId, rpc }: Network): Chain {
+  const { coin = "ETH", title = `chain ${chainId}` } = chainOf(chainId) ?? {};
+  return defineChain({
+    id: chainId,
+    name: title,
+    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
+    rpcUrls: { default: { http: rpc } },
+  });
+}
