@@ -2,7 +2,20 @@ export * from "./browserRunStore.ts";
 export * from "./budget.ts";
 export * from "./client.ts";
 export * from "./estimate.ts";
+export {
+  type GatheredOffers,
+  type GatherOffersOptions,
+  gatherOffers,
+  type PanelPreferences,
+  selectPanelAvoiding,
+} from "./gatherOffers.ts";
+export * from "./getJobResult.ts";
+export { openRequestedJob } from "./openRequestedJob.ts";
 export * from "./options.ts";
 export * from "./prices.ts";
+export * from "./runJob.ts";
+export { findRun, getRunCost, listRuns } from "./runRecord.ts";
 export { memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
+export { planSecondPanel, type SecondPanelParameters, type SecondPanelPlan } from "./secondPanel.ts";
 export type * from "./types.ts";
+export { type LocalState, type VerifyJobOptions, verifyJob } from "./verifyJob.ts";

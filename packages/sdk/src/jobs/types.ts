@@ -2,6 +2,7 @@ import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
 import type { JobWishes } from "../requester/buildRequest.ts";
+import type { DiagnoseOffersOptions } from "../requester/collectOffers.ts";
 import type { ReceivedOffer } from "../requester/examineOffer.ts";
 import type { JobView } from "../requester/jobView.ts";
 import type { MakePackageParameters } from "../requester/makePackage.ts";
@@ -72,6 +73,8 @@ export type Run = {
   readonly version: 1;
   /** Its key in the run store. */
   readonly key: string;
+  /** Hash of the account, package and terms, by which a later call recognizes the run. */
+  readonly fingerprint: string;
   /** Unix ms. */
   readonly createdAt: number;
   readonly secondPanel: boolean;
@@ -153,6 +156,8 @@ export type RunOptions = {
   readonly confirm?: ((proposal: RunProposal) => boolean | Promise<boolean>) | undefined;
   /** Saves the result. The run counts as finished only after this resolves, so a crash in between doesn't pay again. */
   readonly onResult?: ((output: RunOutput) => void | Promise<void>) | undefined;
+  /** How amounts and settings are written in the message that explains too few offers. */
+  readonly diagnose?: Omit<DiagnoseOffersOptions, "signal"> | undefined;
   /** How long to wait for offers. Default 120,000. */
   readonly offersTimeoutMs?: number | undefined;
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */

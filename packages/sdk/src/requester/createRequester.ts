@@ -36,7 +36,7 @@ import type { PublishVia } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./requestJob.ts";
 import { type ResumedJob, resumeJob } from "./resumeJob.ts";
-import { selectPanel } from "./selectPanel.ts";
+import { type SelectOffersOptions, selectPanel } from "./selectPanel.ts";
 import { shareHead } from "./shareHead.ts";
 import { type WatchJobOptions, watchJob } from "./watchJob.ts";
 
@@ -97,7 +97,7 @@ export type Requester = {
     options?: DiagnoseOffersOptions,
   ): Promise<readonly OfferDiagnosis[]>;
   /** Judges the offers again by the state of now, and picks seats, spares and shadows. */
-  selectOffers(jobId: Hex, received: readonly ReceivedOffer[]): Promise<Selection>;
+  selectOffers(jobId: Hex, received: readonly ReceivedOffer[], options?: SelectOffersOptions): Promise<Selection>;
   /** Opens the job; may be repeated after any interruption and pays once. */
   openJob(jobId: Hex, selection?: Selection, options?: OpenSelectedJobOptions): Promise<OpenedJob>;
   /** The job's state from now on, until it is settled. */
@@ -182,7 +182,7 @@ export function createRequester(options: RequesterOptions): Requester {
       const funds = { available: free + wallet, needed: escrowBoundOf(request) };
       return diagnoseOffers(context, jobId, received, funds, call);
     },
-    selectOffers: (jobId, received) => selectPanel(context, jobId, received),
+    selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
     openJob: (jobId, selection, call) => openSelectedJob(context, jobId, selection, call),
     watchJob: (jobId, call) => watchJob(context, jobId, call),
     fetchResult: (jobId, call) => fetchResult(context, jobId, call),

@@ -52,7 +52,7 @@ const FIRST_DELIVERY_MS = 10_000;
  * @param jobId Job.
  * @param options Signal, time limit, redelivery.
  * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`), `JOB_REPORTED`
- * (`details.reasons`);
+ * (`details.reasons`), `RESULT_WRONG` (a local run contradicts it);
  * RetryableError `JOB_NOT_SETTLED`, `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (one node against the panel)
  */
 export async function fetchResult(
@@ -98,6 +98,14 @@ export async function fetchResult(
     throw reportOf(
       jobId,
       [...codes.values()].filter((code) => code !== undefined),
+    );
+  }
+  const { localVote } = record;
+  if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
+    throw new FatalError(
+      "RESULT_WRONG",
+      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, so their result isn't used or certified. The contract has paid them. Deny them, and run the job with other providers.`,
+      { details: { jobId } },
     );
   }
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);

@@ -55,6 +55,8 @@ export type JobRecord = {
   /** Set once the package lies on relays and the request was published or announced. Unix ms. */
   readonly publishedAt?: number | undefined;
   readonly selection?: StoredSelection | undefined;
+  /** What an honest provider votes, according to a local run. Any other settled result is refused. */
+  readonly localVote?: { readonly outcome: number; readonly resultHash: Hex } | undefined;
   /** In the order of sending. */
   readonly transactions: readonly SentTransaction[];
   /** Set while a wallet has been asked to send and has not answered: its answer may have been lost. Unix ms. */
@@ -89,6 +91,7 @@ const recordSchema = z.strictObject({
   createdAt: count,
   createdAtBlock: count,
   publishedAt: count.optional(),
+  localVote: z.strictObject({ outcome: count, resultHash: hex(32) }).optional(),
   selection: z
     .strictObject({
       spares: count.max(16),

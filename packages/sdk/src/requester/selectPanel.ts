@@ -1,8 +1,14 @@
-import type { Hex } from "viem";
+import type { Address, Hex } from "viem";
 import { type Selection, selectOffers } from "../trust/selectOffers.ts";
 import type { RequesterContext } from "./context.ts";
 import { judgeReceived, type ReceivedOffer } from "./examineOffer.ts";
 import { requireRecord } from "./findAgain.ts";
+
+/** Options of `Requester.selectOffers`. */
+export type SelectOffersOptions = {
+  /** Providers with a lower rank are chosen first, whatever their price. Default: all are equal. */
+  readonly rank?: ((provider: Address) => number) | undefined;
+};
 
 /**
  * Judges offers by the state of now, since balances and standings change while offers are collected, and picks seats, spares and shadows.
@@ -15,12 +21,14 @@ export async function selectPanel(
   context: RequesterContext,
   jobId: Hex,
   received: readonly ReceivedOffer[],
+  { rank }: SelectOffersOptions = {},
 ): Promise<Selection> {
   const record = await requireRecord(context, jobId);
   const offers = received.filter((item) => item.kind === "offer");
   const judged = await Promise.all(offers.map((item) => judgeReceived(context, record, item)));
   return selectOffers({
     jobId,
+    rank,
     request: record.request,
     policy: context.policy,
     offers: judged.filter((item) => item.kind === "offer"),

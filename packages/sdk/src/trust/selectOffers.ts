@@ -48,15 +48,17 @@ export function selectOffers(params: {
   readonly request: Request;
   readonly policy: Pick<TrustPolicy, "onePlacePerOrganization">;
   readonly offers: readonly JudgedOffer[];
+  /** Providers with a lower rank come first, whatever their price. Default: all are equal. */
+  readonly rank?: ((provider: Address) => number) | undefined;
 }): Selection {
-  const { request, jobId } = params;
+  const { request, jobId, rank = () => 0 } = params;
   const refused: UnchosenOffer[] = [];
   const ranked = params.offers
     .filter(({ offer, judgement }) => {
       if (!judgement.accepted) refused.push({ offer, reasons: judgement.reasons });
       return judgement.accepted;
     })
-    .sort((a, b) => compareOffers(a, b, jobId));
+    .sort((a, b) => compareOffers(a, b, jobId, rank));
   const { kept, passedOver } = onePlaceEach(ranked, params.policy.onePlacePerOrganization);
   refused.push(...passedOver);
 
@@ -91,11 +93,13 @@ function choose({ offer, judgement }: JudgedOffer, role: PlaceRole): ChosenOffer
   return { offer, role, reasons: judgement.reasons };
 }
 
-function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex): number {
+function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex, rank: (provider: Address) => number): number {
   const seatA = (a.judgement.roles & Role.Seat) !== 0;
   const seatB = (b.judgement.roles & Role.Seat) !== 0;
   // Otherwise an organization's cheaper shadow would push its seat out.
   if (seatA !== seatB) return seatA ? -1 : 1;
+  const byRank = rank(a.offer.provider) - rank(b.offer.provider);
+  if (byRank !== 0) return byRank;
   if (a.offer.price !== b.offer.price) return a.offer.price < b.offer.price ? -1 : 1;
   if (a.judgement.onAllowList !== b.judgement.onAllowList) return a.judgement.onAllowList ? -1 : 1;
   const tieA = tieOf(jobId, a.offer.provider);
