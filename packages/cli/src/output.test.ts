@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { FatalError, RetryableError } from "@quorate/core";
-import { createOutput, type OutputOptions, toJson } from "./output.ts";
+import { createOutput, formatTable, type OutputOptions, toJson } from "./output.ts";
 
 function streams(isTTY: boolean, options: Partial<OutputOptions> = {}) {
   const out: (string | Uint8Array)[] = [];
@@ -141,4 +141,20 @@ test("a terminal gets short binary output in hex, and only the size of a long on
   output.raw(new Uint8Array(1_000));
   assert.deepEqual(String(out[0]).split("\n").slice(1), [`  0x${"ab".repeat(32)}`, `  0x${"00".repeat(32)}`, ""]);
   assert.match(String(out[1]), /^The output is 1000 bytes .*--out FILE.*\n$/);
+});
+
+test("a live line is cut to the terminal's width", () => {
+  const written: unknown[] = [];
+  const stream = { write: (text: unknown) => written.push(text), isTTY: true, columns: 10 };
+  createOutput({ json: false, stdout: stream, stderr: stream, colours: false }).progress("a\nvery long line");
+  assert.deepEqual(written, ["… a\\nver…"]);
+});
+
+test("a table aligns numbers, and a cell can't add a row or move the cursor", () => {
+  const rows = [
+    ["Name", "Gets"],
+    ["Ada", "5"],
+    ["B\nC\u001b", "12.50"],
+  ];
+  assert.deepEqual(formatTable(rows), ["Name         Gets", "Ada             5", "B\\nC\\u001b  12.50"]);
 });

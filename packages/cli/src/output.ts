@@ -13,6 +13,8 @@ export type Output = {
   readonly json: boolean;
   /** True if what comes out is read by a person, and not piped on. */
   readonly isTerminal: boolean;
+  /** True if steps go to a terminal, where {@link Output.progress} is one live line. */
+  readonly isLive: boolean;
   /** A step that was reached, in words. */
   step(text: string): void;
   /** What is being waited for; overwritten by the next line on a terminal, printed when it changes elsewhere. */
@@ -30,7 +32,11 @@ export type Output = {
 };
 
 /** A stream of the process. */
-export type OutputStream = { write(chunk: string | Uint8Array): unknown; readonly isTTY?: boolean };
+export type OutputStream = {
+  write(chunk: string | Uint8Array): unknown;
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+};
 
 /** What {@link createOutput} needs from the process. */
 export type OutputOptions = {
@@ -64,6 +70,7 @@ export function createOutput(options: OutputOptions): Output {
   return {
     json,
     isTerminal: stdout.isTTY === true,
+    isLive: interactive,
     step(text) {
       clear();
       stderr.write(`${colours.green("•")} ${visibleText(text)}\n`);
@@ -71,7 +78,7 @@ export function createOutput(options: OutputOptions): Output {
     progress(text) {
       if (interactive) {
         clear();
-        stderr.write(colours.dim(`… ${visibleText(text)}`));
+        stderr.write(colours.dim(fitLine(`… ${text}`, stderr.columns)));
         live = true;
       } else if (text !== lastProgress) {
         stderr.write(`… ${visibleText(text)}\n`);
@@ -113,11 +120,45 @@ export function createOutput(options: OutputOptions): Output {
   };
 }
 
+/** Text that others wrote, on one line, so that it can't pose as a line of ours. */
+export function oneLine(text: string): string {
+  return visibleText(text).replaceAll("\n", "\\n").replaceAll("\t", " ");
+}
+
+/** A live line that wraps can't be erased. */
+function fitLine(text: string, columns: number | undefined): string {
+  const characters = [...oneLine(text)];
+  return !columns || characters.length < columns
+    ? characters.join("")
+    : `${characters.slice(0, columns - 2).join("")}…`;
+}
+
+/** Lines of a table whose cells may be anyone's text. Columns of numbers are aligned to the right. */
+export function formatTable(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map((row) => row.map(oneLine));
+  const columns = (cells[0] ?? []).map((_, index) => ({
+    width: cells.reduce((width, row) => Math.max(width, Math.min(row[index]?.length ?? 0, MAX_COLUMN_WIDTH)), 0),
+    isNumeric: cells.length > 1 && cells.slice(1).every((row) => /^(-?\d[\d.]*( \S+)?)?$/.test(row[index] ?? "")),
+  }));
+  return cells.map((row) =>
+    columns
+      .map(({ width, isNumeric }, index) => (row[index] ?? "")[isNumeric ? "padStart" : "padEnd"](width))
+      .join("  ")
+      .trimEnd(),
+  );
+}
+
+/** A longer cell is shown whole, but doesn't widen the other rows. */
+const MAX_COLUMN_WIDTH = 48;
+
 /** Binary output up to this size is shown in hex: a hash, or a few ABI words. */
 const MAX_HEX_BYTES = 256;
 
 function formatForTerminal(bytes: Uint8Array): string {
-  if (isUtf8(bytes) && !bytes.includes(0)) return visibleText(new TextDecoder().decode(bytes).replaceAll("\r\n", "\n"));
+  if (isUtf8(bytes) && !bytes.includes(0)) {
+    const text = visibleText(new TextDecoder().decode(bytes).replaceAll("\r\n", "\n"));
+    return text === "" || text.endsWith("\n") ? text : `${text}\n`;
+  }
   const words =
     bytes.length > MAX_HEX_BYTES
       ? []
