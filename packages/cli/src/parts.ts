@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 /**
  * What a command may need that an installation doesn't bring: a Node with SQLite, the exact Node that providers share, or that Node
@@ -27,6 +28,17 @@ export class PartMissing extends Error {
 export function requirePart(part: Part): void {
   const manifest = fileURLToPath(new URL("./package.json", import.meta.url));
   if (existsSync(manifest) && !hasPart(part, manifest)) throw new PartMissing(part);
+}
+
+/**
+ * Finds or downloads the providers' Node in the middle of a command, which the launcher can't start again without repeating it.
+ *
+ * @returns The path of its binary.
+ */
+export async function providePinnedNode(): Promise<string> {
+  const launcher = join(dirname(fileURLToPath(import.meta.url)), "..", "bin", "parts.mjs");
+  const { provideParts } = await import(pathToFileURL(launcher).href);
+  return provideParts("node").node;
 }
 
 function hasPart(part: Part, manifest: string): boolean {

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
+import { runIsolated } from "@quorate/sandbox/node";
 import { interpreterOf, packageFromFiles } from "./job-files.ts";
-import { preview, previewApart, requireResult, tryProgram } from "./preview.ts";
+import { preview, previewApart, requireResult, runOnProvidersEngine, tryProgram } from "./preview.ts";
 
 const context = { signal: new AbortController().signal, output: { progress() {} } };
 const engine = newestEngine("quickjs");
@@ -38,6 +39,23 @@ test("requesters can look at their program on a machine where no provider could 
     throw new FatalError("PACKAGE_MALFORMED", "It is no package.");
   };
   await assert.rejects(preview(pkg, signal, broken), { code: "PACKAGE_MALFORMED" });
+});
+
+test("downloads the providers' Node only if it's missing, and never falls back to a thread for a reference run", async () => {
+  const onAnotherNode: typeof runIsolated = async (given, options) => {
+    if (options.pinnedNode === undefined) throw new FatalError("ISOLATION_UNAVAILABLE", "This is another Node.");
+    return runIsolated(given, options);
+  };
+  const offline = async (): Promise<never> => {
+    throw new Error("npm wasn't found");
+  };
+  const { signal } = context;
+  assert.equal((await runOnProvidersEngine(pkg, signal, runIsolated, offline)).kind, "ok");
+  assert.equal((await runOnProvidersEngine(pkg, signal, onAnotherNode, async () => process.execPath)).kind, "ok");
+  await assert.rejects(runOnProvidersEngine(pkg, signal, onAnotherNode, offline), {
+    code: "ENGINE_UNAVAILABLE",
+    message: /either may be wrong\. npm wasn't found/,
+  });
 });
 
 test("nobody pays for a program that fails, never ends or gives nothing", async () => {

@@ -22,6 +22,7 @@ import { isFolder } from "./find-files.ts";
 import { nameInPackage } from "./job-files.ts";
 import { adviseOnLimits } from "./limit-advice.ts";
 import type { Output } from "./output.ts";
+import { providePinnedNode } from "./parts.ts";
 
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
@@ -67,6 +68,32 @@ export async function preview(
   } catch (error) {
     if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
     return await inThread(pkg, signal);
+  }
+}
+
+/**
+ * Runs a package on exactly the providers' engine, and downloads their Node if it's missing.
+ *
+ * @throws FatalError `ENGINE_UNAVAILABLE`
+ */
+export async function runOnProvidersEngine(
+  pkg: Package,
+  signal: AbortSignal,
+  isolated: typeof runIsolated = runIsolated,
+  provideNode: () => Promise<string> = providePinnedNode,
+): Promise<RunResult> {
+  try {
+    return await previewApart(pkg, signal, isolated).catch(async (error: unknown) => {
+      if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
+      const pinnedNode = await provideNode();
+      return previewApart(pkg, signal, (given, options) => isolated(given, { ...options, pinnedNode }));
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new FatalError(
+      "ENGINE_UNAVAILABLE",
+      `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${(error as Error).message}`,
+    );
   }
 }
 
@@ -212,11 +239,11 @@ function missingModule(said: string): string {
  * @returns The result.
  * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
  */
-export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<Uint8Array> {
+export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<GoodResult> {
   const result = seen ?? (await preview(pkg, context.signal));
   requireProgram(pkg, result);
-  const { output } = await requireGood(pkg, result, context);
-  if (output.length > 0) return output;
+  const good = await requireGood(pkg, result, context);
+  if (good.output.length > 0) return good;
   throw new FatalError(
     "RESULT_EMPTY",
     `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, add --no-preview.`,

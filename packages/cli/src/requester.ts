@@ -7,7 +7,7 @@ import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
 import type { Context } from "./context.ts";
 import { keptJob } from "./kept-jobs.ts";
 import { findKey } from "./key-files.ts";
-import { preview } from "./preview.ts";
+import { preview, runOnProvidersEngine } from "./preview.ts";
 import { relaysOf } from "./relay-client.ts";
 import { getRunStore } from "./run-store.ts";
 import { readTrust } from "./trust-file.ts";
@@ -103,6 +103,7 @@ export async function getJobClient(
     logger: context.logger,
     runStore: getRunStore(context.home),
     run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
+    referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
     sending: context.sending,
   });
 }

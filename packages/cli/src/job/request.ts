@@ -126,7 +126,7 @@ export async function draftJob(
   for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
     if (price !== undefined && options.preview === undefined)
       output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
-  if (runsHere) requireRoom(options, await requireResult(pkg, context, seen));
+  if (runsHere) requireRoom(options, (await requireResult(pkg, context, seen)).output);
   const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
   if (locked !== undefined) {
     output.step(`this list was locked for ${locked}, so that version draws`);

@@ -149,7 +149,12 @@ function descriptions(): readonly string[] {
  * @param limits Resource limits.
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming what is missing.
  */
-export function commandFor(isolation: Isolation, entry: readonly string[], limits: ProcessLimits): Command {
+export function commandFor(
+  isolation: Isolation,
+  entry: readonly string[],
+  limits: ProcessLimits,
+  pinnedNode?: string,
+): Command {
   if (process.platform === "win32")
     throw new FatalError(
       "ISOLATION_UNAVAILABLE",
@@ -157,7 +162,7 @@ export function commandFor(isolation: Isolation, entry: readonly string[], limit
     );
   const shell = findTool("sh");
   if (shell === undefined) throw unavailable(isolation, "`sh` is not installed");
-  const nodePath = engineNode();
+  const nodePath = pinnedNode === undefined ? engineNode() : realpathSync(pinnedNode);
   const paths = [...readablePaths(), ...descriptions()];
   const node = [
     nodePath,

@@ -40,6 +40,8 @@ export type IsolatedRunOptions = {
   readonly limits?: Partial<HostLimits>;
   /** Folder where shared programs, such as interpreters, are kept ready to start. Only this user may write to it. */
   readonly keep?: string;
+  /** Binary of the pinned Node version, if it's installed elsewhere than beside this package. The caller vouches for its version. */
+  readonly pinnedNode?: string;
   /** A process that has waited for this package, with the same isolation. One that doesn't fit is ended, and another one started. */
   readonly started?: StartedProcess | undefined;
   /** Hears when the process is ready and the program's own time begins. */
@@ -128,7 +130,7 @@ export async function runInChild(
   const kept = started === undefined ? shared && (await openKept(shared.path)) : started.kept;
   let child: Child;
   try {
-    child = started?.child ?? startProcess(isolation, entryFor(engine), needed, kept?.descriptor);
+    child = started?.child ?? startProcess(isolation, entryFor(engine), needed, kept?.descriptor, options.pinnedNode);
   } catch (error) {
     // Closes the file.
     await kept?.check();

@@ -73,8 +73,9 @@ export function startProcess(
   entry: readonly string[],
   limits: ProcessLimits,
   kept: number | undefined,
+  pinnedNode?: string,
 ): Child {
-  const command = commandFor(isolation, kept === undefined ? entry : [...entry, "kept"], limits);
+  const command = commandFor(isolation, kept === undefined ? entry : [...entry, "kept"], limits, pinnedNode);
   return spawn(command.file, command.args, {
     // The last is `KEPT_DESCRIPTOR`.
     stdio: ["pipe", "pipe", "pipe", ...(kept === undefined ? [] : [kept])],
