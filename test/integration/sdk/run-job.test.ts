@@ -1,0 +1,246 @@
+import assert from "node:assert/strict";
+import { after, before, describe, it, type TestContext } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
+import { utf8 } from "@quorate/core";
+import { runPackage } from "@quorate/sandbox";
+import { checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import {
+  createJobClient,
+  findRun,
+  getMaxJobCost,
+  type JobClientOptions,
+  memoryRunStore,
+  type RunEvent,
+  type RunParameters,
+  type RunProposal,
+  resumeRun,
+  runJob,
+} from "@quorate/sdk/jobs";
+import { getAbiItem } from "viem";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { type Behavior, serveWithFaults } from "./faultyMarket.ts";
+import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
+import { scriptedProviders } from "./scriptedProvider.ts";
+
+const RIGHT = "forty-two\n";
+
+let chain: Chain;
+before(async () => {
+  chain = await startChain();
+  await chain.mint(chain.account(1).address, 10_000n * PRICE);
+});
+after(() => chain.stop());
+
+/** A market of its own providers, so that no test inherits another's probation. */
+async function setUp(t: TestContext, behaviors: readonly Behavior[], changes: Partial<JobClientOptions> = {}) {
+  const snapshot = await chain.test.snapshot();
+  const relays = memoryRelays(chain.domain);
+  const providers = await scriptedProviders(
+    chain,
+    relays,
+    behaviors.map((_, index) => index + 2),
+  );
+  const stop = new AbortController();
+  const serving = serveWithFaults(chain, relays, providers, behaviors, stop.signal);
+  t.after(async () => {
+    stop.abort();
+    await serving;
+    await chain.test.revert({ id: snapshot });
+  });
+  const addresses = providers.map(({ address }) => address);
+  const client = createJobClient({
+    client: chain.client(1),
+    relays,
+    keyStore: memoryKeyStore(),
+    runStore: memoryRunStore(),
+    trustPolicy: parseTrustPolicy({ version: 1, allow: addresses.map((provider) => ({ provider })) }),
+    pollIntervalMs: 50,
+    selfHelp: "off",
+    ...changes,
+  });
+  const getMoney = async () => {
+    const { free, wallet } = await getFunds(client.client, { token: chain.token, account: chain.account(1).address });
+    return free + wallet;
+  };
+  const atFirst = await getMoney();
+  const event = getAbiItem({ abi: jobMarketAbi, name: "JobOpened" });
+  const parameters: RunParameters = { package: smallPackage().package, options: wishes(chain, { setVotes: false }) };
+  return {
+    client,
+    addresses,
+    parameters,
+    getSpent: async () => atFirst - (await getMoney()),
+    getPanels: async () =>
+      (await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true })).map(
+        ({ args }) => args.places.map(({ provider }) => addresses.indexOf(provider)).sort(),
+      ),
+  };
+}
+
+describe("runJob", () => {
+  it("pays one honest panel after one confirmation, and returns a result that the local run verified", async (t) => {
+    const { client, parameters, getSpent, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT, RIGHT]);
+    const proposals: RunProposal[] = [];
+    const output = await runJob(client, parameters, { confirm: (proposal) => proposals.push(proposal) > 0 });
+    assert.deepEqual([output.text, output.verified, output.recomputed, output.dishonest], [RIGHT, true, false, []]);
+    assert.equal(output.cost, await getSpent());
+    assert.deepEqual(await getPanels(), [[0, 1, 2]]);
+    assert.deepEqual(
+      proposals.map(({ secondPanel, maxTotal }) => [secondPanel, maxTotal]),
+      [[true, 8n * PRICE + (2n * PRICE) / 20n]],
+    );
+  });
+
+  it("pays nothing for a program that fails here, a declined proposal or too low a total", async (t) => {
+    const { client, parameters, getSpent } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
+    const failing = { ...parameters, package: smallPackage('throw new Error("boom")').package };
+    await assert.rejects(runJob(client, failing), { code: "PREVIEW_FAILED", message: /boom/ });
+    await assert.rejects(runJob(client, parameters, { confirm: () => false }), { code: "RUN_DECLINED" });
+    await assert.rejects(runJob(client, { ...parameters, maxTotal: PRICE }), { code: "BUDGET_TOO_LOW" });
+    assert.equal(await getSpent(), 0n);
+  });
+
+  it("catches a colluding majority, refuses to certify its job, and asks others under a fresh key", async (t) => {
+    const { client, parameters, addresses, getSpent, getPanels } = await setUp(t, [
+      "41",
+      "41",
+      RIGHT,
+      RIGHT,
+      RIGHT,
+      RIGHT,
+    ]);
+    let confirmations = 0;
+    const output = await runJob(client, parameters, { confirm: () => ++confirmations > 0 });
+    assert.deepEqual([output.text, output.dishonest, confirmations], [RIGHT, addresses.slice(0, 2), 1]);
+    assert.deepEqual((await getPanels())[1], [3, 4, 5], "the outvoted provider is on probation");
+    assert.equal(output.cost, await getSpent());
+    const [first, second] = await client.requester.listJobs();
+    assert.notEqual(first?.packageKey, second?.packageKey);
+    await assert.rejects(client.requester.certify(first?.jobId ?? "0x"), { code: "RESULT_WRONG" });
+    await assert.rejects(client.requester.fetchResult(first?.jobId ?? "0x"), { code: "RESULT_WRONG" });
+  });
+
+  it("doesn't believe a quorum that says that a working program failed", async (t) => {
+    const { client, parameters } = await setUp(t, ["fail", "fail", "fail", RIGHT, RIGHT]);
+    const { text, run } = await runJob(client, parameters);
+    assert.deepEqual([text, run.attempts.map(({ end }) => end?.outcome)], [RIGHT, ["wrong", "result"]]);
+  });
+
+  it("accuses nobody when the providers' engine agrees with them", async (t) => {
+    const odd = async (pkg: Parameters<typeof runPackage>[0]) => ({ ...(await runPackage(pkg)), output: utf8("odd") });
+    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT, RIGHT], {
+      run: odd,
+      referenceRun: runPackage,
+    });
+    const { text, dishonest } = await runJob(client, parameters);
+    assert.deepEqual([text, dishonest, (await getPanels()).length], [RIGHT, [], 1]);
+  });
+
+  it("gives a split job to five providers, also without a local run", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
+    const { text, verified } = await runJob(client, { ...parameters, localRun: false });
+    assert.deepEqual([text, verified, (await getPanels())[1]], [RIGHT, false, [0, 1, 2, 3, 4]]);
+  });
+
+  it("leaves out providers that reported that they couldn't run it", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["report", "report", RIGHT, RIGHT, RIGHT]);
+    assert.equal((await runJob(client, parameters)).text, RIGHT);
+    assert.deepEqual((await getPanels())[1], [2, 3, 4]);
+  });
+
+  it("asks two providers first, and three only when they disagree", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["41", RIGHT, RIGHT, RIGHT]);
+    assert.equal((await runJob(client, { ...parameters, replication: "two-first" })).text, RIGHT);
+    assert.deepEqual(await getPanels(), [
+      [0, 1],
+      [1, 2, 3],
+    ]);
+  });
+
+  it("doesn't repeat a program that itself fails", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["fail", "fail", "fail", RIGHT, RIGHT]);
+    await assert.rejects(runJob(client, { ...parameters, localRun: false }), { code: "JOB_FAILED" });
+    assert.equal((await getPanels()).length, 1);
+  });
+
+  it("says why there was no second panel, and never opens one for a finished run", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["41", "41", RIGHT]);
+    await assert.rejects(runJob(client, parameters), { code: "RESULT_WRONG", message: /too few other providers/ });
+    const [record] = await client.requester.listJobs();
+    await assert.rejects(resumeRun(client, record?.jobId ?? "0x"), { code: "RESULT_WRONG" });
+    assert.equal((await getPanels()).length, 1);
+  });
+
+  it("opens no second panel when it's turned off", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
+    await assert.rejects(runJob(client, { ...parameters, secondPanel: false }), { code: "JOB_INCONCLUSIVE" });
+    assert.equal((await getPanels()).length, 1);
+  });
+
+  it("shrinks the second panel to fit the total", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT, RIGHT, RIGHT]);
+    const maxTotal = getMaxJobCost(parameters.options) + PRICE / 10n;
+    assert.equal((await runJob(client, { ...parameters, maxTotal })).text, RIGHT);
+    assert.deepEqual((await getPanels())[1], [3, 4, 5]);
+  });
+
+  it("recomputes a withheld result, which can then be certified as usual", async (t) => {
+    const silent = { withholds: RIGHT };
+    const { client, parameters } = await setUp(t, [silent, silent, silent]);
+    const output = await runJob(client, { ...parameters, localRun: false }, { deliveryTimeoutMs: 200 });
+    assert.deepEqual([output.text, output.recomputed, output.verified], [RIGHT, true, true]);
+    const checked = await checkCertificate(await client.requester.certify(output.jobId), {
+      accepts: chain.domain,
+      rpc: [chain.rpcUrl],
+    });
+    assert.equal(checked.verdict, "accepted");
+  });
+
+  it("goes to a second panel when a withheld result turns out to be wrong", async (t) => {
+    const liar = { withholds: "41" };
+    const { client, parameters } = await setUp(t, [liar, liar, liar, RIGHT, RIGHT]);
+    const { text, dishonest } = await runJob(client, { ...parameters, localRun: false }, { deliveryTimeoutMs: 2_000 });
+    assert.deepEqual([text, dishonest.length], [RIGHT, 3]);
+  });
+
+  it("continues after a stop at every kind of event, and pays each panel once", async (t) => {
+    const { client, parameters, getPanels, getSpent } = await setUp(t, ["41", "41", RIGHT, RIGHT, RIGHT, RIGHT]);
+    const seen = new Set<string>();
+    let panel = 1;
+    const onEvent = (event: RunEvent) => {
+      if (event.type === "secondPanel") panel = 2;
+      const step = `${panel} ${event.type}`;
+      if (seen.has(step)) return;
+      seen.add(step);
+      throw new Error("stopped");
+    };
+    const onResult = () => onEvent({ type: "result" } as never);
+    let output: Awaited<ReturnType<typeof runJob>> | undefined;
+    while (output === undefined)
+      output = await runJob(client, parameters, { onEvent, onResult }).catch(
+        (error) => void assert.equal(error.message, "stopped"),
+      );
+    for (const step of ["1 requested", "1 opened", "1 settled", "2 requested", "2 selected", "2 opened", "2 result"])
+      assert.ok(seen.has(step), step);
+    assert.deepEqual([output.text, (await getPanels()).length, output.cost], [RIGHT, 2, await getSpent()]);
+  });
+
+  it("starts a new job after a finished one, unless both calls have one id", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
+    assert.notEqual((await runJob(client, parameters)).jobId, (await runJob(client, parameters)).jobId);
+    const named = { ...parameters, id: "March" };
+    assert.equal((await runJob(client, named)).jobId, (await runJob(client, named)).jobId);
+    await assert.rejects(runJob(client, { ...named, package: smallPackage("print(1)").package }), {
+      code: "RUN_ID_REUSED",
+    });
+    assert.equal((await getPanels()).length, 3);
+  });
+
+  it("finishes a job that was requested without a run, and opens no second panel for it", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
+    const { jobId } = await client.requester.requestJob({ prepared: smallPackage(), wishes: parameters.options });
+    await assert.rejects(resumeRun(client, jobId), { code: "JOB_INCONCLUSIVE" });
+    assert.equal((await getPanels()).length, 1);
+    assert.equal((await findRun(client.runStore, jobId))?.attempts[0]?.end?.outcome, "inconclusive");
+  });
+});
