@@ -11,6 +11,7 @@ import { fetchWholePackage, runLocally, saveLocalVote } from "./localRun.ts";
 import { openJobOfRun } from "./openRequestedJob.ts";
 import { getRunCost, saveRun } from "./runRecord.ts";
 import {
+  filterSeatable,
   findCandidates,
   getRequestOptions,
   needsSecondPanel,
@@ -191,7 +192,8 @@ function fundsMissing(jobId: Hex, needed: bigint, available: bigint): RetryableE
 async function planRepair(client: JobClient, run: Run, candidates: Run["candidates"]): Promise<SecondPanelPlan> {
   const { jobId, end } = run.attempts[0] as RunAttempt;
   const { request } = (await client.requester.resume(jobId)).record;
-  const parameters = { options: getRequestOptions(request), end: end as End, candidates };
+  const options = getRequestOptions(request);
+  const parameters = { options, end: end as End, candidates: await filterSeatable(client, candidates, options) };
   const budget = run.maxTotal - getRunCost(run);
   const plan = planSecondPanel({ ...parameters, budget });
   if (plan.options === undefined) return plan;

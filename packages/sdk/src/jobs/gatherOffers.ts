@@ -21,6 +21,8 @@ export type GatherOffersOptions = PanelPreferences & {
   readonly timeoutMs?: number | undefined;
   /** Returns as soon as the panel is full and this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
+  /** With this many seats filled, it stops waiting for the rest after a long pause. The panel may then be incomplete. */
+  readonly minSeats?: number | undefined;
   readonly onOffer?: ((offer: ReceivedOffer, selection: Selection) => void) | undefined;
 };
 
@@ -30,13 +32,16 @@ export type GatheredOffers = { readonly received: readonly ReceivedOffer[]; read
 /** Once the panel is full, a cheaper offer may still be on its way. */
 const LINGER_MS = 2_000;
 
+/** A provider that hasn't answered this long after the others probably won't. */
+const STRAGGLER_MS = 15_000;
+
 /** Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is up. */
 export async function gatherOffers(
   { requester, trustPolicy }: Pick<JobClient, "requester" | "trustPolicy">,
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {
-  const { signal, timeoutMs = 120_000, minOffers, exclude = [] } = options;
+  const { signal, timeoutMs = 120_000, minOffers, minSeats = Number.POSITIVE_INFINITY, exclude = [] } = options;
   const unwanted = [...exclude, ...trustPolicy.deny.map(({ provider }) => provider)];
   const awaited = trustPolicy.allow
     .map(({ provider }) => provider)
@@ -56,7 +61,9 @@ export async function gatherOffers(
       const isFull = selection.missing.length === 0;
       if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
       if (trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider))) break;
+      const seats = selection.chosen.filter(({ role }) => role === "seat").length;
       if (isFull && minOffers === undefined) timer = setTimeout(() => quiet.abort(), LINGER_MS);
+      else if (seats >= minSeats) timer = setTimeout(() => quiet.abort(), STRAGGLER_MS);
     }
   } finally {
     clearTimeout(timer);

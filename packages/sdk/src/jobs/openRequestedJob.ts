@@ -78,7 +78,8 @@ async function choosePanel(
     ...(firstEnd ? getSecondPanelPreferences(firstEnd) : { preferred: run?.preferred }),
     signal,
     timeoutMs: options.offersTimeoutMs,
-    minOffers: firstEnd ? undefined : options.minOffers,
+    // A second panel can be requested again with fewer seats.
+    ...(firstEnd ? { minSeats: request.quorum } : { minOffers: options.minOffers }),
     onOffer: (offer, selection) => onEvent?.({ type: "offer", jobId, offer, selection }),
   });
   await options.onOffers?.(gathered);

@@ -1,5 +1,6 @@
 import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
+import { getStanding } from "../actions/getStanding.ts";
 import { completeWishes, type JobWishes } from "../requester/buildRequest.ts";
 import { listProviders, trustedAmong } from "../requester/listProviders.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
@@ -72,6 +73,17 @@ export async function findCandidates(
   );
   const denied = trustPolicy.deny.map(({ provider }) => provider);
   return uniqueAddresses([...known, ...online]).filter((provider) => !hasAddress(denied, provider));
+}
+
+/** Leaves out providers on probation, unless the job accepts them. An honest one that colluders outvoted is among those. */
+export async function filterSeatable(
+  { client }: Pick<JobClient, "client">,
+  providers: readonly Address[],
+  { acceptProbation }: Pick<JobWishes, "acceptProbation">,
+): Promise<readonly Address[]> {
+  if (acceptProbation === true) return providers;
+  const standings = await Promise.all(providers.map((provider) => getStanding(client, { provider })));
+  return providers.filter((_, index) => standings[index]?.onProbation === false);
 }
 
 /** The options that a request was made with, except its offer window. */
