@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { closeSync, ftruncateSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Policy } from "@quorate/agent";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { garbledTexts, type PackageOptions, packageFromFiles } from "./job-files.ts";
+import { parsePackageOptions } from "./job-files.ts";
 import { chooseJobId, keptJobs } from "./kept-jobs.ts";
 import { findKey, keyAddress, keyNames, newKeyFile, readableKeys } from "./key-files.ts";
 import { fitToMachine, memoryProblem } from "./provider/memory.ts";
@@ -16,118 +16,19 @@ import { readTrust, writeTrust } from "./trust-file.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate files "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-function write(name: string, content: string | Uint8Array): string {
-  const path = join(folder, name);
-  writeFileSync(path, content);
-  return path;
-}
-
-const options: PackageOptions = { fuel: "1000", memory: "64M", output: "1M", wallTime: "30s" };
-const program = write("program.js", "export default () => 1");
-
-test("a text that is not UTF-8 is named before a program reads it", () => {
-  const data = [
-    write("ansi.csv", Buffer.from("M\xfcller", "latin1")),
-    write("sheet.txt", Buffer.from("\ufeffMüller", "utf16le")),
-    write("plain.csv", "Müller"),
-    write("photo.png", Uint8Array.of(0x89, 0x50)),
-  ];
-  const warnings = garbledTexts(packageFromFiles(program, { ...options, data }));
-  assert.deepEqual(
-    warnings.map((text) => text.split(" ")[0]),
-    ["ansi.csv", "sheet.txt"],
-  );
-});
-
-test("a package has the program, its data by name, arguments, environment and limits", () => {
-  const { manifest, files } = packageFromFiles(program, {
-    ...options,
-    data: [write("a.csv", "1"), `b/c.csv=${write("my data.csv", "2")}`],
-    stdin: write("in.txt", "3"),
-    arg: ["-v", "two words"],
+test("the flags of a package are parsed with their units, and refused beyond what any provider takes", async () => {
+  const { env, limits } = parsePackageOptions({
     env: ["A=b=c", "EMPTY="],
+    fuel: "1000",
+    memory: "64M",
+    output: "1M",
+    wallTime: "30s",
   });
-  assert.deepEqual([...files.keys()], ["program.js", "in.txt", "a.csv", "b/c.csv"]);
-  assert.equal(manifest.engine.name, "quickjs");
-  assert.deepEqual([manifest.program, manifest.stdin, manifest.args], ["program.js", "in.txt", ["-v", "two words"]]);
-  assert.deepEqual(manifest.env, { A: "b=c", EMPTY: "" });
-  assert.deepEqual(manifest.limits, {
-    fuel: 1_000,
-    memoryBytes: 67_108_864,
-    outputBytes: 1_048_576,
-    wallTimeMs: 30_000,
-  });
-});
-
-test("who asks for more time may do more work, unless the work is named", () => {
-  const { fuel: _, ...unnamed } = options;
-  assert.equal(packageFromFiles(program, { ...unnamed, wallTime: "10m" }).manifest.limits.fuel, 10 ** 12);
-});
-
-test("files that share a name keep their folders; those that share a path can't", async () => {
-  const here = process.cwd();
-  process.chdir(folder);
-  try {
-    for (const run of ["1", "2"]) mkdirSync(join("runs", run), { recursive: true });
-    const data = ["./runs/1/out.csv", "runs/2/out.csv", write("b.csv", "")];
-    for (const path of data.slice(0, 2)) write(path, "");
-    const { files } = packageFromFiles("program.js", { ...options, data });
-    assert.deepEqual([...files.keys()], ["program.js", "runs/1/out.csv", "runs/2/out.csv", "b.csv"]);
-    await assertCode(() => packageFromFiles("program.js", { ...options, data: ["b.csv", "./b.csv"] }), "USAGE_FILE");
-  } finally {
-    process.chdir(here);
-  }
-});
-
-test("limits that no provider could take are refused before anything runs", async () => {
-  await assertCode(() => packageFromFiles(program, { ...options, memory: "8G" }), "USAGE_SIZE");
-  await assertCode(() => packageFromFiles(program, { ...options, output: "200M" }), "USAGE_SIZE");
-  await assertCode(() => packageFromFiles(program, { ...options, wallTime: "8d" }), "MANIFEST_MALFORMED");
-});
-
-test("the runtime follows from the extension or from what is said", async () => {
-  assert.equal(packageFromFiles(write("p.wasm", "x"), options).manifest.engine.name, "wasi-p1");
-  assert.equal(packageFromFiles(write("p.bin", "x"), { ...options, runtime: "wasi" }).manifest.engine.name, "wasi-p1");
-  const { message } = await assertCode(() => packageFromFiles(write("p.rb", "x"), options), "USAGE_RUNTIME");
-  assert.match(message, /p\.rb can't run here\. Programs are .*Python .* or WebAssembly/);
-  assert.throws(() => packageFromFiles(write("p.ts", "x"), options), /Bundle it first: quorate package build /);
-  assert.throws(() => packageFromFiles(write("p.ipynb", "x"), options), /jupyter nbconvert/);
-  await assertCode(() => packageFromFiles(program, { ...options, runtime: "ruby" }), "USAGE_RUNTIME");
-});
-
-test("a file whose path has an equals sign is taken as it stands when it exists", () => {
-  const path = write("x=y.csv", "1");
-  assert.equal([...packageFromFiles(program, { ...options, data: [path] }).files.keys()][1], "x_y.csv");
-  assert.deepEqual([...packageFromFiles(program, { ...options, data: [`z.csv=${path}`] }).files.keys()][1], "z.csv");
-});
-
-test("a name that a package can't have becomes a similar one, and that is said", () => {
-  const { manifest, files, notes } = packageFromFiles(program, { ...options, stdin: write("Umsätze 2026.csv", "1") });
-  assert.deepEqual([manifest.stdin, String(files.get("Umsatze_2026.csv"))], ["Umsatze_2026.csv", "1"]);
-  assert.deepEqual(notes, ['The program finds "Umsätze 2026.csv" under the name Umsatze_2026.csv.']);
-});
-
-test("a folder travels whole under its name, without what is hidden", () => {
-  for (const name of ["stats/deep", "stats/__pycache__"]) mkdirSync(join(folder, name), { recursive: true });
-  for (const name of ["__init__.py", "deep/__init__.py", ".env", "__pycache__/a.pyc"]) write(`stats/${name}`, "");
-  const namesOf = (data: string): string[] =>
-    [...packageFromFiles(program, { ...options, data: [data] }).files.keys()].slice(1);
-  for (const path of ["stats", "stats/", "stat?"])
-    assert.deepEqual(namesOf(join(folder, path)), ["stats/__init__.py", "stats/deep/__init__.py"]);
-  assert.deepEqual(namesOf(`lib=${join(folder, "stats/deep")}`), ["lib/__init__.py"]);
-});
-
-test("what cannot be packed is refused by name: missing, the working folder, twice, outside, too large", async () => {
-  await assertCode(() => packageFromFiles(join(folder, "none.js"), options), "USAGE_FILE");
-  await assertCode(() => packageFromFiles(program, { ...options, data: ["."] }), "USAGE_FILE");
-  await assertCode(() => packageFromFiles(program, { ...options, data: [program] }), "USAGE_FILE");
-  await assertCode(() => packageFromFiles(program, { ...options, data: [`../up=${program}`] }), "USAGE_FILE");
-  await assertCode(() => packageFromFiles(program, { ...options, env: ["=x"] }), "USAGE_ENV");
-  const large = openSync(join(folder, "large.bin"), "w");
-  // A hole: it takes no room on the disk, and would take all of the memory.
-  ftruncateSync(large, 2 ** 40);
-  closeSync(large);
-  await assertCode(() => packageFromFiles(program, { ...options, data: [join(folder, "large.bin")] }), "USAGE_FILE");
+  assert.deepEqual(env, { A: "b=c", EMPTY: "" });
+  assert.deepEqual(limits, { fuel: 1_000, memoryBytes: 67_108_864, outputBytes: 1_048_576, wallTimeMs: 30_000 });
+  await assertCode(() => parsePackageOptions({ memory: "8G" }), "USAGE_SIZE");
+  await assertCode(() => parsePackageOptions({ output: "200M" }), "USAGE_SIZE");
+  await assertCode(() => parsePackageOptions({ env: ["=x"] }), "USAGE_ENV");
 });
 
 test("key files are named by their name, and strangers' files in the folder are not taken for keys", async () => {

@@ -13,13 +13,11 @@ import {
   type RunLimits,
   shellWord,
 } from "@quorate/core";
+import { isFolder, toPackageName } from "@quorate/core/node";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits, previewPackage } from "@quorate/sdk";
-import { cacheFolder } from "./cache-folder.ts";
-import { toPackageName } from "./file-names.ts";
-import { isFolder } from "./find-files.ts";
-import { nameInPackage } from "./job-files.ts";
+import { cacheFolder, nameInPackage } from "@quorate/sdk/node";
 import { adviseOnLimits } from "./limit-advice.ts";
 import type { Output } from "./output.ts";
 import { providePinnedNode } from "./parts.ts";

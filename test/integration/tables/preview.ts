@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { isQuorateError, type Package, utf8 } from "@quorate/core";
-import { findProgram } from "@quorate/programs";
+import { findProgram, settingsOf } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
+import type { FileReport } from "@quorate/sdk/node";
 import { Command } from "commander";
 import { withPackageOptions } from "../../../packages/cli/src/job/options.ts";
-import { withPreparedTables } from "../../../packages/cli/src/ready-tables.ts";
-import type { FileReport } from "../../../packages/cli/src/table-doubts.ts";
+import { FLAG_SPELLING } from "../../../packages/cli/src/job-files.ts";
+import { readingOf } from "../../../packages/cli/src/table-options.ts";
+import { withPreparedTables } from "../../../packages/sdk/src/load/readyTables.ts";
 
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
 
@@ -42,7 +44,8 @@ export async function preview(
     ["table.csv", typeof file === "string" ? utf8(file) : file],
   ]);
   try {
-    const pkg = await withPreparedTables({ manifest, files }, program, options, undefined);
+    const table = { ...readingOf(options), columns: settingsOf(options.column ?? []) };
+    const pkg = await withPreparedTables({ manifest, files }, program, { table }, { spelling: FLAG_SPELLING });
     const sent = pkg.files.get("table.csv") as Uint8Array;
     // Most variants of a table reach the program as the same bytes.
     const key = JSON.stringify([name, pkg.manifest.args, Buffer.from(sent).toString("latin1")]);

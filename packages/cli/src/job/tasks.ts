@@ -1,5 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
+import { filesIn, isFolder, isPattern, matching } from "@quorate/core/node";
+import { type AskAboutTable as Ask, type FileReport, type Settling, settleDoubts } from "@quorate/sdk/node";
 import {
   columnsInArguments,
   rowsOfTable,
@@ -9,8 +11,7 @@ import {
   tasksOfRows,
 } from "@quorate/sdk/tasks";
 import { readCells, selectColumns } from "@quorate/tables";
-import { filesIn, isFolder, isPattern, matching } from "../find-files.ts";
-import { type Ask, type FileReport, type Settling, settleDoubts } from "../table-doubts.ts";
+import { FLAG_SPELLING } from "../job-files.ts";
 import { readingOf, type TableOptions } from "../table-options.ts";
 
 export type TaskOptions = TableOptions & {
@@ -83,7 +84,7 @@ async function readRows(
     throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`, {});
   const named = columnsInArguments(args);
   const { table, report } = await settleDoubts(
-    { file: path, answers: readingOf(options), ask, refuse },
+    { file: path, answers: readingOf(options), ask, spelling: FLAG_SPELLING, refuse },
     async (answers) => {
       const known = { ...answers, name: path, expected: { columns: named } };
       const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);

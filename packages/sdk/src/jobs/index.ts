@@ -10,8 +10,10 @@ export {
   selectPanelAvoiding,
 } from "./gatherOffers.ts";
 export * from "./getJobResult.ts";
+export * from "./limits.ts";
 export { openRequestedJob } from "./openRequestedJob.ts";
 export * from "./options.ts";
+export * from "./packageScript.ts";
 export * from "./prices.ts";
 export * from "./runJob.ts";
 export { findRun, getRunCost, listRuns } from "./runRecord.ts";

@@ -1,6 +1,7 @@
 import { engineOf, equalBytes, fuelFor, MAX_OUTPUT_BYTES, type Manifest, safeFileNames, utf8 } from "@quorate/core";
 import { languages, runtimeOf } from "@quorate/runtimes";
 import type { MapTask } from "@quorate/sdk";
+import { resolveLimits } from "@quorate/sdk/jobs";
 import type { Answers } from "@quorate/tables";
 import type { ChosenCompany } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/taskRuns.ts";
@@ -215,13 +216,13 @@ const MIB = 1024 * 1024;
  * @param program - Name of its file.
  */
 export function limitsFor(program: string): DraftLimits {
-  const runtime = runtimeOf(program);
+  const { fuel, memoryBytes, outputBytes, wallTimeMs } = resolveLimits({}, runtimeOf(program));
 
   return {
-    fuelMillions: String(fuelFor(60_000) / 1_000_000),
-    memoryMiB: runtime === undefined ? "256" : String(runtime.limits.memoryBytes / MIB),
-    outputKiB: "4096",
-    wallTimeS: "60",
+    fuelMillions: String(fuel / 1_000_000),
+    memoryMiB: String(memoryBytes / MIB),
+    outputKiB: String(outputBytes / 1024),
+    wallTimeS: String(wallTimeMs / 1_000),
   };
 }
 

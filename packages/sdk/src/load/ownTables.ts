@@ -1,24 +1,22 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, ownFiles, type Package, utf8 } from "@quorate/core";
-import { openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
-import { TEXT, WORKBOOK } from "./job-files.ts";
-import { type Ask, type FileReport, settleDoubts } from "./table-doubts.ts";
-import { readingOf, type TableOptions } from "./table-options.ts";
-
-type Noted = Package & { readonly notes?: readonly string[]; readonly tables?: readonly FileReport[] };
+import { FatalError, ownFiles, utf8 } from "@quorate/core";
+import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
+import { settleDoubts } from "./tableDoubts.ts";
+import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
+import { TEXT, WORKBOOK } from "./warnings.ts";
 
 /**
  * Gives a person's own program copies of its data that are easier to read, where that was asked for: a workbook's sheet as CSV, a text
  * in UTF-8. Every other file stays as it is.
  *
- * @param pkg - Manifest and files.
- * @param options - As typed.
- * @param ask - Without it, a doubt about a sheet is refused.
  * @throws FatalError `USAGE_FILE`, also for an option that no file needs; `TABLE_UNREADABLE`
  */
-export async function withAskedCopies(pkg: Noted, options: TableOptions, ask?: Ask): Promise<Noted> {
-  const reading = readingOf(options);
-  const unused = new Set(Object.keys(reading));
+export async function withAskedCopies(
+  pkg: LoadedProgram,
+  reading: Answers,
+  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+): Promise<LoadedProgram> {
+  const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
   if (unused.size === 0) return pkg;
   let { manifest } = pkg;
   const files = new Map(pkg.files);
@@ -30,7 +28,7 @@ export async function withAskedCopies(pkg: Noted, options: TableOptions, ask?: A
       const copy = name.replace(WORKBOOK, ".csv");
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
-      const settling = { file: name, answers: reading, ask, refuse: unreadable };
+      const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
       const { columns, rows, report } = await settleDoubts(settling, async (answers) => {
         const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
         return { ...table, report };
@@ -51,7 +49,7 @@ export async function withAskedCopies(pkg: Noted, options: TableOptions, ask?: A
   }
   if (unused.size > 0)
     throw refuse(
-      `No file here needs --${[...unused].map(toFlagName).join(" or --")}. For your own program, --encoding is for texts, and the other options go with --sheet for workbooks.`,
+      `No file here needs ${[...unused].map((name) => spelling.option(name)).join(" or ")}. For your own program, ${spelling.option("encoding")} is for texts, and the other options go with ${spelling.option("sheet")} for workbooks.`,
     );
   return { manifest, files, notes, tables };
 }
@@ -75,8 +73,4 @@ function refuse(message: string): FatalError {
 
 function unreadable(message: string, options: ConstructorParameters<typeof FatalError>[2]): FatalError {
   return new FatalError("TABLE_UNREADABLE", message, options);
-}
-
-function toFlagName(option: string): string {
-  return option.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
 }

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import path, { basename, dirname, join } from "node:path";
 
 /** Tells whether a path is a folder, or a link to one. */
-export function isFolder(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
+export function isFolder(name: string): boolean {
+  return existsSync(name) && statSync(name).isDirectory();
 }
 
 /** Tells whether a path has `*` or `?` in it, and isn't the name of a file. Quotes keep such a pattern from the shell. */
-export function isPattern(path: string): boolean {
-  return /[*?]/.test(path) && !existsSync(path);
+export function isPattern(name: string): boolean {
+  return /[*?]/.test(name) && !existsSync(name);
 }
 
 /**
@@ -44,4 +44,13 @@ export function filesIn(folder: string): readonly string[] {
     .filter(({ name }) => !name.startsWith(".") && name !== "__pycache__")
     .flatMap((entry) => (entry.isDirectory() ? filesIn(join(folder, entry.name)) : [join(folder, entry.name)]))
     .sort();
+}
+
+/**
+ * Writes a relative local path as a name in a package, with `/` between folders.
+ *
+ * @param local - May have backslashes on Windows.
+ */
+export function toPackageName(local: string): string {
+  return local.replaceAll(path.sep, "/");
 }

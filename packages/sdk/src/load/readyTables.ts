@@ -2,8 +2,9 @@ import { isUtf8 } from "node:buffer";
 import { FatalError, type Package } from "@quorate/core";
 import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
 import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
-import { type Ask, type FileReport, type Settling, settleDoubts } from "./table-doubts.ts";
-import { readingOf, type TableOptions } from "./table-options.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import { type Settling, settleDoubts } from "./tableDoubts.ts";
+import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
 
 const refuse: Settling["refuse"] = (message, options, doubt) =>
   doubt?.option === "column"
@@ -14,20 +15,17 @@ const refuse: Settling["refuse"] = (message, options, doubt) =>
  * Gives a ready program its tables in the form that it reads.
  *
  * @param pkg - With the files as they are.
- * @param program - The ready one.
- * @param options - As typed.
- * @param ask - Without it, a doubt is refused.
+ * @param source - Its `data` only names the table in messages.
  * @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`
  */
 export async function withPreparedTables(
   { manifest, files }: Package,
   program: Program,
-  options: TableOptions & { readonly data?: readonly string[]; readonly column?: readonly string[] | undefined },
-  ask: Ask | undefined,
-): Promise<Package & { readonly notes?: readonly string[]; readonly tables?: readonly FileReport[] }> {
-  const { data = [], column = [] } = options;
+  { data = [], table = {} }: { readonly data?: readonly string[]; readonly table?: Answers | undefined },
+  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+): Promise<LoadedProgram> {
   const settings = settingsOf(manifest.args);
-  const typed: Answers = { ...readingOf(options), columns: settingsOf(column) };
+  const typed: Answers = { ...table, columns: table.columns ?? {} };
   const extras = extraFiles(program, settings).map(({ file }) => file);
   const prepared = new Map<string, Uint8Array>();
   const notes: string[] = [];
@@ -48,10 +46,10 @@ export async function withPreparedTables(
     const isExtra = extras.includes(name);
     const headings = program.columns.flatMap((one) => (one.isOptional ? [] : one.name)).join(",");
     const advice = isExtra
-      ? `Run this in a terminal to answer, or save the file as CSV with the heading ${headings}, plain numbers and no other lines.`
+      ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with the heading ${headings}, plain numbers and no other lines.`
       : undefined;
     const { input } = await settleDoubts(
-      { file, answers: isExtra ? {} : typed, ask, refuse, advice },
+      { file, answers: isExtra ? {} : typed, ask, spelling, refuse, advice },
       async (answers) => {
         const cells = await readCells(bytes, { ...answers, name: file, expected: expectTable(program, settings) });
         return prepareTable(cells, program, { ...answers, name: file, settings });

@@ -1,0 +1,15 @@
+import { withAnswer } from "@quorate/tables";
+import type { OptionSpelling } from "./types.ts";
+
+const TOP_LEVEL = ["data", "args", "runtime", "settings"];
+
+/** Spells options as the members of a `ProgramSource`. */
+export const SOURCE_SPELLING: OptionSpelling = {
+  option(name, value) {
+    const isTopLevel = TOP_LEVEL.includes(name);
+    if (value === undefined) return isTopLevel ? name : `table.${name}`;
+    if (name === "settings") return `settings: ${JSON.stringify(Object.fromEntries([value.split("=")]))}`;
+    return isTopLevel ? `${name}: ${JSON.stringify([value])}` : `table: ${JSON.stringify({ [name]: value })}`;
+  },
+  answer: (doubt, value) => `table: ${JSON.stringify(withAnswer({}, doubt, value))}`,
+};

@@ -1,0 +1,54 @@
+import { type FatalError, isQuorateError } from "@quorate/core";
+import { type Answers, type AnyDoubt, type Doubt, withAnswer } from "@quorate/tables";
+import type { AskAboutTable, OptionSpelling } from "./types.ts";
+
+/** A doubt as a question, with the text that raised it. */
+export function describeDoubt({ question, text, line }: AnyDoubt): string {
+  return text === undefined
+    ? question
+    : `${question} ${line === undefined ? "The file" : `Line ${line}`} has "${text}".`;
+}
+
+/** How {@link settleDoubts} gets its answers, and how it refuses. */
+export type Settling = {
+  readonly file: string;
+  readonly answers: Answers;
+  readonly ask: AskAboutTable | undefined;
+  readonly spelling: OptionSpelling;
+  readonly refuse: (
+    message: string,
+    options: { cause?: unknown; details?: Readonly<Record<string, string>> },
+    doubt?: Doubt,
+  ) => FatalError;
+  /** Replaces the list of options, for a file that they don't apply to. */
+  readonly advice?: string | undefined;
+};
+
+/**
+ * Reads a table until nothing is in doubt.
+ *
+ * @param read - Reads it with the answers so far.
+ * @throws What `refuse` makes of a table that can't be read, or of its doubts if nobody can be asked.
+ */
+export async function settleDoubts<T extends { readonly doubts: readonly Doubt[] }>(
+  { file, answers: given, ask, spelling, refuse, advice }: Settling,
+  read: (answers: Answers) => Promise<T>,
+): Promise<T> {
+  for (let answers = given; ; ) {
+    const seen = await read(answers).catch((error: unknown) => {
+      throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, { cause: error }) : error;
+    });
+    const [doubt] = seen.doubts;
+    if (doubt === undefined) return seen;
+    if (ask === undefined) {
+      // Later doubts may depend on the first answer, but not if it's about a single line.
+      const doubts = doubt.option === "lines" ? seen.doubts.filter(({ option }) => option === "lines") : [doubt];
+      const ways = (one: Doubt): string =>
+        advice ??
+        `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${spelling.answer(one, value)}  ${meaning}`).join("")}`;
+      const message = doubts.map((one) => `${file}: ${describeDoubt(one)} ${ways(one)}`).join("\n");
+      throw refuse(message, { details: { file, doubt: doubt.option } }, doubt);
+    }
+    answers = withAnswer(answers, doubt, await ask(file, doubt));
+  }
+}

@@ -1,0 +1,62 @@
+import type { Package } from "@quorate/core";
+import type { Program } from "@quorate/programs";
+import type { Answers, AnyDoubt, TableReport } from "@quorate/tables";
+import type { LimitOptions } from "../jobs/limits.ts";
+
+/** A program and its inputs. Paths are relative to the working directory. */
+export type ProgramSource = {
+  /** The path of a script or a WebAssembly module, a key of `files`, or a ready program such as `stv` or `stv@1.1`. */
+  readonly program: string;
+  /** Paths of files, folders or patterns. The program finds each under its last name, or under `name` for `name=path`. */
+  readonly data?: string | readonly string[] | undefined;
+  /** More files, by name, with their content. */
+  readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
+  /** The path of a file for standard input, or a key of `files`. */
+  readonly stdin?: string | undefined;
+  readonly args?: readonly string[] | undefined;
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** Such as `python`, `js` or `wasi`. Default: by the program's extension. */
+  readonly runtime?: string | undefined;
+  readonly limits?: LimitOptions | undefined;
+  /** Of a ready program. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** How to read a table where the file leaves it open: sheet, encoding, decimal mark, columns and so on. */
+  readonly table?: Answers | undefined;
+};
+
+/** What was read from one file. */
+export type FileReport = TableReport & {
+  readonly file: string;
+  /** Whether the program gets a copy instead of the file's own bytes. */
+  readonly isCopy: boolean;
+};
+
+/** A program, ready to run or request. */
+export type LoadedProgram = Package & {
+  /** It's a draw with placeholders for its seed, which `withNumber` replaces. Never pay for a rehearsal. */
+  readonly isRehearsal?: true;
+  /** What the user should know about its files. */
+  readonly notes?: readonly string[];
+  readonly tables?: readonly FileReport[];
+};
+
+/** Asks the user about a file, and returns the value of the reading that they chose. */
+export type AskAboutTable = (file: string, doubt: AnyDoubt) => Promise<string | number>;
+
+/** How messages spell options, so that a front end's users read its own flags. */
+export type OptionSpelling = {
+  /** @param name - A member of {@link ProgramSource} or of its `table`. */
+  option(name: string, value?: string): string;
+  answer(doubt: AnyDoubt, value: string | number): string;
+};
+
+/** Options of `loadProgram`. */
+export type LoadOptions = {
+  /** Whether a draw may lack its seed. The result is then a rehearsal. Default false. */
+  readonly rehearse?: boolean | undefined;
+  /** Default: a doubt about a table is an error that names the options that resolve it. */
+  readonly ask?: AskAboutTable | undefined;
+  /** Default: only the ready programs of this release. */
+  readonly findProgram?: ((name: string) => Promise<Program | undefined>) | undefined;
+  readonly spelling?: OptionSpelling | undefined;
+};

@@ -1,0 +1,49 @@
+import { isUtf8 } from "node:buffer";
+import { ownFiles, type Package } from "@quorate/core";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import type { OptionSpelling } from "./types.ts";
+
+/** Extensions of files that programs read as text. */
+export const TEXT: RegExp = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
+/** Extensions of workbooks. */
+export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
+
+/**
+ * Names what a program may read garbled: most take text for UTF-8, which spreadsheets often don't write, and few read workbooks.
+ *
+ * @returns A warning for each such file.
+ */
+export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOURCE_SPELLING): readonly string[] {
+  const { manifest, files } = pkg;
+  // Other languages can be told the encoding.
+  const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
+  const own = ownFiles(pkg);
+  const readsWorkbooks = own.some((name) => /(^|\/)openpyxl/.test(name));
+  return own.flatMap((name) => {
+    if (WORKBOOK.test(name) && !readsWorkbooks)
+      return `${name} is a workbook, and the program gets it as it is. To give it one sheet as CSV, add ${option("sheet", "NAME")}.`;
+    if (!TEXT.test(name) || isUtf8(files.get(name) as Uint8Array)) return [];
+    return `${name} isn't UTF-8 text, so the program ${finds} its letters garbled. Save it as UTF-8, or name its encoding, such as ${option("encoding", "windows-1252")}.`;
+  });
+}
+
+/**
+ * Names the values that an SQL script uses and doesn't get. SQLite takes them for NULL without a word.
+ *
+ * @param pkg - Of a single run: tasks bring their own values.
+ * @returns A warning for each.
+ */
+export function findUnsetValues(
+  { manifest: { program, args }, files }: Package,
+  { option }: OptionSpelling = SOURCE_SPELLING,
+): readonly string[] {
+  if (!program.startsWith("sqlite-")) return [];
+  const [script = "", ...values] = args;
+  const text = new TextDecoder().decode(files.get(script));
+  if (/^\.param/m.test(text)) return [];
+  // Texts, quoted names, comments and commands of the shell hold no values.
+  const code = text.replaceAll(/'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?\*\/|^[.#].*/gm, " ");
+  return [...new Set(code.match(/(?<=:)[\p{L}\d_]+/gu))]
+    .filter((name) => !values.some((value) => value.startsWith(`${name}=`)))
+    .map((name) => `:${name} has no value, so SQL takes it for NULL. Add ${option("args", `${name}=VALUE`)}.`);
+}
