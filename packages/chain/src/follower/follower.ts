@@ -1,6 +1,7 @@
 import { isQuorateError, QuorateError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHeader } from "../types.ts";
+import { Cadence } from "./cadence.ts";
 import { ChainMovedError, createGatherer, type Gatherer } from "./evidence.ts";
 import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolveOptions } from "./options.ts";
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
@@ -83,6 +84,7 @@ class ChainFollower<T> implements Follower {
   readonly #options: ResolvedFollowerOptions<T>;
   readonly #pool: SourcePool;
   readonly #gatherer: Gatherer;
+  readonly #cadence = new Cadence();
   #state: FollowState | undefined;
   #busy = false;
   #caughtUp = false;
@@ -171,6 +173,7 @@ class ChainFollower<T> implements Follower {
     const begun = this.#options.clock.now();
     try {
       await this.#poll(signal);
+      if (this.#state?.head !== undefined) this.#cadence.observe(this.#state.head, begun);
       this.#lastError = undefined;
       this.#lastPollAt = this.#options.clock.now();
       // The chain went on while a long way was read.
@@ -193,14 +196,16 @@ class ChainFollower<T> implements Follower {
 
   #delay(failures: number): number {
     if (failures === 0 && this.#isLate) return 0;
-    const { pollIntervalMs, calmPollIntervalMs, maxPollIntervalMs, random } = this.#options;
+    const { pollIntervalMs, calmPollIntervalMs, maxPollIntervalMs, random, alignPolls, clock } = this.#options;
+    const isCalm = this.#state?.isCalm === true && this.#options.isCalm();
     const base =
       failures === 0
-        ? this.#state?.isCalm === true && this.#options.isCalm()
+        ? isCalm
           ? calmPollIntervalMs()
           : pollIntervalMs
         : Math.min(maxPollIntervalMs, pollIntervalMs * 2 ** Math.min(failures - 1, 16));
     const jittered = base * (0.8 + random() * 0.4);
+    if (alignPolls && failures === 0 && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, jittered);
     // Nobody to ask before the first of them has rested.
     return Math.max(jittered, failures === 0 ? 0 : Math.min(this.#pool.restMs(), maxPollIntervalMs));
   }

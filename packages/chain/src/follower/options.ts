@@ -28,6 +28,8 @@ export type FollowerOptions<T> = {
   readonly tipRange?: number;
   /** Time between polls; 1000 by default, with jitter, longer after failures. */
   readonly pollIntervalMs?: number;
+  /** Also polls when the next block is due, which costs less than one more poll per block. False by default. */
+  readonly alignPolls?: boolean;
   /** Longest time between polls after failures; 30000 by default. */
   readonly maxPollIntervalMs?: number;
   /** Longest wait for one answer of a source; 10000 by default. */
@@ -80,6 +82,7 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
     maxRange: 2000,
     tipRange: 32,
     pollIntervalMs: 1000,
+    alignPolls: false,
     maxPollIntervalMs: 30_000,
     requestTimeoutMs: 10_000,
     bloom: "check",
