@@ -178,6 +178,8 @@ class ProviderAgent implements Agent {
   readonly #income: Record<Address, bigint> = {};
   /** A job that is opened leaves room for the next offer. */
   readonly #opened = new Pulse();
+  /** One for each endpoint that is asked about finality. */
+  readonly #newBlocks: Set<Pulse> = new Set();
   readonly #seats = { taken: 0, declined: 0 };
   /** Local time at which a request was last worth a look, milliseconds since the epoch. */
   #stirredAt = 0;
@@ -268,6 +270,7 @@ class ProviderAgent implements Agent {
       fromBlock: snapshot?.fromBlock ?? this.#ports.fromBlock,
       confirmations: Math.max(policy.finality.depth, policy.confirmations),
       ...(this.#ports.chain === undefined ? {} : this.#sparsely(this.#ports.chain)),
+      alignPolls: true,
       onBatch: (batch) => this.#takeBatch(batch),
       clock,
       logger,
@@ -487,6 +490,7 @@ class ProviderAgent implements Agent {
       // While the chain is being read up, its newest block is yet unknown: nothing is decided by old time.
       if (!batch.caughtUp) return;
       this.#showHorizons();
+      if (blocks.length > 0) for (const pulse of this.#newBlocks) pulse.fire();
       this.#caughtUp.resolve();
       if (!this.#isCaughtUp) this.#ports.onCaughtUp?.();
       this.#isCaughtUp = true;
@@ -536,6 +540,8 @@ class ProviderAgent implements Agent {
     const { pollIntervalMs = FINALITY_POLL_MS, logger } = this.#ports;
     const idleMs = this.#ports.chain === undefined ? IDLE_FINALITY_POLL_MS : CALM_POLL_MS.dear;
     const idleRounds = Math.ceil(idleMs / pollIntervalMs);
+    const newBlock = new Pulse();
+    this.#newBlocks.add(newBlock);
     for (let round = 0; !signal.aborted; round += 1) {
       const hasWork = this.#ports.chain === undefined || this.#hasWork();
       const isPressing = (hasWork && awaitsFinality(this.#state, this.#settings)) || this.#horizons?.isLate() === true;
@@ -547,7 +553,9 @@ class ProviderAgent implements Agent {
         if (moved === true) this.#showHorizons();
         this.#tellStandstill();
       }
-      await pause(pollIntervalMs, signal).catch(() => {});
+      // Finality moves with blocks. The timeout is for an endpoint that lags, and outlasts the follower's jitter.
+      if (isPressing) await newBlock.wait(signal, pollIntervalMs * 1.25);
+      else await pause(pollIntervalMs, signal).catch(() => {});
     }
   }
 
