@@ -280,11 +280,7 @@ describe("a set", () => {
     assert.equal(subject.find("fix-set"), undefined);
     const moved = informed(worldOf({ own: world.own }));
     moved.mine([moved.world.committed(declined, testHash(0xbad))]);
-    assert.equal(
-      moved.find("fix-set")?.commitments[declined],
-      testHash(0xbad),
-      "what is on chain is what it votes, and it has to sign that",
-    );
+    assert.equal(moved.find("fix-set"), undefined);
   });
 });
 
@@ -570,9 +566,56 @@ describe("a commitment, where votes may come by a set", () => {
     assert.equal(callOf(closed)?.opensOwn, false, "the set comes with its vote closed");
   });
 
-  it("is carried by others in the second half only", () => {
+  it("is signed at once when a seat votes without a set, and no set is signed after that", () => {
+    const own = firstFor("set");
+    const [other, third] = [0, 1, 2].filter((place) => place !== own) as [number, number];
+    const ways = [
+      (subject: Subject) => commits(subject, other),
+      (subject: Subject) => {
+        subject.mine([subject.world.committed(other)]);
+        assert.equal(subject.find("publish-commitment"), undefined, "a reorg could still take it back");
+        subject.bury(CONFIRMATIONS);
+      },
+    ];
+    for (const vote of ways) {
+      const subject = seated(worldOf({ own }));
+      subject.vote();
+      vote(subject);
+      assert.ok(subject.world.now < openedAt(subject) + WINDOW / 2);
+      assert.deepEqual(subject.types(), ["follow-messages", "publish-commitment"]);
+      shares(subject, other, third);
+      for (const place of [other, third]) signs(subject, place);
+      assert.deepEqual(subject.types(), ["follow-messages", "publish-commitment"], "the seat changed its mind");
+    }
+  });
+
+  it("stays back when a seat votes without a set after this agent signed one", () => {
+    const subject = complete(worldOf({ own: 0 }));
+    commits(subject, 1);
+    assert.deepEqual(subject.types(), ["follow-messages", "publish-opening"]);
+    const restored = seated(worldOf({ own: 0 }));
+    restored.vote();
+    signs(restored, 0);
+    commits(restored, 1);
+    assert.equal(restored.find("publish-commitment"), undefined, "relays show the signature that the journal lost");
+  });
+
+  it("goes on chain beside a silent seat as early as without set votes", () => {
+    const [withSets, without] = [worldOf({ own: 0 }), new World({ own: 0 })].map((world) => {
+      const subject = seated(world);
+      subject.vote();
+      shares(subject, 1);
+      while (subject.transaction("commit") === undefined) subject.mine([], world.now + 1);
+      return world.now - openedAt(subject);
+    });
+    assert.equal(withSets, without);
+  });
+
+  it("is carried by a member of a set in the second half only", () => {
     for (const own of [0, 1, 2]) {
       const subject = informed(worldOf({ own }));
+      const { jobId, now } = subject.world;
+      subject.record({ kind: "set-fixed", jobId, at: now, commitments: subject.world.setOf() });
       commits(subject, ...[0, 1, 2].filter((place) => place !== own));
       subject.bury(8);
       assert.equal(subject.transaction("carry-commitments"), undefined);
@@ -812,6 +855,8 @@ describe("every history with sets", () => {
             assert.equal(new Set(effects.map(({ key }) => key)).size, effects.length, "keys are distinct");
             for (const effect of effects) {
               if (effect.type === "fix-set") assert.equal(job?.set, undefined);
+              if (effect.type === "publish-commitment" && job?.set === undefined)
+                assert.ok(!effects.some(({ type }) => type === "fix-set"), "signs a set and gives out its commitment");
               if (own === 3 && (effect.type === "fix-set" || effect.type === "publish-set-signature"))
                 assert.ok(world.factsAt(confirmed?.number ?? 0)?.committed.includes(own), "a shadow signs too early");
               const isRevealed = final !== undefined && world.statusAt(final.number) >= JobStatus.Revealing;
@@ -844,8 +889,9 @@ describe("every history with sets", () => {
               if (effect.type === "transact" && effect.duty === "carry-commitments")
                 assert.ok(
                   (head?.timestamp ?? 0) >= (facts?.openedAt ?? 0) + WINDOW / 2 ||
-                    facts?.declined.some((place) => place < 3),
-                  "a carrier before the set's time is over",
+                    facts?.declined.some((place) => place < 3) ||
+                    job?.set === undefined,
+                  "a member is a carrier before the set's time is over",
                 );
             }
           }

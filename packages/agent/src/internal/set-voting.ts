@@ -40,13 +40,27 @@ export function setTime({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms"
 }
 
 /**
- * Whether the panel may still agree on a set: all seats are there, and there is time.
+ * Whether the panel may still agree on a set: all seats are there and take part, and there is time.
  *
  * @param view The job.
  */
-export function mayAgreeOnSet({ facts, status, now, terms }: View): boolean {
+export function mayAgreeOnSet(view: View): boolean {
+  const { facts, status, now, terms } = view;
   const isWhole = !terms.places.some((_, place) => place < terms.seats && facts.declined.includes(place));
-  return votesBySet(facts) && isWhole && isCommitting(status) && now < setTime(facts);
+  return votesBySet(facts) && isWhole && isCommitting(status) && now < setTime(facts) && !isSetBypassed(view);
+}
+
+/**
+ * Whether a seat votes the usual way, and this agent has signed no set. Waiting for that seat's signature would cost half of the
+ * window. Without this agent's signature no set is complete and no opening is shown, so its commitment has nothing to protect.
+ *
+ * This must never turn false again while the commitment is being published: nothing that the seat sends later undoes it.
+ */
+function isSetBypassed({ job, confirmed, own, terms }: View): boolean {
+  if (job.set !== undefined || job.peers.sets[own] !== undefined) return false;
+  return seatsOf(terms).some(
+    (seat) => job.peers.commitments[seat] !== undefined || confirmed?.facts.committed.includes(seat) === true,
+  );
 }
 
 /**
@@ -228,6 +242,8 @@ function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
   // An older backup of this agent may not know what it signed; relays do.
   const [signed] = job.peers.sets[own] ?? [];
   if (signed !== undefined) return isSound(signed) ? signed.commitments : undefined;
+  // Once that commitment is confirmed, the set is bypassed. A signature now would bind this agent to half a window of waiting.
+  if (seats.some((seat) => facts.committed.includes(seat))) return undefined;
   const order = dutyOrder(job.jobId, "set", seats);
   const proposals = Object.values(job.peers.sets)
     .flat()
