@@ -3,7 +3,7 @@ import {
   FatalError,
   type Opening,
   Outcome,
-  pause,
+  Pulse,
   RetryableError,
   unixSeconds,
   Verdict,
@@ -121,31 +121,57 @@ export async function fetchResult(
   let hasAsked = options.redelivery === false;
   let wereAsked = false;
   const reach = { isReached: false };
-  for (;;) {
-    const result = await tryDeliveries(
-      context,
-      record,
-      { panel, speakers, resultKey, hashPrefix: job.resultHashPrefix },
-      tried,
-      limit,
-      reach,
-    );
-    if (result !== undefined) {
-      const confirmed = sure || signed?.resultHash === result.resultHash;
-      if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
-      return { ...result, confirmed };
+  const delivered = new Pulse();
+  const done = new AbortController();
+  void listenForDeliveries(context, jobId, speakers, delivered, done.signal);
+  try {
+    for (;;) {
+      const result = await tryDeliveries(
+        context,
+        record,
+        { panel, speakers, resultKey, hashPrefix: job.resultHashPrefix },
+        tried,
+        limit,
+        reach,
+      );
+      if (result !== undefined) {
+        const confirmed = sure || signed?.resultHash === result.resultHash;
+        if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
+        return { ...result, confirmed };
+      }
+      signal?.throwIfAborted();
+      if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
+        hasAsked = true;
+        wereAsked = await askAgain(context, record, signal);
+      }
+      if (deadline.aborted) {
+        const clock = clockProblem(context.relays);
+        if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
+        throw reach.isReached ? undelivered(jobId, [...tried.values()], wereAsked) : unreached(jobId);
+      }
+      await delivered.wait(limit, POLL_MS);
+      signal?.throwIfAborted();
     }
-    signal?.throwIfAborted();
-    if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
-      hasAsked = true;
-      wereAsked = await askAgain(context, record, signal);
+  } finally {
+    done.abort();
+  }
+}
+
+/** Ends the pause between polls when a provider of the panel first delivers. Polling still finds every other delivery. */
+async function listenForDeliveries(
+  context: RequesterContext,
+  jobId: Hex,
+  speakers: Expected["speakers"],
+  delivered: Pulse,
+  signal: AbortSignal,
+): Promise<void> {
+  const awaited = new Set([...speakers.values()].flatMap((senders) => [...senders]));
+  try {
+    for await (const { kind, sender } of context.relays.subscribe(jobId, { signal })) {
+      if (kind === "delivery" && awaited.delete(sender.toLowerCase())) delivered.fire();
     }
-    if (deadline.aborted) {
-      const clock = clockProblem(context.relays);
-      if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
-      throw reach.isReached ? undelivered(jobId, [...tried.values()], wereAsked) : unreached(jobId);
-    }
-    await pause(POLL_MS, limit).catch(() => signal?.throwIfAborted());
+  } catch (error) {
+    context.logger.debug("result.subscription-failed", { jobId, ...explain(error) });
   }
 }
 
