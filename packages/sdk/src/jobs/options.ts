@@ -37,7 +37,10 @@ export type JobOptions = {
   readonly revealWindow?: number;
   /** Seats and spares may be on probation. Default false. */
   readonly acceptProbation?: boolean;
-  /** Seats may vote by a set that all of them signed, which saves two transactions. Default false. */
+  /**
+   * Seats may vote by a set that all of them signed, which saves a transaction and a wait for finality. Default: true, unless the job
+   * has shadows, a commit window under five minutes, or spares and a bond below the maximum price. `buildRequest` defaults to false.
+   */
   readonly setVotes?: boolean;
   /** Contract that the market calls when the job settles. Default: none. */
   readonly callback?: Address;
@@ -96,10 +99,20 @@ export function getQuorumBounds(seats: number): Bounds {
   return { min: leastQuorum(seats), max: seats };
 }
 
+/** The shortest commit window that providers accept by default, in seconds. */
+const MIN_SET_COMMIT_WINDOW = 300;
+
+/** Whether set votes put nobody at more risk than separate votes. docs/decisions/0004-set-votes-by-default.md has the reasons. */
+function areSetVotesSafe(terms: Omit<ResolvedJobOptions, "setVotes">): boolean {
+  // A member could read the others' votes, decline, and have its own spare copy them. Only its burned bond makes that a loss.
+  const isCopyingUnprofitable = terms.spares === 0 || terms.bond >= terms.priceCeiling;
+  return isCopyingUnprofitable && terms.shadows === 0 && terms.commitWindow >= MIN_SET_COMMIT_WINDOW;
+}
+
 /** Fills in the defaults. Resolving twice changes nothing. The options are checked when the job is requested. */
 export function resolveJobOptions(options: JobOptions): ResolvedJobOptions {
   const { token, priceCeiling, callback, seats = JOB_DEFAULTS.seats } = options;
-  return {
+  const terms = {
     token,
     priceCeiling,
     bond: options.bond ?? priceCeiling,
@@ -114,8 +127,8 @@ export function resolveJobOptions(options: JobOptions): ResolvedJobOptions {
     revealWindow: options.revealWindow ?? JOB_DEFAULTS.revealWindow,
     offerWindow: options.offerWindow ?? JOB_DEFAULTS.offerWindow,
     acceptProbation: options.acceptProbation === true,
-    setVotes: options.setVotes === true,
     ...(callback === undefined ? {} : { callback }),
     callbackGas: options.callbackGas ?? (callback === undefined ? 0 : JOB_DEFAULTS.callbackGas),
   };
+  return { ...terms, setVotes: options.setVotes ?? areSetVotesSafe(terms) };
 }
