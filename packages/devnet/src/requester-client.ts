@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { silentLogger, systemClock } from "@quorate/core";
-import { createRequester, parseTrustPolicy, type Requester, type RequesterKeyStore } from "@quorate/sdk";
+import { parseTrustPolicy, type Requester, type RequesterKeyStore } from "@quorate/sdk";
+import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
+import { fileRunStore } from "@quorate/sdk/node";
 import { loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
@@ -15,11 +17,16 @@ import type { RequesterConfig } from "./requester-events.ts";
  * @param keyStore - Where its jobs are kept.
  */
 export async function connectRequester(config: RequesterConfig, keyStore: RequesterKeyStore): Promise<Requester> {
+  return (await connectJobClient(config, keyStore)).requester;
+}
+
+/** {@link connectRequester}, for the SDK's workflows. Runs are saved where the command line finds them. */
+export async function connectJobClient(config: RequesterConfig, keyStore: RequesterKeyStore): Promise<JobClient> {
   const passphrase = readFileSync(config.passphraseFile, "utf8").trim();
   const account = await loadKeystore(join(config.home, "keys", "requester.json"), passphrase);
   const client = createPublicClient({ transport: http(config.rpc), pollingInterval: 500 }) as PublicClient;
   const trust: unknown = JSON.parse(readFileSync(join(config.home, "trust.json"), "utf8"));
-  return createRequester({
+  return createJobClient({
     client: marketClient({ ...config, client, account }),
     relays: createRelayClient({
       urls: [...config.relays],
@@ -28,6 +35,7 @@ export async function connectRequester(config: RequesterConfig, keyStore: Reques
       logger: silentLogger,
     }),
     keyStore,
+    runStore: fileRunStore({ directory: join(config.home, "workflows") }),
     trustPolicy: parseTrustPolicy(trust),
     fromBlock: config.fromBlock,
     leastRelays: config.relays.length,

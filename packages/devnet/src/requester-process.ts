@@ -6,37 +6,26 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Hex, sealAad, sealTo, untilAborted } from "@quorate/core";
-import {
-  type JobRecord,
-  makePackage,
-  type ReceivedOffer,
-  type Requester,
-  type RequesterKeyStore,
-  type Selection,
-} from "@quorate/sdk";
+import { type JobRecord, makePackage, type RequesterKeyStore, type Selection } from "@quorate/sdk";
+import { type JobClient, type RunEvent, runJob } from "@quorate/sdk/jobs";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { createLogger, runService } from "@quorate/service";
 import { bytesToHex, hexToBytes } from "viem";
 import { failureOf } from "./channel.ts";
 import { findProgram } from "./programs/index.ts";
-import { connectRequester } from "./requester-client.ts";
+import { connectJobClient } from "./requester-client.ts";
 import type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
 import { type Story, WALL_TIME_MS } from "./stories.ts";
 
 const config = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as RequesterConfig;
 
-/** How long the requester waits for offers, and for the result of a settled job. */
-const OFFERS_TIMEOUT_MS = 60_000;
-const RESULT_TIMEOUT_MS = 60_000;
-
 process.exitCode = await runService(
   async (signal) => {
-    const keyStore = fileKeyStore({ directory: join(config.home, "jobs") });
-    const requester = await connectRequester(config, keyStore);
+    const client = await connectJobClient(config, fileKeyStore({ directory: join(config.home, "jobs") }));
     const jobs: Promise<void>[] = [];
     process.channel?.ref();
     process.on("message", (command: RequesterCommand) => {
-      jobs.push(run(requester, keyStore, command.story, signal).catch(tellFailure));
+      jobs.push(run(client, command.story, signal).catch(tellFailure));
     });
     tell({ type: "ready" });
     await untilAborted(signal);
@@ -55,83 +44,57 @@ function tellFailure(error: unknown): void {
   tell(failureOf(error));
 }
 
-async function run(
-  requester: Requester,
-  keyStore: RequesterKeyStore,
-  story: Story,
-  signal: AbortSignal,
-): Promise<void> {
+async function run(base: JobClient, story: Story, signal: AbortSignal): Promise<void> {
   const program = findProgram(story.program);
   const { manifest: own, files } = await program.build();
   const manifest = { ...own, limits: { ...own.limits, wallTimeMs: WALL_TIME_MS } };
-  const prepared = makePackage({ manifest, files });
-  tell({
-    type: "packed",
-    files: [...files.keys()],
-    bytes: prepared.encrypted.blocks.reduce((sum, { bytes }) => sum + bytes.length, 0),
-    blocks: prepared.encrypted.blocks.length,
-    cid: prepared.encrypted.cid,
-  });
-
-  const { jobId } = await requester.requestJob(
-    { prepared, wishes: { ...story.wishes, token: config.token }, label: story.title },
-    { signal },
+  const { mishap } = story;
+  const client: JobClient = {
+    ...base,
+    makePackage(parameters) {
+      const prepared = makePackage(parameters);
+      const { blocks, cid } = prepared.encrypted;
+      const bytes = blocks.reduce((sum, block) => sum + block.bytes.length, 0);
+      tell({ type: "packed", files: [...files.keys()], bytes, blocks: blocks.length, cid });
+      return prepared;
+    },
+  };
+  const { jobId, from, bytes } = await runJob(
+    client,
+    { package: { manifest, files }, options: { ...story.wishes, token: config.token }, label: story.title },
+    {
+      signal,
+      minOffers: story.offers,
+      onEvent: tellEvent,
+      async confirm({ jobId, selection }) {
+        if (mishap?.kind === "garbage-key")
+          await sealGarbage(client.keyStore, jobId, selection, config.organizations[mishap.organization] as Hex);
+        return true;
+      },
+    },
   );
-  tell({ type: "requested", jobId });
-
-  const selection = await choose(requester, jobId, story.offers, signal);
-  if (story.mishap?.kind === "garbage-key") {
-    await sealGarbage(keyStore, jobId, selection, config.organizations[story.mishap.organization] as Hex);
-    await requester.openJob(jobId, undefined, { signal });
-  } else {
-    await requester.openJob(jobId, selection, { signal });
-  }
-
-  let told = "";
-  for await (const view of requester.watchJob(jobId, { signal })) {
-    if (told === "") tell({ type: "opened", jobId, escrow: view.money.escrow.toString() });
-    const panel = view.panel.map(({ provider, role, state }) => ({ provider, role, state }));
-    const now = JSON.stringify([view.statusName, panel]);
-    if (now !== told) tell({ type: "progress", status: view.statusName, panel });
-    told = now;
-  }
-  const { stage } = await requester.resume(jobId, { signal });
-  tell({ type: "settled", jobId, status: stage });
-
-  const result = await requester.fetchResult(jobId, { signal, timeoutMs: RESULT_TIMEOUT_MS });
-  const { ok, summary } = await program.check(result.bytes);
-  tell({ type: "result", jobId, from: result.from, bytes: result.bytes.length, ok, summary });
+  tell({ type: "result", jobId, from, bytes: bytes.length, ...(await program.check(bytes)) });
 }
 
-/** Collects offers until everybody has answered or the time is over, and picks the panel. */
-async function choose(requester: Requester, jobId: Hex, expected: number, signal: AbortSignal): Promise<Selection> {
-  const offers: ReceivedOffer[] = [];
-  const providers = new Set<string>();
-  for await (const offer of requester.collectOffers(jobId, { signal, timeoutMs: OFFERS_TIMEOUT_MS })) {
-    offers.push(offer);
-    if (offer.kind === "offer" && !providers.has(offer.offer.provider)) {
-      providers.add(offer.offer.provider);
-      tell({
-        type: "offer",
-        provider: offer.offer.provider,
-        price: offer.offer.price.toString(),
-        accepted: offer.judgement.accepted,
-        reasons: offer.judgement.reasons,
-      });
-    }
-    if (providers.size === expected) break;
-  }
-  const selection = await requester.selectOffers(jobId, offers);
-  tell({
-    type: "selected",
-    chosen: selection.chosen.map(({ offer, role }) => ({
-      provider: offer.provider,
-      role,
-      price: offer.price.toString(),
-    })),
-    refused: selection.refused.map(({ offer, reasons }) => ({ provider: offer.provider, reasons })),
-  });
-  return selection;
+/** Passes an event of the SDK on as JSON. */
+function tellEvent(event: RunEvent): void {
+  if (event.type === "requested") tell({ type: "requested", jobId: event.jobId });
+  else if (event.type === "offer" && event.offer.kind === "offer") {
+    const { offer, judgement } = event.offer;
+    const { accepted, reasons } = judgement;
+    tell({ type: "offer", provider: offer.provider, price: String(offer.price), accepted, reasons });
+  } else if (event.type === "selected") {
+    const { chosen, refused } = event.selection;
+    tell({
+      type: "selected",
+      chosen: chosen.map(({ offer, role }) => ({ provider: offer.provider, role, price: String(offer.price) })),
+      refused: refused.map(({ offer, reasons }) => ({ provider: offer.provider, reasons })),
+    });
+  } else if (event.type === "opened") tell({ type: "opened", jobId: event.jobId, escrow: String(event.opened.escrow) });
+  else if (event.type === "status") {
+    const panel = event.view.panel.map(({ provider, role, state }) => ({ provider, role, state }));
+    tell({ type: "progress", status: event.view.statusName, panel });
+  } else if (event.type === "settled") tell({ type: "settled", jobId: event.jobId, status: "settled" });
 }
 
 /**

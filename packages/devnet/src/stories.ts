@@ -41,6 +41,8 @@ const common = {
   commitWindow: 60,
   revealWindow: 40,
   offerWindow: 600,
+  // Each provider sends its own vote, so that a silent one can be seen apart from the others.
+  setVotes: false,
 } as const;
 
 const reinstatement = {
