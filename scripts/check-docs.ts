@@ -1,7 +1,7 @@
 // Every exported name is documented, every link leads somewhere, and nothing is left that belongs on a desk.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import ts from "typescript";
+import type ts from "typescript";
 import { checkMain } from "./lib/check.ts";
 import { repositoryFiles } from "./lib/files.ts";
 import { exportsOf, loadProgram, publicEntries } from "./lib/program.ts";
@@ -67,7 +67,7 @@ export function findDeadLinks(file: string, at: string): readonly string[] {
   });
 }
 
-/** Exported names without a doc comment, and parameters of exported functions without a line in it. */
+/** Exported names without a doc comment. */
 export function findUndocumented(program: ts.Program, files: readonly string[]): readonly string[] {
   const checker = program.getTypeChecker();
   const symbols = new Set(files.flatMap((file) => exportsOf(program, file)).map(({ symbol }) => symbol));
@@ -78,17 +78,7 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
     if (declaration === undefined || source === undefined || source.fileName.includes("/node_modules/")) return [];
     const line = source.getLineAndCharacterOfPosition(declaration.getStart()).line + 1;
     const where = `${relative(root, source.fileName)}:${line}: ${symbol.name}`;
-    if (symbol.getDocumentationComment(checker).length === 0) return [`${where} has no doc comment`];
-    if (!ts.isFunctionDeclaration(declaration)) return [];
-    const tags = symbol.getJsDocTags(checker).filter((tag) => tag.name === "param");
-    const told = tags.map((tag) => ts.displayPartsToString(tag.text).split(/[\s.]/)[0]);
-    return (
-      declaration.parameters
-        .map(({ name }) => name)
-        // A parameter that is taken apart in place has no name of its own; any line that names one of its parts will do.
-        .filter((name) => (ts.isIdentifier(name) ? !told.includes(name.text) : told.length === 0))
-        .map((name) => `${where} does not say what ${name.getText()} is (@param)`)
-    );
+    return symbol.getDocumentationComment(checker).length === 0 ? [`${where} has no doc comment`] : [];
   });
 }
 

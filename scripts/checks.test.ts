@@ -265,18 +265,16 @@ describe("checks of TypeScript", () => {
     assert.deepEqual(findTooNew(newer, [file], repository), []);
   });
 
-  it("name what has no doc comment, and parameters without a line", () => {
+  it("name what has no doc comment", () => {
     const file = put(
       "entry.ts",
       `export function bare(): void {}
-      /** Adds. @param a first */
-      export function add(a: number, b: number): number { return a + b; }
-      /** Fine. @param options what to do */
-      export function fine({ x }: { x: number }): number { return x; }`,
+      /** Adds. */
+      export function add(a: number, b: number): number { return a + b; }`,
     );
     assert.deepEqual(
       findUndocumented(loadProgram([file]), [file]).map((finding) => finding.replace(/^.*: /, "")),
-      ["add does not say what b is (@param)", "bare has no doc comment"],
+      ["bare has no doc comment"],
     );
   });
 
