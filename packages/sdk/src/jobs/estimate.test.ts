@@ -106,3 +106,13 @@ test("a spare that doesn't exist costs nothing, and too few providers give no li
   assert.equal(estimateCost([100n, 100n, 100n], { options }).likelyCost, 310n);
   assert.equal(estimateCost([100n, 100n, 201n], { options }).likelyCost, undefined);
 });
+
+test("the default commit window leaves a long program twice its time", async () => {
+  const long = { ...pkg, manifest: { ...manifest, limits: { ...manifest.limits, wallTimeMs: 3_000_000 } } };
+  assert.equal(resolveRunTerms({ package: long, options }).options.commitWindow, 6_000);
+  assert.equal((await estimateJob(createClient([]), { package: long, options })).options.commitWindow, 6_000);
+  assert.equal(
+    resolveRunTerms({ package: long, options: { ...options, commitWindow: 600 } }).options.commitWindow,
+    600,
+  );
+});

@@ -5,11 +5,12 @@ import { compareTerms, type PlannedJob, type TermsComparison } from "../requeste
 import { type KnownProvider, listProviders, trustedAmong } from "../requester/listProviders.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { JobClient } from "./client.ts";
+import { getDefaultWindows } from "./options.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 import type { RunParameters } from "./types.ts";
 
 /** Parameters of {@link estimateJob}. Those of `runJob` fit. */
-export type EstimateParameters = Omit<RunTerms, "options"> &
+export type EstimateParameters = Omit<RunTerms, "options" | "package"> &
   Pick<RunParameters, "package" | "preferred"> & {
     /** Without `priceCeiling`, the estimate is for the suggested maximum price. */
     readonly options: PlannedJob["wishes"];
@@ -76,11 +77,15 @@ export function estimateWithProviders(
   const trusted = trustedAmong(providers, policy).filter(({ isOnline }) => isOnline);
   const compare = (wishes: PlannedJob["wishes"]): TermsComparison =>
     compareTerms(trusted, { wishes, requirements, packageBytes });
+  const { commitWindow = getDefaultWindows(requirements.limits.wallTimeMs).commitWindow } = parameters.options;
   const resolve = (priceCeiling: bigint): CostEstimate["options"] =>
-    resolveRunTerms({ ...parameters, options: { ...parameters.options, priceCeiling } }).options;
+    resolveRunTerms({ ...parameters, options: { ...parameters.options, commitWindow, priceCeiling } }).options;
 
   const { priceCeiling: given, ...unpriced } = parameters.options;
-  const suggestedMaxPrice = suggestMaxPrice(listPrices(compare(unpriced), policy, preferred), resolve(0n));
+  const suggestedMaxPrice = suggestMaxPrice(
+    listPrices(compare({ ...unpriced, commitWindow }), policy, preferred),
+    resolve(0n),
+  );
   const priceCeiling = given ?? suggestedMaxPrice;
   if (priceCeiling === undefined) return undefined;
   const options = resolve(priceCeiling);

@@ -1,6 +1,7 @@
 export * from "./browserRunStore.ts";
 export * from "./budget.ts";
 export * from "./client.ts";
+export * from "./endings.ts";
 export * from "./estimate.ts";
 export {
   type GatheredOffers,
@@ -19,5 +20,6 @@ export * from "./runJob.ts";
 export { findRun, getRunCost, listRuns } from "./runRecord.ts";
 export { memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
 export { planSecondPanel, type SecondPanelParameters, type SecondPanelPlan } from "./secondPanel.ts";
+export * from "./status.ts";
 export type * from "./types.ts";
 export { type LocalState, type VerifyJobOptions, verifyJob } from "./verifyJob.ts";

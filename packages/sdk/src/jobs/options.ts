@@ -2,11 +2,13 @@ import {
   type Address,
   DEFAULT_STANDBY_BPS,
   defaultCarrierFee,
+  defaultWindowLimits,
   leastQuorum,
   MAX_CALLBACK_GAS,
   MAX_CALLOUT_BPS,
   MAX_PLACES,
   MAX_STANDBY_BPS,
+  type WindowLimits,
 } from "@quorate/core";
 
 /** The terms of a job. Everything but the token and the price has a default. Amounts are in base units. */
@@ -31,7 +33,7 @@ export type JobOptions = {
   readonly calloutBps?: number;
   /** Standby fee of an unused spare, in basis points of its price. Default 500. */
   readonly standbyBps?: number;
-  /** Seconds. Default 3600. */
+  /** Seconds. Default 3600. The workflows raise it to twice the program's time limit. */
   readonly commitWindow?: number;
   /** Seconds. Default 3600. */
   readonly revealWindow?: number;
@@ -76,6 +78,22 @@ export const JOB_DEFAULTS: Readonly<Record<FixedOption, number>> = {
   offerWindow: 3_600,
   callbackGas: 200_000,
 };
+
+/**
+ * The default windows for a program, within what a market accepts. Providers need half of the commit window for everything but the
+ * run, so it grows with the program's time limit.
+ */
+export function getDefaultWindows(
+  wallTimeMs: number,
+  { minWindow, maxWindow }: WindowLimits = defaultWindowLimits,
+): Pick<ResolvedJobOptions, "commitWindow" | "revealWindow" | "offerWindow"> {
+  const clamp = (seconds: number): number => Math.min(Math.max(seconds, minWindow), maxWindow);
+  return {
+    commitWindow: clamp(Math.max(JOB_DEFAULTS.commitWindow, Math.ceil(wallTimeMs / 500))),
+    revealWindow: clamp(JOB_DEFAULTS.revealWindow),
+    offerWindow: clamp(JOB_DEFAULTS.offerWindow),
+  };
+}
 
 /** A range that includes both ends. */
 export type Bounds = { readonly min: number; readonly max: number };

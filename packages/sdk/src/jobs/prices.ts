@@ -1,10 +1,19 @@
 import { escrowOf, FatalError, shareOf, type Terms, ZERO_ADDRESS } from "@quorate/core";
 import { getMaxJobCost, getMaxRunCost } from "./budget.ts";
-import { JOB_DEFAULTS, type JobOptions, type ResolvedJobOptions, resolveJobOptions } from "./options.ts";
+import {
+  getDefaultWindows,
+  JOB_DEFAULTS,
+  type JobOptions,
+  type ResolvedJobOptions,
+  resolveJobOptions,
+} from "./options.ts";
 import type { RunParameters } from "./types.ts";
 
 /** The parameters of a run that decide what it can cost. */
-export type RunTerms = Pick<RunParameters, "options" | "replication" | "secondPanel" | "maxTotal">;
+export type RunTerms = Pick<RunParameters, "options" | "replication" | "secondPanel" | "maxTotal"> & {
+  /** The default commit window depends on its time limit. */
+  readonly package?: Pick<RunParameters["package"], "manifest"> | undefined;
+};
 
 /** {@link RunTerms} with every default filled in. */
 export type ResolvedRunTerms = {
@@ -62,7 +71,9 @@ export function resolveRunTerms(terms: RunTerms): ResolvedRunTerms {
       "Two providers first accepts a result that two agree on, but you asked for more seats or a higher quorum. Leave out one or the other.",
     );
   }
-  const options = resolveJobOptions(isTwoFirst ? { ...terms.options, seats: 2 } : terms.options);
+  const { commitWindow = getDefaultWindows(terms.package?.manifest.limits.wallTimeMs ?? 0).commitWindow } =
+    terms.options;
+  const options = resolveJobOptions({ ...terms.options, commitWindow, ...(isTwoFirst && { seats: 2 }) });
   return { options, secondPanel, maxTotal: cap(getMaxRunCost(options, secondPanel), terms.maxTotal) };
 }
 
@@ -102,6 +113,17 @@ export function getPanelCost(
   const places = prices.map((price) => ({ provider: ZERO_ADDRESS, price }));
   const total = sum(seats) + standby + shadows + terms.carrierFee;
   return { seats, standby, shadows, settlementFee: terms.carrierFee, total, escrow: escrowOf({ ...terms, places }) };
+}
+
+/** What the selected offers cost. */
+export function getSelectionCost(
+  request: Pick<Terms, "seats" | "standbyBps" | "carrierFee">,
+  { spares, offers }: { readonly spares: number; readonly offers: readonly { readonly price: bigint }[] },
+): CostParts {
+  return getPanelCost(
+    offers.map(({ price }) => price),
+    { ...request, spares },
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Hex } from "viem";
 import { type GetJobReturnType, getJob } from "../actions/getJob.ts";
+import { getJobStage, type JobStage } from "../jobs/status.ts";
 import type { RequesterContext } from "./context.ts";
 import { requireRecord } from "./findAgain.ts";
 import type { JobRecord } from "./record.ts";
@@ -10,7 +11,7 @@ export type ResumedJob = {
    * `drafted`: the keys are stored, nothing was published (`continueRequest`). `published`: collect offers. `opening`: a
    * transaction may be under way (`openJob` without selection goes on). `open`: watch. `settled`: fetch the result.
    */
-  readonly stage: "drafted" | "published" | "opening" | "open" | "settled";
+  readonly stage: JobStage;
   readonly record: JobRecord;
   /** What the contract has stored. */
   readonly job: GetJobReturnType;
@@ -31,12 +32,5 @@ export async function resumeJob(
   signal?.throwIfAborted();
   const record = await requireRecord(context, jobId);
   const job = await getJob(context.client, { jobId });
-  return { stage: stageOf(record, job), record, job };
-}
-
-function stageOf(record: JobRecord, job: GetJobReturnType): ResumedJob["stage"] {
-  if (job.phase === "open") return "open";
-  if (job.phase !== "none") return "settled";
-  if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return "opening";
-  return record.publishedAt === undefined ? "drafted" : "published";
+  return { stage: getJobStage(record, job.phase), record, job };
 }
