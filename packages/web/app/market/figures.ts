@@ -1,4 +1,5 @@
-import { escrowOf, Flag, type JobFacts, JobStatus, Outcome } from "@quorate/core";
+import { Flag, type JobFacts } from "@quorate/core";
+import { getJobCost, getJobEscrow, getJobOutcome } from "@quorate/sdk/jobs";
 import type { Address } from "viem";
 import type { MarketModel } from "./model.ts";
 
@@ -26,7 +27,7 @@ export type MarketFigures = {
 export function figuresOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">): MarketFigures {
   const all = [...jobs.values()];
   const settled = all.flatMap(({ facts }) => facts.settled ?? []);
-  const accepted = settled.filter(hasResult).length;
+  const accepted = settled.filter((end) => getJobOutcome(end) === "result").length;
   const ends = [...questions.values()].map(({ end }) => end?.kind);
   const answered = ends.filter((kind) => kind === "answered").length;
   const expired = ends.filter((kind) => kind === "expired").length;
@@ -67,9 +68,9 @@ export function moneyOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questio
   for (const { facts } of jobs.values()) {
     if (facts.terms.token.toLowerCase() !== key) continue;
     if (facts.settled === undefined) {
-      inEscrow += escrowOf(facts.terms);
+      inEscrow += getJobEscrow(facts);
       inBonds += facts.terms.bond * BigInt(lockedPlaces(facts));
-    } else paidForJobs += paidIn(facts);
+    } else paidForJobs += getJobCost(facts);
   }
   for (const { quote, end } of questions.values()) {
     if (quote.token.toLowerCase() !== key) continue;
@@ -79,12 +80,6 @@ export function moneyOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questio
     } else if (end.kind === "answered") paidForAnswers += quote.price;
   }
   return { paidForJobs, paidForAnswers, inEscrow, inBonds };
-}
-
-/** What a settled job paid to its places and its carrier, base units. */
-export function paidIn({ settled, terms }: JobFacts): bigint {
-  if (settled === undefined) return 0n;
-  return settled.results.reduce((sum, { paid }) => sum + paid, terms.carrierFee);
 }
 
 /** Places whose bond an open job still locks: a decline frees it at once, but in jobs whose votes come as a set. */
@@ -163,11 +158,6 @@ export function jobOutcomes({ jobs }: Pick<MarketModel, "jobs">): { at: number; 
   return [...jobs.values()].map(({ facts }) => ({ at: facts.openedAt, series: outcomeOf(facts), value: 1 }));
 }
 
-/** Companies can also agree that a program failed. */
-function hasResult({ status, outcome }: NonNullable<JobFacts["settled"]>): boolean {
-  return status === JobStatus.Accepted && outcome === Outcome.Ok;
-}
-
 /**
  * Where a job stands for figures and filters: `inconclusive` is every job that ended without a result.
  *
@@ -175,7 +165,7 @@ function hasResult({ status, outcome }: NonNullable<JobFacts["settled"]>): boole
  */
 export function outcomeOf({ settled }: JobFacts): JobOutcome {
   if (settled === undefined) return "open";
-  return hasResult(settled) ? "accepted" : "inconclusive";
+  return getJobOutcome(settled) === "result" ? "accepted" : "inconclusive";
 }
 
 /**
@@ -195,7 +185,7 @@ export function payments(
   const forJobs = [...jobs.values()].flatMap(({ facts }) =>
     facts.settled === undefined || facts.terms.token.toLowerCase() !== key
       ? []
-      : [{ at: facts.settled.settledAt, series: "jobs" as const, value: Number(paidIn(facts)) / unit }],
+      : [{ at: facts.settled.settledAt, series: "jobs" as const, value: Number(getJobCost(facts)) / unit }],
   );
   const forAnswers = [...questions.values()].flatMap(({ quote, end }) =>
     end?.kind !== "answered" || quote.token.toLowerCase() !== key

@@ -1,4 +1,5 @@
-import { type JobFacts, JobStatus, Outcome, statusAt } from "@quorate/core";
+import { type JobFacts, JobStatus, statusAt } from "@quorate/core";
+import { getJobOutcome } from "@quorate/sdk/jobs";
 
 /** Where a job stands, in words. */
 export type JobStage = {
@@ -46,7 +47,8 @@ export function stageOf(facts: JobFacts, now: number): JobStage {
 /** Whether there is a result: companies can also agree that the program failed. */
 function acceptedStage({ settled }: JobFacts): JobStage {
   const status = JobStatus.Accepted;
-  if (settled?.outcome === Outcome.Failed) return { status, title: "Program failed", tone: "warn" };
-  if (settled?.outcome === Outcome.Report) return { status, title: "Not computed", tone: "warn" };
+  const outcome = settled && getJobOutcome(settled);
+  if (outcome === "failed") return { status, title: "Program failed", tone: "warn" };
+  if (outcome === "reported") return { status, title: "Not computed", tone: "warn" };
   return { status, title: "Done", tone: "good" };
 }

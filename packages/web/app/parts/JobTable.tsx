@@ -1,8 +1,8 @@
-import { escrowOf } from "@quorate/core";
+import { getJobCost, getJobEscrow } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../connection/index.ts";
 import { count, shortHex } from "../lib/format.ts";
-import { type MarketJob, paidIn, stageOf, useChainTime } from "../market/index.ts";
+import { type MarketJob, stageOf, useChainTime } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Badge, type Column, Countdown, Relative, Table } from "../ui/index.ts";
 import styles from "./JobTable.module.css";
@@ -53,7 +53,7 @@ const columns: readonly Column<MarketJob>[] = [
     title: "Paid",
     isNumber: true,
     cell: ({ facts }) => (
-      <Amount value={facts.settled === undefined ? escrowOf(facts.terms) : paidIn(facts)} token={facts.terms.token} />
+      <Amount value={facts.settled === undefined ? getJobEscrow(facts) : getJobCost(facts)} token={facts.terms.token} />
     ),
   },
   { title: "Started", cell: ({ facts }) => <Age at={facts.openedAt} /> },

@@ -1,5 +1,6 @@
 import { type JobFacts, JobStatus, Outcome, type PlaceRole, roleOfPlace, Verdict } from "@quorate/core";
 import { jobViewOf, type SeatState } from "@quorate/sdk";
+import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
 import type { Address } from "viem";
 import type { MarketJob, MarketModel } from "../market/index.ts";
 
@@ -85,7 +86,7 @@ function recordOf(provider: Address, seats: readonly ProviderSeat[]): ProviderRe
 }
 
 /** What became of the bond of a place. */
-export type BondEnd = "locked" | "returned" | "quarantined" | "burnt";
+export type BondEnd = "locked" | BondFate;
 
 /** How a place ended, or stands, in words. */
 export type SeatEnd = {
@@ -127,6 +128,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
   }
   const { verdict, paid } = result;
   const opening = openings.find((item) => item.place === place);
+  const bond = terms.bond === 0n ? "returned" : getBondFate(verdict, openings.length > 0);
   const isReport = opening?.outcome === Outcome.Report;
   switch (verdict) {
     case Verdict.Aligned:
@@ -134,7 +136,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Agreed",
         tone: "good",
         why: "It gave the accepted answer, and gets its whole price.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Reported:
@@ -148,7 +150,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
             : settled.status === JobStatus.Accepted
               ? "It said the job can't be computed, but others did. It isn't paid."
               : "It said the job can't be computed, and too few agreed on anything. It isn't paid.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Overruled:
@@ -156,7 +158,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Overruled",
         tone: "neutral",
         why: "It computed an answer, but the others agreed it can't be done. It gets the no-result fee.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Undecided:
@@ -164,7 +166,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Undecided",
         tone: "neutral",
         why: "Too few gave the same answer. Everybody who computed gets the no-result fee.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Dissent:
@@ -172,7 +174,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Dissent",
         tone: "warn",
         why: "Its answer wasn't the accepted one. It isn't paid. This job had no bonds.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Fault:
@@ -180,7 +182,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Wrong answer",
         tone: "bad",
         why: "More than half gave a different answer. It isn't paid, its bond is on hold, and it's on probation.",
-        bond: "quarantined",
+        bond,
         paid,
       };
     case Verdict.Declined:
@@ -188,7 +190,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Declined",
         tone: "neutral",
         why: "It said no in time, and owes nothing.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.Late: {
@@ -201,7 +203,7 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         why: nobodyOpened
           ? `${what}, and neither did anybody else. It isn't paid, and keeps its bond.`
           : `${what}. It isn't paid and loses its bond, which nobody gets.`,
-        bond: nobodyOpened || terms.bond === 0n ? "returned" : "burnt",
+        bond,
         paid,
       };
     }
@@ -210,11 +212,11 @@ export function seatEndOf(facts: JobFacts, place: number, now: number): SeatEnd 
         title: "Stood by",
         tone: "good",
         why: "A spare that wasn't needed. It gets the standby fee.",
-        bond: "returned",
+        bond,
         paid,
       };
     case Verdict.None:
-      return { title: "No part", tone: "neutral", why: "It had no vote and computed nothing.", bond: "returned", paid };
+      return { title: "No part", tone: "neutral", why: "It had no vote and computed nothing.", bond, paid };
     default:
       return verdict satisfies never;
   }

@@ -1,5 +1,5 @@
+import { getJobCost } from "@quorate/sdk/jobs";
 import { type Address, type Hex, toHex } from "viem";
-import { paidIn } from "../market/figures.ts";
 import type { MarketModel } from "../market/model.ts";
 
 /** What a job or a question cost. */
@@ -37,7 +37,7 @@ export function expensesOf(
             id: facts.jobId,
             at: facts.settled.settledAt,
             token: facts.terms.token,
-            amount: paidIn(facts),
+            amount: getJobCost(facts),
           },
         ],
   );

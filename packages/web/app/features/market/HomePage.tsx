@@ -76,7 +76,9 @@ function Price(): ReactNode {
   const { profiles } = useProfiles();
   const [token] = network.tokens;
   const cost = useMemo(
-    () => token && usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token.address, Date.now() / 1_000)),
+    () =>
+      token &&
+      usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token.address, Date.now() / 1_000), token.address),
     [profiles, token],
   );
   return (

@@ -1,12 +1,14 @@
 import type { Address } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
+import { JOB_LIMITS } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { Amount, useToken } from "../../connection/index.ts";
 import { count, formatDuration, wholeNumber } from "../../lib/format.ts";
 import { Term } from "../../parts/Term.tsx";
 import { Checkbox, Disclosure, Table, TextField } from "../../ui/index.ts";
 import type { DraftTerms } from "./draft.ts";
-import { endingsOf, type ReadTerms, type TermsContext } from "./terms.ts";
+import { describeEndings } from "./endings.ts";
+import type { ReadTerms, TermsContext } from "./terms.ts";
 
 /** Everything that has a good value already, each explained where it stands. */
 export function Advanced({
@@ -49,7 +51,8 @@ export function Advanced({
               inputMode="numeric"
               hint={
                 <>
-                  From 2 to 7. Each computes on its own, and has a <Term of="seat">seat</Term> in this job.
+                  From {JOB_LIMITS.seats.min} to {JOB_LIMITS.seats.max}. Each computes on its own, and has a{" "}
+                  <Term of="seat">seat</Term> in this job.
                 </>
               }
               {...field("seats")}
@@ -135,7 +138,10 @@ export function Advanced({
               {...field("revealWindow")}
             />
           </div>
-          <Checkbox isSelected={typed.setVotes === true} onChange={(setVotes) => onChange({ setVotes })}>
+          <Checkbox
+            isSelected={terms.wishes?.setVotes ?? typed.setVotes === true}
+            onChange={(setVotes) => onChange({ setVotes })}
+          >
             Let them lock in their answers together.{" "}
             <span className="soft">It saves transactions. If they can't, each does it on its own.</span>
           </Checkbox>
@@ -228,7 +234,7 @@ function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token
       </p>
       <Table
         label="How the job can end, and what that costs"
-        rows={endingsOf(wishes)}
+        rows={describeEndings(wishes)}
         keyOf={({ title }) => title}
         columns={[
           {
@@ -244,7 +250,7 @@ function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token
           {
             title: "Settlement",
             isNumber: true,
-            cell: ({ carrierFee }) => <Amount value={carrierFee} token={token} />,
+            cell: ({ settlementFee }) => <Amount value={settlementFee} token={token} />,
           },
           { title: "Back to you", isNumber: true, cell: ({ refunded }) => <Amount value={refunded} token={token} /> },
           { title: "Bonds", cell: ({ bonds }) => bonds },

@@ -1,8 +1,8 @@
 import type { JobWishes } from "@quorate/sdk";
+import { estimateCost } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { Amount, useBalances, useSession } from "../../connection/index.ts";
 import { amountText, count, formatDuration } from "../../lib/format.ts";
-import { likelyCost } from "../../parts/price.ts";
 import { TokenChoice } from "../../parts/TokenChoice.tsx";
 import { Card, Disclosure, Note, TextField } from "../../ui/index.ts";
 import { Advanced } from "./Advanced.tsx";
@@ -12,7 +12,7 @@ import { LONGEST_NAME, nameOfJob, type Plan, type RequestDraft } from "./draft.t
 import { KeysChoice } from "./KeysChoice.tsx";
 import styles from "./request.module.css";
 import { needsPurse } from "./tasks/paying.ts";
-import { escrowBound, inToken, type ReadTerms, type TermsContext } from "./terms.ts";
+import { inToken, type ReadTerms, type TermsContext } from "./terms.ts";
 import type { StoredDraft } from "./useDraft.ts";
 
 /** Tasks and their jobs. */
@@ -120,10 +120,10 @@ function PriceCard({
   const { balances } = useBalances(account?.address, context.token);
   const jobs = many?.jobs ?? 1;
   const { seats = 0, quorum = 0 } = wishes;
-  const most = escrowBound(wishes) * BigInt(jobs);
+  const { likelyCost, maxCost: most } = estimateCost(context.asking, { options: wishes, jobs });
   const { panel } = useCompanies(context.supply, wishes, companies);
   const cost = many === undefined ? panel?.cost : undefined;
-  const likely = cost?.sum ?? likelyCost(wishes, context.asking);
+  const likely = cost?.total ?? likelyCost;
   const plain = (amount: bigint): string => amountText(amount, context.decimals);
   // What is in the market already is the owner's alone.
   const free = account !== undefined && needsPurse(account, jobs) ? 0n : (balances?.jobs.free ?? 0n);
@@ -137,19 +137,19 @@ function PriceCard({
         <p className={styles.price}>
           At most{" "}
           <strong>
-            <Amount value={cost?.most ?? most} token={context.token} />
+            <Amount value={cost?.escrow ?? most} token={context.token} />
           </strong>
           {likely === undefined ? undefined : (
             <>
-              , usually <Amount value={likely * BigInt(jobs)} token={context.token} />
+              , usually <Amount value={likely} token={context.token} />
             </>
           )}
         </p>
         {cost === undefined ? undefined : (
           <p>
-            The usual price is {cost.prices.map(plain).join(" + ")}
+            The usual price is {cost.seats.map(plain).join(" + ")}
             {cost.standby === 0n ? "" : `, ${plain(cost.standby)} for standing by`}, and a settlement fee of{" "}
-            {plain(cost.carrierFee)}.
+            {plain(cost.settlementFee)}.
           </p>
         )}
         <p className="soft">

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { JobRecord } from "@quorate/sdk";
+import { getMaxJobCost } from "@quorate/sdk/jobs";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
 import { chooseFor, useRequester, useSecret, useSession, useTrust } from "../../connection/index.ts";
@@ -15,7 +16,7 @@ import { hasOwnNumber } from "./fixedList.ts";
 import { begin } from "./job/begun.ts";
 import { findByNonce, freshNonce, type Parts, publish } from "./publish.ts";
 import styles from "./request.module.css";
-import { escrowBound, type readTerms, type TermsContext } from "./terms.ts";
+import type { readTerms, TermsContext } from "./terms.ts";
 import { deleteDraft, keepForm, type StoredDraft } from "./useDraft.ts";
 import type { Ready } from "./useReady.ts";
 
@@ -58,7 +59,7 @@ export function PublishButton({
   const { panel } = useCompanies(context.supply, wishes, draft.companies);
   // Whoever has chosen has said yes to the price: what follows needs no further press.
   const isChosen = chosen >= seats;
-  const most = panel?.cost?.most ?? escrowBound(wishes);
+  const most = panel?.cost?.escrow ?? getMaxJobCost(wishes);
 
   const send = async (): Promise<void> => {
     setFailure(undefined);

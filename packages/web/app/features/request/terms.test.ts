@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { defaultWindowLimits } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
-import { likelyCost, suggestCeiling, usualCost } from "../../parts/price.ts";
-import { endingsOf, escrowBound, readTerms, type TermsContext } from "./terms.ts";
+import { getMaxJobCost, resolveJobOptions } from "@quorate/sdk/jobs";
+import { describeEndings } from "./endings.ts";
+import { readTerms, type TermsContext } from "./terms.ts";
 
 const token = `0x${"aa".repeat(20)}` as const;
 const unit = 1_000_000n;
@@ -12,7 +13,7 @@ const context: Omit<TermsContext, "supply"> = {
   decimals: 6,
   symbol: "tUSD",
   windows: defaultWindowLimits,
-  isLocal: false,
+  trustedAsking: [],
   plan: { seats: 3, spares: 1 },
   asking: [80n * unit, 90n * unit, 100n * unit, 110n * unit, 120n * unit],
   wallTimeMs: 20_000,
@@ -34,9 +35,23 @@ describe("terms without typing", () => {
     assert.equal(wishes.commitWindow, 3_600);
   });
 
-  it("have short windows on a local chain, within what the market takes", () => {
-    assert.equal(wishesOf({}, { isLocal: true, windows: { minWindow: 5, maxWindow: 600 } }).commitWindow, 60);
-    assert.equal(wishesOf({}, { isLocal: true }).commitWindow, 300);
+  it("are the SDK's defaults", () => {
+    assert.deepEqual(wishesOf({}), resolveJobOptions({ token, priceCeiling: 140n * unit }));
+  });
+
+  it("suggest a price for the trusted companies, if they're enough", () => {
+    assert.equal(wishesOf({}, { trustedAsking: [200n, 200n, 400n] }).priceCeiling, 500n);
+    assert.equal(wishesOf({}, { trustedAsking: [200n, 200n] }).priceCeiling, 140n * unit);
+  });
+
+  it("have windows that fit the program and the market", () => {
+    assert.equal(wishesOf({}, { wallTimeMs: 3_600_000 }).commitWindow, 7_200);
+    assert.equal(wishesOf({}, { windows: { minWindow: 5, maxWindow: 600 } }).commitWindow, 600);
+  });
+
+  it("allow as many seats as the contract does", () => {
+    const { seats, quorum, spares } = wishesOf({ seats: "16" });
+    assert.deepEqual([seats, quorum, spares], [16, 9, 0]);
   });
 
   it("ask for a price when nobody says what it asks", () => {
@@ -54,7 +69,7 @@ describe("terms without typing", () => {
 describe("terms that the market would refuse", () => {
   const cases: readonly (readonly [string, Parameters<typeof readTerms>[0], string, RegExp])[] = [
     ["a quorum of half", { seats: "4", quorum: "2" }, "quorum", /3 to 4 have to agree/],
-    ["one seat", { seats: "1" }, "seats", /from 2 to 7/],
+    ["one seat", { seats: "1" }, "seats", /from 2 to 16/],
     ["a window below the market's", { commitWindow: "10" }, "commitWindow", /from 5 min \(300\)/],
     ["too many digits", { priceCeiling: "1.0000001" }, "priceCeiling", /more than the 6 decimals/],
     ["a price with two readings", { priceCeiling: "1.000" }, "priceCeiling", /^This can mean 1 or 1000\./],
@@ -81,26 +96,20 @@ it("a price that too few take, and a run that is too long for its window, are wa
   assert.deepEqual(readTerms({}, context).warnings, []);
 });
 
-it("a suggested price has two digits that count, and covers the dearest place that is needed", () => {
-  assert.equal(suggestCeiling([80n, 90n, 100n], 2), 120n);
-  assert.equal(suggestCeiling([80n], 4), 100n);
-  assert.equal(suggestCeiling([], 4), undefined);
-});
-
 describe("endings", () => {
   const wishes = wishesOf({ priceCeiling: "100", spares: "0" });
-  const bound = escrowBound(wishes);
+  const bound = getMaxJobCost(wishes);
 
   it("pay out and return the whole escrow, whatever happens", () => {
     for (const terms of [wishes, wishesOf({ spares: "2", shadows: "1", seats: "5" }), wishesOf({ seats: "2" })]) {
-      for (const { title, paid, carrierFee, refunded } of endingsOf(terms)) {
-        assert.equal(paid + carrierFee + refunded, escrowBound(terms), title);
+      for (const { title, paid, settlementFee, refunded } of describeEndings(terms)) {
+        assert.equal(paid + settlementFee + refunded, getMaxJobCost(terms), title);
       }
     }
   });
 
   it("cost what the market's rules say", () => {
-    const [agree, late, declined, dissent, undecided] = endingsOf(wishes);
+    const [agree, late, declined, dissent, undecided] = describeEndings(wishes);
     assert.equal(bound, 305n * unit);
     assert.equal(agree?.refunded, 0n);
     assert.deepEqual([late?.refunded, late?.bonds], [100n * unit, "1 lost, the others returned"]);
@@ -111,15 +120,10 @@ describe("endings", () => {
 
   it("without a majority to spare have no dissent that leaves an answer", () => {
     assert.equal(
-      endingsOf(wishesOf({ seats: "2", spares: "0" })).some(({ title }) => title === "One gives a different answer"),
+      describeEndings(wishesOf({ seats: "2", spares: "0" })).some(
+        ({ title }) => title === "One gives a different answer",
+      ),
       false,
     );
   });
-});
-
-it("a job whose providers agree costs what the cheapest ones ask, a spare's share and the fee", () => {
-  const wishes = { token: context.token, priceCeiling: 150n, carrierFee: 7n, seats: 2, spares: 1, standbyBps: 500 };
-  assert.equal(likelyCost(wishes, [80n, 90n, 100n]), 80n + 90n + 5n + 7n);
-  assert.equal(likelyCost(wishes, [80n, 90n]), undefined);
-  assert.equal(usualCost(context.asking), likelyCost(wishesOf({}), context.asking));
 });

@@ -1,25 +1,15 @@
+import { type Address, readAmount, type WindowLimits } from "@quorate/core";
 import {
-  type Address,
-  defaultCarrierFee,
-  escrowOf,
-  FatalError,
-  type Hex,
-  leastQuorum,
-  MAX_CALLOUT_BPS,
-  MAX_PLACES,
-  MAX_STANDBY_BPS,
-  Outcome,
-  type Request,
-  readAmount,
-  type SettlementFacts,
-  settlementOf,
-  type Terms,
-  termsOf,
-  type WindowLimits,
-} from "@quorate/core";
-import { buildRequest, escrowBoundOf, type JobWishes } from "@quorate/sdk";
+  type Bounds,
+  getDefaultWindows,
+  getQuorumBounds,
+  JOB_DEFAULTS,
+  JOB_LIMITS,
+  type JobOptions,
+  resolveJobOptions,
+  suggestMaxPrice,
+} from "@quorate/sdk/jobs";
 import { amountText, formatDuration, wholeNumber } from "../../lib/format.ts";
-import { suggestCeiling } from "../../parts/price.ts";
 import type { Supply } from "./companies/supply.ts";
 import type { DraftTerms } from "./draft.ts";
 
@@ -29,11 +19,12 @@ export type TermsContext = {
   readonly decimals: number;
   readonly symbol: string;
   readonly windows: WindowLimits;
-  readonly isLocal: boolean;
   /** Seats and spares that the trust policy asks for. */
   readonly plan: { readonly seats: number; readonly spares: number };
   /** What providers ask that could run the program, lowest first; base units. */
   readonly asking: readonly bigint[];
+  /** The same, of those on the trust list. */
+  readonly trustedAsking: readonly bigint[];
   /** Companies that are online and not blocked, and what they'd have to run. */
   readonly supply: Supply;
   /** Wall time of the program, milliseconds. */
@@ -53,14 +44,10 @@ export type ReadTerms = {
   /** What may keep providers from answering, though the market would take it. */
   readonly warnings: readonly string[];
   /** Undefined while something is wrong. */
-  readonly wishes: JobWishes | undefined;
+  readonly wishes: JobOptions | undefined;
 };
 
-const MOST_SEATS = 7;
-/** Seconds; long enough for a person to choose on a local chain. */
-const LOCAL_WINDOW_S = 60;
-const LOCAL_OFFER_WINDOW_S = 600;
-const WINDOW_S = 3_600;
+/** A person needs this long to choose and pay. */
 const LEAST_OFFER_WINDOW_S = 30;
 
 /**
@@ -70,9 +57,9 @@ const LEAST_OFFER_WINDOW_S = 30;
  * @param context - What the rest follows.
  */
 export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply">): ReadTerms {
-  const { decimals, symbol, windows, isLocal, plan } = context;
+  const { decimals, symbol, windows, plan, token, asking, trustedAsking } = context;
   const problems: Record<string, string> = {};
-  const whole = (field: keyof TermsFields, text: string, least: number, most: number): number => {
+  const whole = (field: keyof TermsFields, text: string, { min: least, max: most }: Bounds): number => {
     const value = wholeNumber(text);
     if (!(value >= least && value <= most)) problems[field] = `Enter a whole number from ${least} to ${most}.`;
     return value;
@@ -85,33 +72,37 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
     return value ?? 0n;
   };
 
-  const seatsText = terms.seats ?? String(Math.min(Math.max(plan.seats, 3), MOST_SEATS));
-  const seats = whole("seats", seatsText, 2, MOST_SEATS);
-  const least = Number.isNaN(seats) ? 2 : Math.max(2, leastQuorum(seats));
+  const seatsText = terms.seats ?? String(Math.max(plan.seats, JOB_DEFAULTS.seats));
+  const seats = whole("seats", seatsText, JOB_LIMITS.seats);
+  const quorums = problems.seats === undefined ? getQuorumBounds(seats) : JOB_LIMITS.quorum;
+  const least = quorums.min;
   const quorumText = terms.quorum ?? String(least);
-  const quorum = whole("quorum", quorumText, least, Number.isNaN(seats) ? MOST_SEATS : seats);
+  const quorum = whole("quorum", quorumText, quorums);
   if (problems.quorum !== undefined && problems.seats === undefined) {
     problems.quorum = `Of ${seats} companies, ${least === seats ? `${least} have` : `${least} to ${seats} have`} to agree. That's more than half, so two answers can't both win.`;
   }
-  const sparesText = terms.spares ?? String(Math.min(Math.max(plan.spares, 1), 3));
-  const spares = whole("spares", sparesText, 0, MAX_PLACES);
-  const shadowsText = terms.shadows ?? "0";
-  const shadows = whole("shadows", shadowsText, 0, MAX_PLACES);
-  if (seats + spares + shadows > MAX_PLACES) {
-    problems.spares = `The total number of companies can't exceed ${MAX_PLACES}.`;
+  // The default spare never makes a panel too large.
+  const room = Math.max(0, JOB_LIMITS.panel.max - (seats || 0));
+  const sparesText = terms.spares ?? String(Math.min(Math.max(plan.spares, JOB_DEFAULTS.spares), room));
+  const spares = whole("spares", sparesText, JOB_LIMITS.spares);
+  const shadowsText = terms.shadows ?? String(JOB_DEFAULTS.shadows);
+  const shadows = whole("shadows", shadowsText, JOB_LIMITS.shadows);
+  if (seats + spares + shadows > JOB_LIMITS.panel.max) {
+    problems.spares = `The total number of companies can't exceed ${JOB_LIMITS.panel.max}.`;
   }
 
-  const suggested = suggestCeiling(context.asking, Number.isNaN(seats + spares) ? 4 : seats + spares);
+  const panel = Object.keys(problems).length === 0 ? { seats, spares, shadows } : JOB_DEFAULTS;
+  const suggested = suggestMaxPrice(trustedAsking.length >= panel.seats ? trustedAsking : asking, panel);
   const plain = (value: bigint): string => amountText(value, decimals);
   const ceilingText = terms.priceCeiling ?? (suggested === undefined ? "" : plain(suggested));
   const priceCeiling = amount("priceCeiling", ceilingText);
   if (problems.priceCeiling === undefined && priceCeiling === 0n) {
     problems.priceCeiling = `Enter a price above 0 ${symbol}.`;
   }
-  const bondText = terms.bond ?? (problems.priceCeiling === undefined ? plain(priceCeiling) : "");
+  const defaults = resolveJobOptions({ token, priceCeiling, ...getDefaultWindows(context.wallTimeMs, windows) });
+  const bondText = terms.bond ?? (problems.priceCeiling === undefined ? plain(defaults.bond) : "");
   const bond = problems.priceCeiling !== undefined && bondText === "" ? 0n : amount("bond", bondText);
-  const carrierText =
-    terms.carrierFee ?? (problems.priceCeiling === undefined ? plain(defaultCarrierFee(priceCeiling)) : "");
+  const carrierText = terms.carrierFee ?? (problems.priceCeiling === undefined ? plain(defaults.carrierFee) : "");
   const carrierFee = problems.priceCeiling !== undefined && carrierText === "" ? 0n : amount("carrierFee", carrierText);
 
   const percent = (field: keyof TermsFields, text: string, most: number): number => {
@@ -120,18 +111,16 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
     problems[field] = `Enter a percentage from 0 to ${most / 100}, with at most two decimals.`;
     return Number.NaN;
   };
-  const calloutText = terms.calloutPercent ?? "10";
-  const calloutBps = percent("calloutPercent", calloutText, MAX_CALLOUT_BPS);
-  const standbyText = terms.standbyPercent ?? "5";
-  const standbyBps = percent("standbyPercent", standbyText, MAX_STANDBY_BPS);
+  const calloutText = terms.calloutPercent ?? String(defaults.calloutBps / 100);
+  const calloutBps = percent("calloutPercent", calloutText, JOB_LIMITS.calloutBps.max);
+  const standbyText = terms.standbyPercent ?? String(defaults.standbyBps / 100);
+  const standbyBps = percent("standbyPercent", standbyText, JOB_LIMITS.standbyBps.max);
 
-  const preset = bounded(isLocal ? LOCAL_WINDOW_S : WINDOW_S, windows);
-  // Providers keep half of it for everything but the program.
-  const commitText = terms.commitWindow ?? String(bounded(Math.max(preset, (context.wallTimeMs * 2) / 1000), windows));
-  const revealText = terms.revealWindow ?? String(preset);
-  const offerText = terms.offerWindow ?? String(isLocal ? LOCAL_OFFER_WINDOW_S : WINDOW_S);
+  const commitText = terms.commitWindow ?? String(defaults.commitWindow);
+  const revealText = terms.revealWindow ?? String(defaults.revealWindow);
+  const offerText = terms.offerWindow ?? String(defaults.offerWindow);
   const window = (field: keyof TermsFields, text: string, shortest: number, longest: number): number => {
-    const value = whole(field, text, shortest, longest);
+    const value = whole(field, text, { min: shortest, max: longest });
     if (problems[field] !== undefined) {
       problems[field] =
         `Enter whole seconds, from ${formatDuration(shortest)} (${shortest}) to ${formatDuration(longest)} (${longest}).`;
@@ -142,8 +131,8 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   const revealWindow = window("revealWindow", revealText, windows.minWindow, windows.maxWindow);
   const offerWindow = window("offerWindow", offerText, LEAST_OFFER_WINDOW_S, windows.maxWindow);
 
-  const wishes: JobWishes = {
-    token: context.token,
+  const wishes = resolveJobOptions({
+    token,
     priceCeiling,
     bond,
     carrierFee,
@@ -157,17 +146,8 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
     revealWindow,
     offerWindow,
     acceptProbation: terms.acceptProbation === true,
-    setVotes: terms.setVotes === true,
-  };
-  // The rule itself has the last word: what it refuses must not be signed.
-  if (Object.keys(problems).length === 0) {
-    try {
-      sampleRequest(wishes, windows);
-    } catch (error) {
-      if (!(error instanceof FatalError)) throw error;
-      problems[fieldOfCode(error.code)] = error.message;
-    }
-  }
+    ...(terms.setVotes === undefined ? {} : { setVotes: terms.setVotes }),
+  });
   const warnings: string[] = [];
   if (problems.commitWindow === undefined && context.wallTimeMs * 2 > commitWindow * 1000) {
     warnings.push(
@@ -212,167 +192,4 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
  */
 export function inToken(terms: DraftTerms, token: Address | undefined): DraftTerms {
   return { ...terms, token, priceCeiling: undefined, bond: undefined, carrierFee: undefined };
-}
-
-function bounded(seconds: number, { minWindow, maxWindow }: WindowLimits): number {
-  return Math.min(Math.max(seconds, minWindow), maxWindow);
-}
-
-/** Field of the form that a rule of the market speaks of. */
-function fieldOfCode(code: string): keyof TermsFields {
-  switch (code) {
-    case "INVALID_REQUEST_QUORUM":
-      return "quorum";
-    case "INVALID_REQUEST_PANEL":
-    case "INVALID_REQUEST_PLACES":
-      return "spares";
-    case "INVALID_REQUEST_CALLOUT":
-      return "calloutPercent";
-    case "INVALID_REQUEST_STANDBY":
-      return "standbyPercent";
-    case "INVALID_REQUEST_WINDOW":
-      return "commitWindow";
-    case "INVALID_REQUEST_TOKEN":
-      return "token";
-    default:
-      return "priceCeiling";
-  }
-}
-
-const ANY_HASH: Hex = `0x${"11".repeat(32)}`;
-const ANY_ACCOUNT: Address = `0x${"11".repeat(20)}`;
-
-const ANY_WINDOW: WindowLimits = { minWindow: 0, maxWindow: 2 ** 32 - 1 };
-
-/** A request with these terms, checked; whose, and for what, does not matter for its rules and its money. */
-function sampleRequest(wishes: JobWishes, windowLimits = ANY_WINDOW): Request {
-  return buildRequest({
-    wishes,
-    requester: ANY_ACCOUNT,
-    prepared: {
-      encrypted: { root: ANY_HASH, cid: "", blocks: [] },
-      contentHash: ANY_HASH,
-      requirementsHash: ANY_HASH,
-    },
-    encryptionKey: ANY_HASH,
-    now: 0,
-    nonce: 0n,
-    windowLimits,
-  });
-}
-
-/**
- * The most that a job can take.
- *
- * @param wishes - Terms.
- * @returns Base units.
- */
-export function escrowBound(wishes: JobWishes): bigint {
-  return escrowBoundOf(sampleRequest(wishes));
-}
-
-/**
- * What the contract holds for a job whose companies are known.
- *
- * @param wishes - Terms.
- * @param prices - Of those that compute, then of those that stand by; base units.
- * @returns Base units.
- */
-export function escrowFor(wishes: JobWishes, prices: readonly bigint[]): bigint {
-  const request = sampleRequest(wishes);
-  const places = prices.map((price) => ({ provider: ANY_ACCOUNT, price }));
-  return escrowOf(termsOf(request, places.length - request.seats, places));
-}
-
-/** What one way for a job to end costs, every place at the price ceiling. */
-export type Ending = {
-  readonly title: string;
-  readonly note: string;
-  /** Paid to providers, base units. */
-  readonly paid: bigint;
-  /** For whoever settles, base units. */
-  readonly carrierFee: bigint;
-  /** Back to the requester, base units. */
-  readonly refunded: bigint;
-  /** What happens to bonds, in words. */
-  readonly bonds: string;
-};
-
-/**
- * How a job with these terms can end, by the rules of the market.
- *
- * @param wishes - Terms.
- */
-export function endingsOf(wishes: JobWishes): readonly Ending[] {
-  const terms = sampleTerms(wishes);
-  const { seats, spares, quorum } = terms;
-  const all = terms.places.map((_, place) => place).filter((place) => place < seats || place >= seats + spares);
-  const opened = (places: readonly number[], hash: (place: number) => Hex = () => ANY_HASH) =>
-    places.map((place) => ({ place, outcome: Outcome.Ok, resultHash: hash(place) }));
-  const base: SettlementFacts = {
-    terms,
-    openedAt: 0,
-    committed: all,
-    declined: [],
-    promotions: [],
-    openings: opened(all),
-  };
-  const withoutFirst = all.filter((place) => place !== 0);
-  const replaced = spares > 0 ? [{ spare: seats, seat: 0, promotedAt: 0 }] : [];
-  const present = spares > 0 ? [...withoutFirst, seats] : withoutFirst;
-  const enough = spares > 0 || seats - 1 >= quorum;
-  const instead =
-    spares > 0
-      ? "A spare company takes over."
-      : enough
-        ? "The others are still enough."
-        : "Without it, and without spares, there's no result.";
-  const cases: readonly (readonly [string, string, SettlementFacts])[] = [
-    ["All agree", "You get the result, and everybody is paid.", base],
-    [
-      "One never answers",
-      `${instead} The late one loses its bond, which nobody gets.`,
-      { ...base, committed: present, openings: opened(present), promotions: replaced },
-    ],
-    [
-      "One says no",
-      `${instead} Saying no early costs it nothing.`,
-      { ...base, committed: present, openings: opened(present), promotions: replaced, declined: [0] },
-    ],
-    ...(quorum < seats
-      ? ([
-          [
-            "One gives a different answer",
-            "It isn't paid. If more than half agree against it, its bond is put on hold.",
-            { ...base, openings: opened(all, (place) => (place === 0 ? `0x${"22".repeat(32)}` : ANY_HASH)) },
-          ],
-        ] as const)
-      : []),
-    [
-      "Everybody gives a different answer",
-      "There's no result, and each gets the no-result fee.",
-      { ...base, openings: opened(all, (place) => `0x${(place + 16).toString(16).padStart(2, "0").repeat(32)}`) },
-    ],
-  ];
-  return cases.map(([title, note, facts]): Ending => {
-    const settled = settlementOf(facts);
-    const lost = [
-      ...(settled.forfeited.length === 0 ? [] : [`${settled.forfeited.length} lost`]),
-      ...(settled.quarantined.length === 0 ? [] : [`${settled.quarantined.length} on hold`]),
-    ];
-    return {
-      title,
-      note,
-      paid: settled.results.reduce((sum, { paid }) => sum + paid, 0n),
-      carrierFee: settled.carrierFee,
-      refunded: settled.refunded,
-      bonds: lost.length === 0 ? "all returned" : `${lost.join(", ")}, the others returned`,
-    };
-  });
-}
-
-function sampleTerms(wishes: JobWishes): Terms {
-  const request = sampleRequest(wishes);
-  const place = { provider: ANY_ACCOUNT, price: request.priceCeiling };
-  return termsOf(request, request.spares, Array(request.seats + request.spares + request.shadows).fill(place));
 }

@@ -1,6 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { defaultWindowLimits, encryptedBytes, requirementsOf, type WindowLimits } from "@quorate/core";
-import { listProviders } from "@quorate/sdk";
+import { type KnownProvider, listProviders, trustedAmong } from "@quorate/sdk";
+import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { type Address, isAddressEqual } from "viem";
@@ -13,9 +14,9 @@ const REFRESH_MS = 15_000;
 
 /** Everything that the terms follow. */
 export function useTermsContext(token: Address, parts: Parts | undefined): TermsContext | undefined {
-  const { isLocal, networkKey, publicClient, network, relays } = useSession();
+  const { networkKey, publicClient, network, relays } = useSession();
   const { symbol, decimals } = useToken(token);
-  const { deny } = useTrust().policy;
+  const { policy } = useTrust();
   const { data: known, isFetched } = useQuery({
     queryKey: ["providers", networkKey],
     queryFn: ({ signal }) => listProviders(relays, { signal }),
@@ -42,22 +43,25 @@ export function useTermsContext(token: Address, parts: Parts | undefined): Terms
     if (limits === undefined || !isFetched || parts === undefined) return undefined;
     const plan = requester.plan();
     const providers = (known ?? []).filter(
-      ({ isOnline, profile }) => isOnline && !deny.some(({ provider }) => isAddressEqual(provider, profile.provider)),
+      ({ isOnline, profile }) =>
+        isOnline && !policy.deny.some(({ provider }) => isAddressEqual(provider, profile.provider)),
     );
     const supply = { providers, requirements: requirementsOf(parts.manifest), packageBytes };
+    const listPrices = (among: readonly KnownProvider[]): readonly bigint[] =>
+      companiesFor({ ...supply, providers: among }, { token }).flatMap(({ price }) => price ?? []);
     return {
       token,
       symbol,
       decimals,
       windows: limits,
-      isLocal,
       // Without a history that counts, the plan only says that nothing is known.
-      plan: plan.belowTarget ? { seats: 3, spares: 1 } : plan,
+      plan: plan.belowTarget ? JOB_DEFAULTS : plan,
       supply,
-      asking: companiesFor(supply, { token }).flatMap(({ price }) => price ?? []),
+      asking: listPrices(providers),
+      trustedAsking: listPrices(trustedAmong(providers, policy)),
       wallTimeMs: parts.manifest.limits.wallTimeMs,
     };
-  }, [limits, isFetched, parts, requester, token, symbol, decimals, isLocal, known, deny, packageBytes]);
+  }, [limits, isFetched, parts, requester, token, symbol, decimals, known, policy, packageBytes]);
 }
 
 function sizeOf(parts: Parts): number {

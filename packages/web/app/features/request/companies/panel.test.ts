@@ -17,7 +17,14 @@ const wishes: JobWishes = { token: `0x${"1".repeat(40)}`, ...terms };
 it("the price is the sum of what the chosen companies ask and the fee, and the contract holds the dearest for each", () => {
   assert.equal(panelOf([dune, aurora], wishes), undefined);
   const panel = panelOf([borealis, dune, aurora], wishes);
-  const cost = { prices: [800n, 1000n, 1100n], standby: 0n, carrierFee: 70n, sum: 2970n, most: 3370n };
+  const cost = {
+    seats: [800n, 1000n, 1100n],
+    standby: 0n,
+    shadows: 0n,
+    settlementFee: 70n,
+    total: 2970n,
+    escrow: 3370n,
+  };
   assert.deepEqual(panel, { seats: [dune, aurora, borealis], spares: [], others: [], cost });
   assert.deepEqual(panel && spareWords(panel, wishes), []);
   assert.equal(panelOf([borealis, dune, company("Ember", undefined)], wishes)?.cost, undefined);
@@ -25,7 +32,7 @@ it("the price is the sum of what the chosen companies ask and the fee, and the c
 
 it("a fourth company stands by and is paid for that, and a fifth only comes in for another", () => {
   const panel = panelOf([cirrus, borealis, dune, aurora, company("Zephyr", 1300n)], wishes);
-  assert.deepEqual([panel?.cost?.standby, panel?.cost?.sum, panel?.cost?.most], [60n, 3030n, 3730n]);
+  assert.deepEqual([panel?.cost?.standby, panel?.cost?.total, panel?.cost?.escrow], [60n, 3030n, 3730n]);
   assert.deepEqual(panel && spareWords(panel, wishes), [
     "The 3 cheapest check it.",
     "Cirrus stands by, in case one is late. It can read your data too, and gets 5% of its price for waiting.",

@@ -1,6 +1,5 @@
-import type { JobWishes } from "@quorate/sdk";
+import { type CostParts, getPanelCost, type JobOptions, resolveJobOptions } from "@quorate/sdk/jobs";
 import { locale } from "../../../lib/locale.ts";
-import { escrowFor } from "../terms.ts";
 import type { Company } from "./supply.ts";
 
 /** What chosen companies are for, as offers are taken: the cheapest compute, the next ones stand by. */
@@ -9,19 +8,8 @@ export type Panel = {
   readonly spares: readonly Company[];
   /** Asked only if one of the others doesn't answer. */
   readonly others: readonly Company[];
-  /** Base units; undefined where somebody doesn't say what it asks. */
-  readonly cost:
-    | {
-        /** For each that computes. */
-        readonly prices: readonly bigint[];
-        readonly standby: bigint;
-        readonly carrierFee: bigint;
-        /** All of these. */
-        readonly sum: bigint;
-        /** What the contract holds meanwhile: any spare may end up in any seat. */
-        readonly most: bigint;
-      }
-    | undefined;
+  /** Undefined if somebody doesn't say what it asks. */
+  readonly cost: CostParts | undefined;
 };
 
 /**
@@ -31,29 +19,16 @@ export type Panel = {
  * @param wishes - Terms.
  * @returns Undefined until enough are chosen.
  */
-export function panelOf(chosen: readonly Company[], wishes: JobWishes): Panel | undefined {
-  const { seats: wanted = 0, spares: standing = 0, shadows = 0, standbyBps = 0, carrierFee = 0n } = wishes;
+export function panelOf(chosen: readonly Company[], wishes: JobOptions): Panel | undefined {
+  const options = resolveJobOptions(wishes);
+  const { seats: wanted, spares: standing } = options;
   if (chosen.length < wanted) return undefined;
   const ranked = [...chosen].sort((a, b) => Number((a.price ?? 0n) - (b.price ?? 0n)));
   const [seats, spares] = [ranked.slice(0, wanted), ranked.slice(wanted, wanted + standing)];
-  const prices = [...seats, ...spares].flatMap(({ price }) => (price === undefined ? [] : [price]));
-  const isKnown = prices.length === seats.length + spares.length && shadows === 0;
-  const own = prices.slice(0, wanted);
-  const standby = prices.slice(wanted).reduce((sum, price) => sum + (price * BigInt(standbyBps)) / 10_000n, 0n);
-  return {
-    seats,
-    spares,
-    others: ranked.slice(wanted + standing),
-    cost: isKnown
-      ? {
-          prices: own,
-          standby,
-          carrierFee,
-          sum: own.reduce((sum, price) => sum + price, standby + carrierFee),
-          most: escrowFor(wishes, prices),
-        }
-      : undefined,
-  };
+  const taken = [...seats, ...spares];
+  const prices = taken.flatMap(({ price }) => price ?? []);
+  const cost = prices.length === taken.length && options.shadows === 0 ? getPanelCost(prices, options) : undefined;
+  return { seats, spares, others: ranked.slice(wanted + standing), cost };
 }
 
 /**
@@ -63,7 +38,7 @@ export function panelOf(chosen: readonly Company[], wishes: JobWishes): Panel | 
  * @param wishes - Terms.
  * @returns Sentences; none where nobody is too many.
  */
-export function spareWords({ seats, spares, others }: Panel, { standbyBps = 0 }: JobWishes): readonly string[] {
+export function spareWords({ seats, spares, others }: Panel, { standbyBps = 0 }: JobOptions): readonly string[] {
   const names = (companies: readonly Company[]): string =>
     new Intl.ListFormat(locale).format(companies.map(({ name }) => name));
   const isOne = spares.length === 1;

@@ -1,4 +1,4 @@
-import { JobStatus, Outcome } from "@quorate/core";
+import { getJobOutcome } from "@quorate/sdk/jobs";
 import { type ReactNode, useState } from "react";
 import { type Hex, isAddressEqual, isHash } from "viem";
 import { useParams } from "wouter";
@@ -44,7 +44,7 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
   const title = record?.label ?? `Job ${shortHex(jobId)}`;
   const word = stageWord(known);
   const settled = known.job?.facts.settled;
-  const hasResult = settled?.status === JobStatus.Accepted && settled.outcome === Outcome.Ok;
+  const hasResult = settled !== undefined && getJobOutcome(settled) === "result";
   const news = useNews(title, stage === "open" ? "running" : settled && (hasResult ? "done" : "failed"));
   return (
     <Page

@@ -1,5 +1,6 @@
-import { escrowOf, isQuorateError, termsOf } from "@quorate/core";
+import { isQuorateError } from "@quorate/core";
 import type { JobRecord } from "@quorate/sdk";
+import { getSelectionCost } from "@quorate/sdk/jobs";
 import { type ReactNode, useEffect, useRef } from "react";
 import { Amount, useSession } from "../../../connection/index.ts";
 import { SlowTransaction } from "../../../parts/SlowTransaction.tsx";
@@ -45,11 +46,7 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
             rows={[
               [
                 "At most",
-                <Amount
-                  key="escrow"
-                  value={escrowOf(termsOf(request, selection.spares, selection.offers))}
-                  token={request.token}
-                />,
+                <Amount key="escrow" value={getSelectionCost(request, selection).escrow} token={request.token} />,
               ],
               ...transactions.map(
                 ({ purpose, hash }) =>

@@ -1,5 +1,6 @@
 import { JobStatus, Outcome } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
+import { getJobCost } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../connection/index.ts";
 import { count } from "../../../lib/format.ts";
@@ -72,7 +73,7 @@ function Summary({ view, isOwn }: { readonly view: JobView; readonly isOwn: bool
   const votes = leading?.votes ?? 0;
   const hasAgreed = view.status === JobStatus.Accepted;
   const agreed = view.panel.filter(({ paid = 0n, seat }) => seat !== undefined && paid > 0n);
-  const paid = view.money.escrow - (view.money.refunded ?? 0n);
+  const paid = getJobCost(view);
   return (
     <Card>
       <div className={styles.summary}>

@@ -1,6 +1,6 @@
 import type { JobView } from "@quorate/sdk";
+import { type BondFate, getBondFates } from "@quorate/sdk/jobs";
 import type { Address } from "viem";
-import { bondFates } from "./words.ts";
 
 /** A part of what a job moved. */
 export type MoneyPart = {
@@ -26,9 +26,8 @@ export type MoneyParts = { readonly escrow: readonly MoneyPart[]; readonly bonds
 export function moneyOf(view: JobView, carrier: Address | undefined): MoneyParts {
   const { terms, panel, money } = view;
   if (terms === undefined) return { escrow: [], bonds: [] };
-  const fates = bondFates(panel);
-  const sum = (fate: "returned" | "burnt" | "quarantined"): bigint =>
-    BigInt(fates.filter((candidate) => candidate === fate).length) * terms.bond;
+  const fates = getBondFates(panel);
+  const sum = (fate: BondFate): bigint => BigInt(fates.filter((candidate) => candidate === fate).length) * terms.bond;
   const escrow: MoneyPart[] = [
     ...panel.map(
       ({ place, provider, paid = 0n }): MoneyPart => ({

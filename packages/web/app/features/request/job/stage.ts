@@ -1,4 +1,5 @@
 import type { JobRecord } from "@quorate/sdk";
+import { getJobStage, type JobStage as KnownStage } from "@quorate/sdk/jobs";
 import type { MarketJob } from "../../../market/index.ts";
 
 /** What a job's page shows. */
@@ -11,17 +12,13 @@ export type JobStage =
   | "unread"
   /** The record of this browser is for another market. */
   | "elsewhere"
-  | "drafted"
-  | "published"
-  | "opening"
-  | "open"
-  | "settled";
+  | KnownStage;
 
 /** What the contract has stored of a job. */
 export type ChainPhase = "none" | "open" | "accepted" | "inconclusive";
 
 /**
- * Where a job stands, from this browser's record, the index and the contract; as `resume` of the SDK.
+ * Where a job stands, from this browser's record, the index and the contract.
  *
  * @param known - What is known; undefined parts are still being read.
  */
@@ -42,22 +39,9 @@ export function stageOf(known: {
     return "elsewhere";
   }
   if (job !== undefined) return job.facts.settled === undefined ? "open" : "settled";
-  switch (phase) {
-    case undefined:
-      return "reading";
-    case "open":
-      return record === undefined ? "unread" : "open";
-    case "accepted":
-    case "inconclusive":
-      return record === undefined ? "unread" : "settled";
-    case "none":
-      break;
-    default:
-      phase satisfies never;
-  }
-  if (record === undefined) return "unknown";
-  if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return "opening";
-  return record.publishedAt === undefined ? "drafted" : "published";
+  if (phase === undefined) return "reading";
+  if (record === undefined) return phase === "none" ? "unknown" : "unread";
+  return getJobStage(record, phase);
 }
 
 /** A step of the opening, as the record tells it. */

@@ -5,25 +5,10 @@ import type { JobView, SeatView } from "@quorate/sdk";
 import { formatAmount } from "../../../lib/format.ts";
 import { moneyOf } from "./money.ts";
 import { diagnosisWords } from "./offers/diagnosis.ts";
-import { bondFates, reasonInUnits, roleWords, sentence } from "./words.ts";
+import { reasonInUnits, roleWords, sentence } from "./words.ts";
 
 const unit = { symbol: "tUSD", decimals: 6 };
 const format = (amount: bigint): string => formatAmount(amount, unit);
-
-describe("bonds", () => {
-  it("of faults go to quarantine, of the late are burnt, the rest returns", () => {
-    const panel = [
-      { verdict: Verdict.Aligned, outcome: 1 },
-      { verdict: Verdict.Fault, outcome: 1 },
-      { verdict: Verdict.Late },
-    ];
-    assert.deepEqual(bondFates(panel), ["returned", "quarantined", "burnt"]);
-  });
-
-  it("of the late return when nobody opened anything", () => {
-    assert.deepEqual(bondFates([{ verdict: Verdict.Late }, { verdict: Verdict.Late }]), ["returned", "returned"]);
-  });
-});
 
 it("money of a settled job sums up to escrow and bonds", () => {
   const account = (digit: number) => `0x${String(digit).repeat(40)}` as const;

@@ -1,5 +1,6 @@
-import { type JobEvent, type JobStatus, Outcome, Role, JobStatus as statuses, Verdict } from "@quorate/core";
-import type { SeatState, SeatView } from "@quorate/sdk";
+import { type JobEvent, type JobStatus, Outcome, Role, JobStatus as statuses } from "@quorate/core";
+import type { SeatState } from "@quorate/sdk";
+import { type BondFate, getJobOutcome } from "@quorate/sdk/jobs";
 import type { Word } from "../../../parts/verdicts.ts";
 
 const seatStates: Readonly<Record<SeatState, Word>> = {
@@ -20,23 +21,6 @@ const seatStates: Readonly<Record<SeatState, Word>> = {
  */
 export function seatWord(state: SeatState): Word {
   return seatStates[state];
-}
-
-/** What becomes of a bond. */
-export type BondFate = "returned" | "burnt" | "quarantined";
-
-/**
- * What became of each bond of a settled job, by place: a fault goes to quarantine, lateness is burnt unless nobody opened
- * anything.
- *
- * @param panel - Places with their verdicts.
- */
-export function bondFates(panel: readonly Pick<SeatView, "verdict" | "outcome">[]): readonly BondFate[] {
-  const anyOpened = panel.some(({ outcome }) => outcome !== undefined);
-  return panel.map(({ verdict }) => {
-    if (verdict === Verdict.Fault) return "quarantined";
-    return verdict === Verdict.Late && anyOpened ? "burnt" : "returned";
-  });
 }
 
 /** Bond fates for people. */
@@ -95,7 +79,7 @@ export function statusWord(status: JobStatus): Word {
  * @param settled - Of its facts.
  */
 export function endWord({ status, outcome }: { readonly status: JobStatus; readonly outcome: number }): Word {
-  const isResult = status !== statuses.Accepted || outcome === Outcome.Ok;
+  const isResult = ["result", "inconclusive"].includes(getJobOutcome({ outcome }));
   return isResult ? statusWord(status) : { text: outcomeWords(outcome), tone: "bad" };
 }
 

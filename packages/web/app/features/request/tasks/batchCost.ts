@@ -1,7 +1,7 @@
 import type { Hex } from "@quorate/core";
 import { type JobRecord, MAX_LABEL } from "@quorate/sdk";
+import { getJobCost } from "@quorate/sdk/jobs";
 import { getPayer, jobsOf, type TaskRun } from "../../../data/taskRuns.ts";
-import { paidIn } from "../../../market/figures.ts";
 import type { MarketModel } from "../../../market/model.ts";
 
 /** What a batch has cost so far, in base units. */
@@ -32,7 +32,7 @@ export function getBatchCost(
   for (const jobId of [...candidates, ...Object.values(run.jobs)]) {
     const facts = jobs.get(jobId)?.facts;
     if (facts?.settled === undefined || counted.has(jobId) || facts.request.requester.toLowerCase() !== payer) continue;
-    withoutResults.set(jobId, paidIn(facts));
+    withoutResults.set(jobId, getJobCost(facts));
   }
   const total = [...Object.values(run.costs), ...withoutResults.values()].reduce((sum, cost) => sum + cost, 0n);
   return { total, withoutResults };

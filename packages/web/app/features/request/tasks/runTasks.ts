@@ -1,10 +1,10 @@
 import { isQuorateError } from "@quorate/core";
 import { emptyAccount, fundAccount, type MarketClient, type Requester } from "@quorate/sdk";
+import { getMaxJobCost } from "@quorate/sdk/jobs";
 import { findStoppers, isOver } from "@quorate/sdk/tasks";
 import { changeRun, jobsOf, keepResults, readRun, readWork, type TaskRun } from "../../../data/taskRuns.ts";
 import { explain } from "../../../lib/explain.ts";
 import { run as runHere } from "../../../workers/run.ts";
-import { escrowBound } from "../terms.ts";
 
 /** What a run is at. */
 export type RunStep = "paying" | "working" | "returning";
@@ -107,7 +107,7 @@ async function fill(run: TaskRun, jobs: number, purse: MarketClient, { wallet, s
   await fundAccount(wallet, {
     account: purse.wallet?.account?.address ?? run.owner,
     token: run.wishes.token,
-    amount: escrowBound(run.wishes) * BigInt(jobs),
+    amount: getMaxJobCost(run.wishes) * BigInt(jobs),
     gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
     signal,
   });

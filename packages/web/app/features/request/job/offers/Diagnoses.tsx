@@ -1,4 +1,5 @@
-import { escrowBoundOf, type JobRecord, type OfferDiagnosis, type ReceivedOffer } from "@quorate/sdk";
+import type { JobRecord, OfferDiagnosis, ReceivedOffer } from "@quorate/sdk";
+import { getMaxJobCost } from "@quorate/sdk/jobs";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useRef } from "react";
 import { useBalances, useRequester, useSession, useToken } from "../../../../connection/index.ts";
@@ -36,7 +37,7 @@ export function Diagnoses({
   const words = (query.data ?? []).map((diagnosis) =>
     diagnosisWords(diagnosis, {
       record,
-      needed: escrowBoundOf(request),
+      needed: getMaxJobCost(request),
       available: balances === undefined ? undefined : balances.wallet + balances.jobs.free,
       relays: network.relays.length,
       refused,

@@ -1,5 +1,5 @@
-import { escrowOf, termsOf } from "@quorate/core";
 import type { JobRecord, Selection } from "@quorate/sdk";
+import { getSelectionCost } from "@quorate/sdk/jobs";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import {
   AddressName,
@@ -46,13 +46,7 @@ export function OfferedPanel({
   const [hasChanged, setChanged] = useState(false);
   const { selection } = state;
   const escrow = selection.complete
-    ? escrowOf(
-        termsOf(
-          request,
-          selection.spares,
-          selection.chosen.map(({ offer }) => offer),
-        ),
-      )
+    ? getSelectionCost(request, { ...selection, offers: selection.chosen.map(({ offer }) => offer) }).escrow
     : undefined;
   const free = balances?.jobs.free;
   const missing = escrow === undefined || free === undefined ? undefined : escrow > free ? escrow - free : 0n;

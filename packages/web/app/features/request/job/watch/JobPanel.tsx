@@ -1,4 +1,5 @@
 import type { JobView, SeatView } from "@quorate/sdk";
+import { getBondFates } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../../connection/index.ts";
 import { useChainTime } from "../../../../market/index.ts";
@@ -6,14 +7,14 @@ import { Term } from "../../../../parts/Term.tsx";
 import { verdictWord } from "../../../../parts/verdicts.ts";
 import { Badge, Card, Countdown, Table } from "../../../../ui/index.ts";
 import styles from "../job.module.css";
-import { bondFates, bondWords, outcomeWords, seatWord } from "../words.ts";
+import { bondWords, outcomeWords, seatWord } from "../words.ts";
 
 /** Who has a place, and how it goes or went. */
 export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly isSettled: boolean }): ReactNode {
   const now = useChainTime(isSettled ? "calm" : "exact");
   const { terms, panel, messages } = view;
   if (terms === undefined) return;
-  const fates = bondFates(panel);
+  const fates = getBondFates(panel);
   const common = [
     {
       title: "Company",
