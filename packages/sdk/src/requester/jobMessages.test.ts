@@ -104,6 +104,17 @@ test("only commitments by the provider of the place or its agent are carried", a
   );
 });
 
+test("a commitment for a set shows that its place has voted, and is never carried", async () => {
+  const [a, b, c] = accounts;
+  const forSet = (place: number, provider: Address): Envelope =>
+    envelope("set-commitment", { provider, place, commitment: testHash(1) });
+  const messages = collect([forSet(0, a.address), forSet(1, a.address), forSet(2, c.address)]);
+  assert.deepEqual(messageViewOf(messages, factsOf(), testDomain).commitments, [0, 2]);
+  assert.deepEqual(await carriableCommitments(messages, factsOf(), testDomain, async () => true), []);
+  const more = [await commitment(1, b.address, b), await commitment(2, c.address, c)].reduce(addMessage, messages);
+  assert.deepEqual(messageViewOf(more, factsOf(), testDomain).commitments, [0, 1, 2]);
+});
+
 test("a signature that is none is skipped, not thrown", async () => {
   const [a] = accounts;
   const broken = envelope("commitment", {

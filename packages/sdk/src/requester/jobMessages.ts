@@ -7,7 +7,7 @@ import {
   recoverSigner,
   signedCommitmentDigest,
 } from "@quorate/core";
-import type { CommitmentBody, DeliveryBody, Envelope, OpeningBody } from "@quorate/wire";
+import type { CommitmentBody, DeliveryBody, Envelope, EnvelopeBodies, OpeningBody } from "@quorate/wire";
 import { type Address, isAddressEqual } from "viem";
 import type { MessageView } from "./jobView.ts";
 
@@ -18,6 +18,8 @@ const MAX_PER_PLACE = 8;
 export type JobMessages = {
   readonly offers: number;
   readonly commitments: ReadonlyMap<number, readonly CommitmentBody[]>;
+  /** They show progress, and can't be carried to the chain. */
+  readonly setCommitments: ReadonlyMap<number, readonly EnvelopeBodies["set-commitment"][]>;
   readonly openings: ReadonlyMap<number, readonly OpeningBody[]>;
   readonly deliveries: ReadonlyMap<number, readonly DeliveryBody[]>;
 };
@@ -26,6 +28,7 @@ export type JobMessages = {
 export const noMessages: JobMessages = {
   offers: 0,
   commitments: new Map(),
+  setCommitments: new Map(),
   openings: new Map(),
   deliveries: new Map(),
 };
@@ -45,6 +48,10 @@ export function addMessage(messages: JobMessages, envelope: Envelope): JobMessag
       const commitments = addTo(messages.commitments, envelope.body.place, envelope.body);
       return commitments === messages.commitments ? messages : { ...messages, commitments };
     }
+    case "set-commitment": {
+      const setCommitments = addTo(messages.setCommitments, envelope.body.place, envelope.body);
+      return setCommitments === messages.setCommitments ? messages : { ...messages, setCommitments };
+    }
     case "opening": {
       const openings = addTo(messages.openings, envelope.body.opening.place, envelope.body);
       return openings === messages.openings ? messages : { ...messages, openings };
@@ -55,7 +62,6 @@ export function addMessage(messages: JobMessages, envelope: Envelope): JobMessag
     }
     case "request":
     case "requirements":
-    case "set-commitment":
     case "set-signature":
     case "redelivery":
     case "handover":
@@ -95,7 +101,9 @@ export function messageViewOf(messages: JobMessages, facts: JobFacts | undefined
       .sort((a, b) => a - b);
   return {
     offers: messages.offers,
-    commitments: named(messages.commitments),
+    commitments: [...new Set([...named(messages.commitments), ...named(messages.setCommitments)])].sort(
+      (a, b) => a - b,
+    ),
     openings: facts === undefined ? [] : trueOpenings(messages, facts, domain).map(({ opening }) => opening.place),
     deliveries: named(messages.deliveries),
   };
