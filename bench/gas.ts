@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { renderGas, renderQueries } from "../scripts/check-figures.ts";
 import { keepFiles, prettyJson, readOptions, tell } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
+import { measureDefaultJob } from "./lib/gas-default.ts";
 import { measureJobs, type Way } from "./lib/gas-jobs.ts";
 import { largestStep, measureQueries } from "./lib/gas-queries.ts";
 import { measureWorst } from "./lib/gas-worst.ts";
@@ -14,7 +15,7 @@ Runs jobs of 2 to 7 seats on Hardhat's in-process network: each provider commits
 commitments; one call brings a signed set of votes. Settles the worst panels of 16 places. Then each transaction of a query, with real
 proofs. Steady state: deposits made, all accounts and standings used before, offers and quotes by agents.
 
-  --json    print one line of JSON last
+  --json    also run \`runJob\` without options on a local market, and print one line of JSON last
   --write   write the snapshot test/vectors/gas.json
   --check   compare with the snapshot; exit with 1 if a figure differs`;
 
@@ -35,7 +36,12 @@ if (json) {
   const bySeats = [...ways].map(([way, same]) => {
     return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];
   });
+  // Real jobs have random keys and hashes, so their gas varies a little and can't be in the snapshot.
+  const real = await measureDefaultJob();
+  if (real.transactions !== defaultJob.transactions || Math.abs(real.gas / defaultJob.gas - 1) > 0.02)
+    tell([`runJob took ${real.gas} gas in ${real.transactions} transactions, which isn't the documented default job.`]);
   const figures = {
+    default: real,
     ...Object.fromEntries(bySeats),
     marginalSeat: marginal("carried"),
     marginalSeatSelf: marginal("self"),

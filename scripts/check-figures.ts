@@ -48,7 +48,7 @@ export function renderGas({ jobs, defaultJob, worst, codeBytes, queries }: Measu
 ${seats.map((n) => row(`${n}`, ...ways.map((way) => cell(way, n)))).join("\n")}
 ${row("a further seat, at most", ...ways.map(marginal))}
 
-The table's panels have no spare. By default, \`job run\`, the SDK and the web app order three seats and one spare, and one provider carries the commitments: ${count(defaultJob.gas)} gas in ${defaultJob.transactions} tx. A signed set needs \`--set-votes\`.
+The table's panels have no spare. By default, \`job run\`, the SDK and the web app order three seats and one spare, and the seats vote by a signed set [wherever that's safe](decisions/0004-set-votes-by-default.md): ${count(defaultJob.gas)} gas in ${defaultJob.transactions} tx. With \`--json\`, the benchmark also runs that job through \`runJob\` with real agents, and fails if it differs by more than 2%.
 
 The largest panels, 16 places, providers new to standing: ${settlements.join("; ")}.
 Code: \`JobMarket\` ${size(codeBytes)}, \`QueryMarket\` ${size(queries.codeBytes)}.
@@ -82,7 +82,7 @@ function renderHeadline({ jobs, defaultJob, queries }: MeasuredGas): string {
     jobs.find((job) => job.way === defaultJob.way && job.seats === seats)?.gas ?? Number.NaN;
   const figures = [defaultJob.gas, gasOf(4) - gasOf(3), queries.ask + (queries.answer["sealed-answer"] ?? Number.NaN)];
   const [job, seat, question] = figures.map((figure) => count(Math.round(figure / 1_000) * 1_000));
-  return `A job with the defaults (three providers and a spare) takes about **${job} gas** in all, each further provider **${seat}**, and a question with its answer **${question}**. That's with money deposited beforehand and providers that have settled a job before; a first job can take a quarter more. [docs/figures.md](docs/figures.md) has all figures.\n`;
+  return `A job with the defaults (three providers and a spare) takes about **${job} gas** in ${defaultJob.transactions} transactions, each further provider **${seat}**, and a question with its answer **${question}**. That's with money deposited beforehand and providers that have settled a job before; a first job can take a quarter more. [docs/figures.md](docs/figures.md) has all figures.\n`;
 }
 
 /** Puts text between the markers `<!-- name:begin … -->` and `<!-- name:end -->` of a document; throws when they are gone. */

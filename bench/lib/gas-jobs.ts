@@ -8,9 +8,10 @@ import {
   openingOf,
   packSetSignature,
   typedDomain,
+  ZERO_HASH,
 } from "@quorate/core";
+import { resolveJobOptions } from "@quorate/sdk/jobs";
 import { type ContractTransactionResponse, getBytes, id, Wallet } from "ethers";
-import { completeWishes } from "../../packages/sdk/src/requester/buildRequest.ts";
 import { actorKey, mined, mutable, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 
 /** How the votes come: each agent commits, one carrier brings all commitments, or one call brings a signed set with its openings. */
@@ -88,7 +89,8 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
     }
     let reveal: Promise<ContractTransactionResponse>;
     if (way === "set") {
-      const message = { jobId, termsHash: hashTerms(facts.terms), commitments };
+      const byPlace = offers.map((_, place) => commitments[place] ?? ZERO_HASH);
+      const message = { jobId, termsHash: hashTerms(facts.terms), commitments: byPlace };
       const signing = agents.slice(0, seats).map(async (agent) => {
         const domain = typedDomain(market.domain);
         return packSetSignature((await agent.signTypedData(domain, mutable(commitmentSetTypes), message)) as Hex);
@@ -107,7 +109,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
   for (const way of ways) await measure(way, 7);
   const jobs: Measurement[] = [];
   for (const way of ways) for (const seats of [2, 3, 4, 5, 6, 7]) jobs.push(await measure(way, seats));
-  const defaults = completeWishes({ token: market.token.target as Hex, priceCeiling: 1n });
-  const defaultJob = await measure(defaults.flags & Flag.SetVotes ? "set" : "carried", defaults.seats, defaults.spares);
+  const defaults = resolveJobOptions({ token: market.token.target as Hex, priceCeiling: 1n });
+  const defaultJob = await measure(defaults.setVotes ? "set" : "carried", defaults.seats, defaults.spares);
   return { codeBytes: getBytes(await provider.getCode(market.domain.market)).length, jobs, defaultJob };
 }
