@@ -1,5 +1,7 @@
 export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./askQuery.ts";
 export { browserQueryStore } from "./browserQueryStore.ts";
+export * from "./buildStatement.ts";
+export { getAsker, getTrustedProofs, type QueryClient, type QueryNetwork } from "./client.ts";
 export * from "./createAsker.ts";
 export * from "./createSubject.ts";
 export { readEnrolmentCode } from "./enrolmentCode.ts";
@@ -17,7 +19,10 @@ export {
   type QueryPurpose,
   type QueryRecord,
 } from "./record.ts";
+export * from "./requestConsent.ts";
+export * from "./runQuery.ts";
 export { receiveRequest, type ShortLinkParameters, sendConsent } from "./shortLink.ts";
+export * from "./status.ts";
 export { memoryQueryStore, type QueryStore } from "./store.ts";
 export type * from "./subjectClient.ts";
 export {
