@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import * as proofs from "@quorate/proofs";
+import { buildStatement } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
 import { networkSchema } from "./config.ts";
-import { trustedProofs, verifiersOf } from "./queries.ts";
+import { verifiersOf } from "./queries.ts";
 import { papersOf, type StatementOptions, statementOf } from "./statement-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate statements "));
@@ -30,7 +31,7 @@ const definition: proofs.DatasetDefinition = {
   scorecards: [{ name: "check", description: "", fields: [number("income", "EUR"), number("score", "")] }],
 };
 const say = (options: StatementOptions): string =>
-  proofs.describeStatement(statementOf({ ...options }, definition, proofs, NOW));
+  proofs.describeStatement(statementOf(options, (input) => buildStatement(input, definition, NOW)));
 
 const relations: readonly [StatementOptions, string][] = [
   [{ atLeast: "100000" }, "income is at least 100\u202f000 EUR on 2025-11-22"],
@@ -47,35 +48,6 @@ for (const [options, words] of relations) {
   test(`${JSON.stringify(options)} means: ${words}`, () =>
     assert.equal(say({ attribute: "income", ...options }), words));
 }
-
-test("today is taken at any hour, wherever on earth it is said", () => {
-  for (const hour of ["00:00:01", "05:26:00", "12:00:00", "23:59:59"]) {
-    const now = Date.parse(`2026-12-18T${hour}Z`) / 1_000;
-    for (const asOf of ["2026-12-17", "2026-12-18", "2026-12-19"]) {
-      const statement = statementOf({ attribute: "income", atLeast: "5", asOf }, definition, proofs, now);
-      proofs.checkStatement(statement, { now, history: false });
-      assert.match(proofs.describeStatement(statement), new RegExp(`on ${asOf}$`));
-    }
-  }
-});
-
-test("without a day, a statement is about the day on the asker's own clock", (t) => {
-  const { TZ } = process.env;
-  t.after(() => {
-    if (TZ === undefined) delete process.env.TZ;
-    else process.env.TZ = TZ;
-  });
-  for (const [zone, time, day] of [
-    ["America/New_York", "2026-12-21T01:00:00Z", "2026-12-20"],
-    ["Europe/Berlin", "2026-12-20T23:30:00Z", "2026-12-21"],
-  ] as const) {
-    process.env.TZ = zone;
-    const now = Date.parse(time) / 1_000;
-    const statement = statementOf({ attribute: "income", atLeast: "5" }, definition, proofs, now);
-    proofs.checkStatement(statement, { now, history: false });
-    assert.match(proofs.describeStatement(statement), new RegExp(`on ${day}$`), zone);
-  }
-});
 
 test("a scorecard comes from a file, by its name in the data set", () => {
   const file = join(folder, "check.json");
@@ -127,18 +99,6 @@ test("verifiers under development keys are known on local chains only; others by
   assert.deepEqual(local.scorecard.slice(1), [hash.toLowerCase()]);
   assert.notEqual(local.scorecard[0], local["sealed-answer"][0]);
   assert.deepEqual(await verifiersOf(network(1)), { "sealed-answer": [], scorecard: [hash.toLowerCase()] });
-});
-
-test("clients also take verifiers of the first release on local chains, and published keys from the settings", async () => {
-  const file = fileURLToPath(new URL("../../../circuits/keys/scorecard.json", import.meta.url));
-  const { verificationKey } = JSON.parse(readFileSync(file, "utf8")) as { verificationKey: Record<string, unknown> };
-  const network = { rpc: ["http://127.0.0.1:9"], market: `0x${"11".repeat(20)}` };
-  const keys = { verificationKeys: { scorecard: verificationKey } };
-  const local = await trustedProofs(networkSchema.parse({ ...network, ...keys, chainId: 31_337 }));
-  assert.deepEqual(local.verifiers, proofs.developmentVerifiers);
-  assert.deepEqual(local.verificationKeys.scorecard, proofs.parseVerificationKey(verificationKey));
-  const { verifiers } = await trustedProofs(networkSchema.parse({ ...network, chainId: 1 }));
-  assert.deepEqual(verifiers, { "sealed-answer": [], scorecard: [] });
 });
 
 test("without the packages under the GPL everything else works, and queries say what to install", () => {

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex } from "@quorate/core";
-import type { Circuit, KnownVerifiers, VerificationKeys } from "@quorate/proofs";
+import type { KnownVerifiers } from "@quorate/proofs";
 import { fileQueryStore } from "@quorate/sdk/node";
-import type { Asker, FetchedDataset } from "@quorate/sdk/queries";
+import type { FetchedDataset, QueryClient } from "@quorate/sdk/queries";
 import { createDomainClient } from "@quorate/wire";
 import { keccak256 } from "viem";
 import { isLocal, type Network } from "./config.ts";
@@ -61,25 +61,6 @@ export async function verifiersOf(network: Pick<Network, "chainId" | "verifiers"
 }
 
 /**
- * What the clients of askers, subjects and relying parties take: the verifiers of {@link verifiersOf}, on local chains also those of the
- * first release, and the published keys of the network's settings.
- *
- * @param network - Network.
- */
-export async function trustedProofs(
-  network: Pick<Network, "chainId" | "verifiers" | "verificationKeys">,
-): Promise<{ readonly verifiers: KnownVerifiers; readonly verificationKeys: VerificationKeys }> {
-  const { proofs } = await loadQueries();
-  const own = await verifiersOf(network);
-  const others = isLocal(network) ? proofs.developmentVerifiers : undefined;
-  const of = (circuit: Circuit): readonly Hex[] => [...new Set([...own[circuit], ...(others?.[circuit] ?? [])])];
-  return {
-    verifiers: { "sealed-answer": of("sealed-answer"), scorecard: of("scorecard") },
-    verificationKeys: proofs.parseVerificationKeys(network.verificationKeys),
-  };
-}
-
-/**
  * Folder of the queries that the chosen key asked; its records open with that key.
  *
  * @param context - Of the command.
@@ -101,23 +82,15 @@ export async function fileSecrets(
   return { key: account.deriveSecret("query-files"), passphrase: await context.passphrase() };
 }
 
-/**
- * The asker's client of a state folder.
- *
- * @param context - Of the command.
- * @param options - Whether the chosen key signs.
- */
-export async function askerOf(context: Context, options: { readonly signs: boolean }): Promise<Asker> {
-  const { network } = context.network();
-  const { sdk } = await loadQueries();
-  const client = options.signs ? await context.querySigner() : await context.queryReader();
-  return sdk.createAsker({
-    client,
-    store: fileQueryStore({ directory: queryFolder(context), ...(await fileSecrets(context)) }),
-    ...(await trustedProofs(network)),
-    confirmations: network.confirmations,
+/** The client of the chosen key's questions. */
+export async function getQueryClient(context: Context, options: { readonly signs: boolean }): Promise<QueryClient> {
+  return {
+    client: options.signs ? await context.querySigner() : await context.queryReader(),
+    network: context.network().network,
+    queryStore: fileQueryStore({ directory: queryFolder(context), ...(await fileSecrets(context)) }),
+    sending: context.sending,
     logger: context.logger,
-  });
+  };
 }
 
 /**

@@ -6,7 +6,7 @@ import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";
 import type { Context } from "./context.ts";
 import { parseFile } from "./json-file.ts";
-import { fileSecrets, loadQueries, trustedProofs } from "./queries.ts";
+import { fileSecrets, loadQueries } from "./queries.ts";
 import { writeWhole } from "./write-whole.ts";
 
 /** A domain provider that the subject of a state folder deals with. */
@@ -108,7 +108,7 @@ export async function subjectOf(context: Context, domain: KnownDomain): Promise<
     providerUrl: domain.url,
     dataset: domain.dataset as Hex | undefined,
     store: fileSubjectStore({ directory: subjectFolder(context), ...(await fileSecrets(context)) }),
-    verifiers: (await trustedProofs(network)).verifiers,
+    verifiers: sdk.getTrustedProofs(network).verifiers,
     signal: context.signal,
   });
 }

@@ -6,7 +6,7 @@ import { isLocal, type Network } from "./config.ts";
 import { type Context, queryMarketOf } from "./context.ts";
 import { readJsonFile } from "./json-file.ts";
 import { connect } from "./node-clients.ts";
-import { loadQueries, trustedProofs } from "./queries.ts";
+import { loadQueries } from "./queries.ts";
 import { type PapersOptions, papersOf } from "./statement-options.ts";
 import { parseAddress, parseDuration } from "./units.ts";
 
@@ -28,7 +28,7 @@ type VerifyOptions = PapersOptions & {
 /** Verifies a receipt that somebody shows, by what the reader trusts. */
 export async function verify(context: Context, file: string, options: VerifyOptions): Promise<void> {
   const { output } = context;
-  const { proofs } = await loadQueries();
+  const { proofs, sdk } = await loadQueries();
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
   const papers = papersOf(options);
   if ((options.challenge === undefined) !== (options.signature === undefined)) {
@@ -45,7 +45,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     market,
     chainId: network.chainId,
     providers: options.provider.map((text) => parseAddress(text, "--provider")),
-    ...(await trustedProofs(network)),
+    ...sdk.getTrustedProofs(network),
     statement: options.expect === undefined ? undefined : expectedStatement(options.expect, receipt, proofs),
     person: papers === undefined ? undefined : proofs.personLike(papers, receipt.person),
     maxAge: parseDuration(options.maxAge, "--max-age"),

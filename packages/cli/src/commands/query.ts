@@ -1,12 +1,12 @@
-import { FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core";
-import type { Asker, QueryView } from "@quorate/sdk/queries";
+import { type Address, FatalError, type Hex, isQuorateError, type Quote, RetryableError } from "@quorate/core";
+import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import { type Context, queryMarketOf } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { readJsonFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { askerOf, datasetAt, findQueryId, loadQueries } from "../queries.ts";
+import { datasetAt, findQueryId, getQueryClient, loadQueries } from "../queries.ts";
 import {
   type PapersOptions,
   papersOf,
@@ -34,9 +34,6 @@ type AskOptions = StatementOptions &
     readonly yes?: boolean;
   };
 
-/** As the store takes it. */
-const MAX_LABEL = 200;
-
 /** `quorate query`: from a statement about somebody to a receipt. */
 export function queryCommand(command: Command): void {
   withPapersOptions(withStatementOptions(command.command("ask [query]")))
@@ -63,10 +60,12 @@ export function queryCommand(command: Command): void {
     .description("show the status of your questions")
     .action(
       action(async (context, query: string | undefined) => {
-        const asker = await askerOf(context, { signs: false });
+        const { sdk } = await loadQueries();
+        const asker = sdk.getAsker(await getQueryClient(context, { signs: false }));
+        const next = (view: QueryView): string[] => nextCommand(context, view, sdk.getQueryStatus(view));
         if (query !== undefined) {
           const view = await asker.resume(findQueryId(context, query));
-          context.output.result(view, describeView(context, view));
+          context.output.result(view, describeView(view, next(view)));
           return;
         }
         const views: QueryView[] = [];
@@ -77,7 +76,7 @@ export function queryCommand(command: Command): void {
             ? ["This key has no questions yet. Start with: quorate query ask --help"]
             : views.flatMap((view) => [
                 `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
-                ...(view.stage === "answered" ? [] : nextOf(context, view).map((next) => `  Next: ${next}`)),
+                ...(view.stage === "answered" ? [] : next(view).map((command) => `  Next: ${command}`)),
               ]),
         );
       }),
@@ -102,9 +101,9 @@ export function queryCommand(command: Command): void {
     .action(
       action(async (context, query: string, options: { out?: string; challenge?: string }) => {
         const queryId = findQueryId(context, query);
-        const { proofs } = await loadQueries();
+        const { proofs, sdk } = await loadQueries();
         if (options.challenge !== undefined) proofs.checkChallengeDestination(options.challenge);
-        const asker = await askerOf(context, { signs: options.challenge !== undefined });
+        const asker = sdk.getAsker(await getQueryClient(context, { signs: options.challenge !== undefined }));
         const receipt = await asker.receipt(queryId);
         const signature =
           options.challenge === undefined
@@ -153,59 +152,45 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       "To ask a question, give the data provider with --url, the person's card with --subject, and what you want to know. To continue with one, use quorate query ask 0x… --consent FILE",
     );
   }
-  for (const [option, text = ""] of [
-    ["--label", options.label],
-    ["--asker-name", options.askerName],
-  ] as const) {
-    if (text.length > MAX_LABEL) {
-      throw new FatalError("USAGE_LABEL", `${option} has ${text.length} characters. Write at most ${MAX_LABEL}.`);
-    }
-  }
-  const papers = papersOf(options);
   const { proofs, sdk } = await loadQueries();
-  const site = { chainId: context.network().network.chainId, market: queryMarketOf(context) };
-  const card = fromFile(subject, "card", (json) => sdk.parseSubjectCard(json, site));
-  const dataset = await datasetAt(context, url, options.dataset ?? card.dataset);
-  const statement = statementOf(options, dataset.definition, proofs, Math.floor(Date.now() / 1_000));
-  output.step(`the question: whether ${proofs.describeStatement(statement)}`);
-  const asker = await askerOf(context, { signs: true });
-  const { circuit } = proofs.encodeStatement(statement);
-  const own =
-    options.token === undefined ? context.network().network.token : (await chooseToken(context, options.token)).address;
-  const inOwn = sdk.offerFor(dataset, circuit, own);
-  const offer = inOwn ?? sdk.offerFor(dataset, circuit);
-  // A limit of 5 in dollars is none in a token that the provider chooses.
-  if (offer !== undefined && inOwn === undefined && (options.token ?? options.maxPrice) !== undefined) {
+  const { askerName, label } = options;
+  for (const [option, text = ""] of Object.entries({ "--label": label, "--asker-name": askerName })) {
+    if (text.length <= sdk.MAX_QUERY_LABEL) continue;
     throw new FatalError(
-      "USAGE_TOKEN",
-      `The data provider doesn't take your token. An answer costs ${(await readToken(context, offer.token)).format(offer.price)}. You haven't paid. To pay in that, use --token ${offer.token}.`,
+      "USAGE_LABEL",
+      `${option} has ${text.length} characters. Write at most ${sdk.MAX_QUERY_LABEL}.`,
     );
   }
-  const maxPrice =
-    options.maxPrice === undefined || offer === undefined
+  const papers = papersOf(options);
+  const { network } = context.network();
+  const site = { chainId: network.chainId, market: queryMarketOf(context) };
+  const card = fromFile(subject, "card", (json) => sdk.parseSubjectCard(json, site));
+  const dataset = await datasetAt(context, url, options.dataset ?? card.dataset);
+  const now = Math.floor(Date.now() / 1_000);
+  const statement = statementOf(options, (input) => sdk.buildStatement(input, dataset.definition, now));
+  output.step(`the question: whether ${proofs.describeStatement(statement)}`);
+  const client = await getQueryClient(context, { signs: true });
+  const named =
+    (options.token ?? options.maxPrice) === undefined
       ? undefined
-      : (await readToken(context, offer.token)).parse(options.maxPrice, "--max-price");
+      : await chooseToken(context, options.token ?? network.token ?? dataset.offers[0]?.token);
+  const maxPrice = options.maxPrice === undefined ? null : (named as Token).parse(options.maxPrice, "--max-price");
   output.progress("getting a one-time key and reading the chain");
-  const prepared = await asker.prepare({
-    providerUrl: url,
-    dataset,
-    statement,
-    papers,
-    subjectKey: card.subjectKey,
-    cardPapers: card.papers,
-    token: offer?.token,
-    maxPrice,
-    askerName: options.askerName,
-    label: options.label,
-    signal: context.signal,
-  });
-  const { queryId } = prepared;
-  const json = proofs.consentRequestToJson(prepared.consentRequest);
+  const parameters = { providerUrl: url, card, dataset, statement, papers, maxPrice, askerName, label };
+  const prepared = await sdk
+    .requestConsent(client, { ...parameters, token: named?.address }, { signal: context.signal })
+    .catch(async (error: unknown) => {
+      if (!isQuorateError(error, "TOKEN_NOT_OFFERED")) throw error;
+      const { token, price } = error.details as { token: Address; price: string };
+      throw new FatalError(
+        "USAGE_TOKEN",
+        `The data provider doesn't take your token. An answer costs ${(await readToken(context, token)).format(BigInt(price))}. You haven't paid. To pay in that, use --token ${token}.`,
+      );
+    });
+  const { queryId, request: json } = prepared;
   if (options.out !== undefined) writeWhole(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const token = await readToken(context, prepared.offer.token);
-  output.step(
-    `prepared: ${proofs.describeStatement(statement)}. An answer costs ${token.format(prepared.offer.price)}`,
-  );
+  output.step(`prepared: ${prepared.statement}. An answer costs ${token.format(prepared.offer.price)}`);
   output.result(
     {
       queryId,
@@ -239,94 +224,94 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
   const consent =
     options.consent === undefined
       ? undefined
-      : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId)).consent;
-  const asker = await askerOf(context, { signs: true });
-  const asked = await comingBack(context, queryId, "ask", "--yes", async () => {
-    output.progress("sending the question to the provider");
-    const { quote } = await context.sending(() => asker.quote(queryId, consent, { signal }));
-    const token = await readToken(context, quote.token);
-    const { stage } = await asker.resume(queryId);
-    output.step(
-      `the provider answers for ${token.format(quote.price)} within ${formatDuration(quote.window)}. Otherwise you get your payment back, and it loses ${token.format(quote.bond)}`,
-    );
-    if (stage === "quoted") await confirm(context, options.yes === true);
-    output.progress("asking: the contract will hold your payment");
-    return context.sending(() => asker.ask(queryId, { signal }));
-  });
+      : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId));
+  const client = await getQueryClient(context, { signs: true });
+  const asked = await comingBack(context, `ask ${queryId} --yes`, () =>
+    sdk.startQuery(
+      client,
+      { queryId, consent },
+      {
+        signal,
+        withoutKey: true,
+        confirm: ({ quote }) => confirm(context, quote, options.yes === true),
+        onEvent({ type }) {
+          if (type === "quoting") output.progress("sending the question to the provider");
+          if (type === "paying") output.progress("asking: the contract will hold your payment");
+        },
+      },
+    ),
+  );
   output.result(asked, [
     asked.resumed ? `Query ${queryId} was already asked, and you paid only once.` : `Asked, transaction ${asked.hash}.`,
     `Next: ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
   ]);
 }
 
-async function confirm(context: Context, yes: boolean): Promise<void> {
-  if (yes) return;
-  const answer = await askTerminal({ input: process.stdin, output: process.stderr }, "Ask? [y/N] ", context.signal);
-  if (!/^y(es)?$/i.test(answer.trim())) {
-    throw new FatalError(
-      "USAGE_CONFIRM",
-      "Not asked. You haven't paid. The price stays valid for a while, so you can run the same command again.",
-    );
-  }
+async function confirm(context: Context, { token, price, bond, window }: Quote, yes: boolean): Promise<true> {
+  const { format } = await readToken(context, token);
+  context.output.step(
+    `the provider answers for ${format(price)} within ${formatDuration(window)}. Otherwise you get your payment back, and it loses ${format(bond)}`,
+  );
+  const terminal = { input: process.stdin, output: process.stderr };
+  if (yes || /^y(es)?$/i.test((await askTerminal(terminal, "Ask? [y/N] ", context.signal)).trim())) return true;
+  throw new FatalError(
+    "USAGE_CONFIRM",
+    "Not asked. You haven't paid. The price stays valid for a while, so you can run the same command again.",
+  );
 }
 
 type AnswerOptions = { readonly wait?: string; readonly withoutProof?: boolean };
 
-async function answer(context: Context, queryId: Hex, { wait, withoutProof }: AnswerOptions): Promise<void> {
+async function answer(context: Context, queryId: Hex, { wait, withoutProof = false }: AnswerOptions): Promise<void> {
   const { output } = context;
   const waitSeconds = wait === undefined ? undefined : parseDuration(wait, "--wait");
-  const asker = await askerOf(context, { signs: true });
-  await comingBack(context, queryId, "answer", "", async () => {
-    const { stage } = await waited(context, asker, queryId, waitSeconds);
-    if (stage === "answered") {
-      const opened = await asker.answer(queryId, { withoutProof: withoutProof === true });
-      if (!opened.isProven)
-        output.warn(
-          "The proof of this answer wasn't verified. The data provider and a node together could have changed it.",
-        );
-      const view = await asker.resume(queryId);
-      output.result({ ...view, answer: opened.answer, cipher: opened.cipher, isProven: opened.isProven }, [
-        `${opened.answer ? "True" : "False"}: ${view.statement}`,
-      ]);
-      return;
-    }
-    const refunded = await context.sending(() => asker.refund(queryId, { signal: context.signal }));
-    const token = await tokenOf(context, asker, queryId);
-    output.step(`your payment is back: ${token.format(refunded.amount)} in the query market`);
+  const { sdk } = await loadQueries();
+  const client = await getQueryClient(context, { signs: true });
+  const limit = new AbortController();
+  const pending = new RetryableError(
+    "QUERY_PENDING",
+    `Query ${queryId} is not answered yet. The provider still has time. Check again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
+  );
+  const timer =
+    waitSeconds === undefined
+      ? undefined
+      : setTimeout(() => limit.abort(pending), Math.min(waitSeconds * 1_000, 2 ** 31 - 1));
+  try {
+    const result = await comingBack(context, `answer ${queryId}`, () =>
+      sdk.finishQuery(client, queryId, {
+        signal: AbortSignal.any([context.signal, limit.signal]),
+        withoutProof,
+        withoutKey: true,
+        onEvent(event) {
+          if (event.type !== "status") return;
+          const { stage, deadline = 0 } = event.view;
+          // --wait limits the wait for the provider, not the refund.
+          if (stage === "overdue") clearTimeout(timer);
+          const until = new Date(deadline * 1_000).toISOString();
+          output.progress(
+            stage === "pending" ? `waiting for the provider's proof, until ${until} at the latest` : stage,
+          );
+        },
+      }),
+    );
+    if (!result.isProven)
+      output.warn(
+        "The proof of this answer wasn't verified. The data provider and a node together could have changed it.",
+      );
+    output.result(result, [`${result.answer ? "True" : "False"}: ${result.statement}`]);
+  } catch (error) {
+    if (!isQuorateError(error, "QUERY_EXPIRED"))
+      throw limit.signal.aborted && !context.signal.aborted ? pending : error;
+    const { details = {} } = error;
+    const { offer } = (await client.queryStore.get(queryId)) as QueryRecord;
+    const refund = (await readToken(context, offer.token)).format(BigInt(details.refunded ?? offer.price));
     throw new FatalError(
       "QUERY_EXPIRED",
-      `The provider didn't answer query ${queryId} in time. You get your payment back, ${token.format(refunded.amount)}, and the provider loses its bond. Withdraw it with ${context.next("account withdraw all --market queries")}`,
-      { details: { queryId, refunded: refunded.amount.toString() } },
+      `The provider didn't answer query ${queryId} in time. You get your payment back, ${refund}, and the provider loses its bond. Withdraw it with ${context.next("account withdraw all --market queries")}`,
+      { details },
     );
-  });
-}
-
-async function waited(
-  context: Context,
-  asker: Asker,
-  queryId: Hex,
-  waitSeconds: number | undefined,
-): Promise<QueryView> {
-  const { output } = context;
-  const limit = waitSeconds === undefined ? undefined : AbortSignal.timeout(waitSeconds * 1_000);
-  const signal = limit === undefined ? context.signal : AbortSignal.any([context.signal, limit]);
-  try {
-    return await asker.wait(queryId, {
-      signal,
-      onChange: ({ stage, deadline }) =>
-        output.progress(
-          stage === "pending" && deadline !== undefined
-            ? `waiting for the provider's proof, until ${new Date(deadline * 1_000).toISOString()} at the latest`
-            : stage,
-        ),
-    });
-  } catch (error) {
-    if (limit?.aborted !== true || context.signal.aborted) throw error;
-    throw new RetryableError(
-      "QUERY_PENDING",
-      `Query ${queryId} is not answered yet. The provider still has time. Check again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
-      { cause: error },
-    );
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -342,52 +327,31 @@ function fromFile<T>(file: string, what: "card" | "consent", parse: (json: unkno
   }
 }
 
-async function tokenOf(context: Context, asker: Asker, queryId: Hex): Promise<Token> {
-  const record = (await asker.list()).find((item) => item.queryId === queryId);
-  if (record === undefined) throw new TypeError("unreachable: the query was read before");
-  return readToken(context, record.offer.token);
-}
-
 /** The command that continues a question, if there is one. */
-function nextOf(context: Context, { queryId, stage }: QueryView): string[] {
-  const id = queryId.slice(0, 10);
-  const next: Readonly<Partial<Record<QueryView["stage"], string>>> = {
-    prepared: `ask ${id} --consent FILE`,
-    sent: `ask ${id}`,
-    quoted: `ask ${id}`,
-    asking: `ask ${id}`,
-    pending: `answer ${id}`,
-    overdue: `answer ${id}`,
-    answered: `answer ${id}`,
-  };
-  const command = next[stage];
-  return command === undefined ? [] : [context.next(`query ${command}`)];
+function nextCommand(context: Context, { queryId }: QueryView, { step, next }: QueryStatus): string[] {
+  if (next === undefined) return [];
+  const words = `${next === "startQuery" ? "ask" : "answer"} ${queryId.slice(0, 10)}`;
+  return [context.next(`query ${words}${step === "consent" ? " --consent FILE" : ""}`)];
 }
 
-function describeView(context: Context, view: QueryView): string[] {
+function describeView(view: QueryView, next: readonly string[]): string[] {
   const { queryId, stage, statement, provider, label, deadline } = view;
   return [
     `Query     ${queryId}${label === undefined ? "" : `  ${label}`}`,
     `Statement ${statement}`,
     `Provider  ${provider}`,
     `Stage     ${stage}${deadline === undefined ? "" : `, until ${new Date(deadline * 1_000).toISOString()}`}`,
-    ...nextOf(context, view).map((next) => `Next      ${next}`),
+    ...next.map((command) => `Next      ${command}`),
   ];
 }
 
 /** Says how to come back after Ctrl-C. */
-async function comingBack<T>(
-  context: Context,
-  queryId: Hex,
-  verb: string,
-  options: string,
-  body: () => Promise<T>,
-): Promise<T> {
+async function comingBack<T>(context: Context, command: string, body: () => Promise<T>): Promise<T> {
   try {
     return await body();
   } catch (error) {
     if (!context.signal.aborted || isQuorateError(error, "INTERRUPTED")) throw error;
-    const next = context.next(`query ${verb} ${queryId}${options === "" ? "" : ` ${options}`}`);
+    const next = context.next(`query ${command}`);
     throw new Interrupted(`Stopped. You won't pay twice. Continue with: ${next}`, next);
   }
 }
