@@ -5,10 +5,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mortgageDeskAbi } from "@quorate/abi";
-import type { Hex } from "@quorate/core";
+import { type Hex, isQuorateError } from "@quorate/core";
 import { subjectIdOf, subjectRefOf } from "@quorate/proofs";
 import { fileQueryStore } from "@quorate/sdk/node";
-import { type Asker, createAsker } from "@quorate/sdk/queries";
+import { getAsker, type QueryClient, type QueryEvent, runQuery } from "@quorate/sdk/queries";
 import { createLogger, type KeyAccount, loadKeystore, runService } from "@quorate/service";
 import { createPublicClient, http, type PublicClient, type WalletClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
@@ -23,7 +23,7 @@ type Lender = {
   readonly publicClient: PublicClient;
   readonly wallet: WalletClient;
   readonly store: ReturnType<typeof fileQueryStore>;
-  readonly asker: Asker;
+  readonly queries: QueryClient;
 };
 
 process.exitCode = await runService(
@@ -41,16 +41,17 @@ async function connect(): Promise<Lender> {
   const publicClient = createPublicClient({ transport: http(config.rpc), pollingInterval: 500 }) as PublicClient;
   const client = marketClient({ ...config, client: publicClient, account });
   const store = fileQueryStore({ directory: join(config.home, "queries"), passphrase });
-  const asker = createAsker({ client, store, verifiers: config.verifiers, pollIntervalMs: 500 });
-  return { account, publicClient, wallet: client.wallet, store, asker };
+  const network = { chainId: config.chainId, queryMarket: config.market, verifiers: config.verifiers };
+  const queries = { client, network, queryStore: store, pollIntervalMs: 500 };
+  return { account, publicClient, wallet: client.wallet, store, queries };
 }
 
 async function run(lender: Lender, command: LenderCommand, signal: AbortSignal): Promise<LenderEvent> {
-  const { asker, store } = lender;
+  const { queries, store } = lender;
   switch (command.type) {
     case "prepare": {
       const { providerUrl, statement, papers, subjectKey, label } = command;
-      const { queryId, consentRequest } = await asker.prepare({
+      const { queryId, consentRequest } = await getAsker(queries).prepare({
         providerUrl,
         statement,
         papers,
@@ -63,28 +64,32 @@ async function run(lender: Lender, command: LenderCommand, signal: AbortSignal):
       const record = await store.get(queryId);
       return { type: "prepared", queryId, request: consentRequest, secret: record?.k ?? 0n };
     }
-    case "quote": {
-      const { quote } = await asker.quote(command.queryId, command.consent, { signal });
-      return { type: "quoted", price: quote.price, bond: quote.bond };
-    }
-    case "ask":
-      return { type: "asked", transaction: (await asker.ask(command.queryId, { signal })).hash as Hex };
-    case "finish":
-      return finish(lender, command.queryId, signal);
+    case "run":
+      return ask(lender, command, signal);
     case "act":
       return act(lender, command);
   }
 }
 
-async function finish({ asker }: Lender, queryId: Hex, signal: AbortSignal): Promise<LenderEvent> {
-  const { stage } = await asker.wait(queryId, { signal });
-  if (stage !== "answered") {
-    const { hash } = await asker.refund(queryId, { signal });
-    return { type: "refunded", transaction: hash as Hex };
+async function ask(
+  { queries, store }: Lender,
+  command: Extract<LenderCommand, { type: "run" }>,
+  signal: AbortSignal,
+): Promise<LenderEvent> {
+  const tell = (event: LenderEvent): void => void process.send?.(event);
+  let refund: Hex | undefined;
+  const onEvent = (event: QueryEvent): void => {
+    if (event.type === "quoted") tell({ type: "quoted", price: event.quote.price, bond: event.quote.bond });
+    if (event.type === "asked") tell({ type: "asked", transaction: event.hash as Hex });
+    if (event.type === "refunded") refund = event.hash;
+  };
+  try {
+    const { answer, queryId } = await runQuery(queries, command, { signal, onEvent });
+    return { type: "answered", answer, transaction: (await store.get(queryId))?.found?.transaction as Hex };
+  } catch (error) {
+    if (!isQuorateError(error, "QUERY_EXPIRED")) throw error;
+    return { type: "refunded", transaction: refund as Hex };
   }
-  const { answer } = await asker.answer(queryId);
-  const { transaction } = await asker.receipt(queryId);
-  return { type: "answered", answer, transaction: transaction as Hex };
 }
 
 /** Hands an answer to a contract that acts on it. This publishes question and answer. */

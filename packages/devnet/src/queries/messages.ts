@@ -17,7 +17,7 @@ export type QuerySite = {
 /** Settings of the lender's process. */
 export type LenderConfig = QuerySite & { readonly home: string; readonly passphraseFile: string };
 
-/** What the lender is told to do. It answers each command with one event. */
+/** What the lender is told to do. It ends each command with one event, and reports the steps of `run` on the way. */
 export type LenderCommand =
   | {
       readonly type: "prepare";
@@ -28,9 +28,7 @@ export type LenderCommand =
       readonly subjectKey: readonly [bigint, bigint];
       readonly label: string;
     }
-  | { readonly type: "quote"; readonly queryId: Hex; readonly consent: string }
-  | { readonly type: "ask"; readonly queryId: Hex }
-  | { readonly type: "finish"; readonly queryId: Hex }
+  | { readonly type: "run"; readonly queryId: Hex; readonly consent: string }
   | { readonly type: "act"; readonly queryId: Hex; readonly desk: Address; readonly applicant: Address };
 
 /** What the lender tells. */

@@ -147,7 +147,7 @@ async function runStory(
   }
   narrator.item("consent", "signed, and encrypted for the provider. The lender passes it on but can't read it");
 
-  lender.send({ type: "quote", queryId, consent: said.sealed });
+  lender.send({ type: "run", queryId, consent: said.sealed });
   try {
     const { price, bond } = await lender.until("quoted", STEP_TIMEOUT_MS, signal);
     narrator.item("quote", `price ${money(price)}, bond ${money(bond)}`);
@@ -161,13 +161,11 @@ async function runStory(
   const proofs = new Map<bigint, number>();
   const stopListening = provider.onProved((query, ms) => proofs.set(query, ms));
   try {
-    lender.send({ type: "ask", queryId });
     if (story.goesSilent) await provider.kill();
     const { transaction } = await lender.until("asked", STEP_TIMEOUT_MS, signal);
     if (story.goesSilent) narrator.mishap(`${provider.name} is shut down`);
     const ask = await readSent(client, transaction);
     narrator.item("asked", `the contract holds the payment and the provider's bond, ${gas(ask.gas)}`);
-    lender.send({ type: "finish", queryId });
     const end = await lender.until(["answered", "refunded"], STEP_TIMEOUT_MS, signal);
     const settled = await readSent(client, end.transaction);
     const { status } = await readQuestion(
