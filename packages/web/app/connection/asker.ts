@@ -1,11 +1,11 @@
 import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs";
-import { type Asker, createAsker, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
+import { type Asker, getAsker, type QueryClient, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/queryStores.ts";
-import { useEachBlock } from "../market/index.ts";
+import { spending, useEachBlock } from "../market/index.ts";
 import { useSession } from "./SessionProvider.tsx";
 
 /**
@@ -29,22 +29,19 @@ export function knownKeys(network: Pick<NetworkConfig, "verificationKeys">): Ver
   return parseVerificationKeys(network.verificationKeys);
 }
 
-/** The asker's client; undefined where the network has no query market. Without a wallet it reads, and sends nothing. */
-export function useAsker(): Asker | undefined {
+/** The client of this browser's questions; undefined where the network has no query market. Without a wallet it only reads. */
+export function useQueryClient(): QueryClient | undefined {
   const { questions, network } = useSession();
   return useMemo(
-    () =>
-      questions === undefined
-        ? undefined
-        : createAsker({
-            client: questions,
-            store: queryStore,
-            verifiers: knownVerifiers(network),
-            verificationKeys: knownKeys(network),
-            confirmations: network.confirmations,
-          }),
+    () => questions && { client: questions, network, queryStore, sending: (send, queryId) => spending(queryId, send) },
     [questions, network],
   );
+}
+
+/** The single steps of {@link useQueryClient}. */
+export function useAsker(): Asker | undefined {
+  const client = useQueryClient();
+  return useMemo(() => client && getAsker(client), [client]);
 }
 
 /** A question of this browser: its record, and where it stands by record and chain. */

@@ -102,10 +102,7 @@ function Question({ question: { record, view } }: { readonly question: OwnQuesti
             </p>
             {hasAgreed ? undefined : <Badge tone={tone}>{title}</Badge>}
           </div>
-          <Stepper
-            label="Steps of this question"
-            steps={questionSteps(hasAgreed ? "sent" : view.stage, record.quote !== undefined)}
-          />
+          <Stepper label="Steps of this question" steps={questionSteps(hasAgreed ? { stage: "sent" } : view)} />
           {hasAgreed ? undefined : <p className="soft">{next}</p>}
         </div>
       </Card>

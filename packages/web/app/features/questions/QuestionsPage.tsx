@@ -87,7 +87,7 @@ function Own(): ReactNode {
 function Row({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
   const now = useChainTime();
   const { title, tone } = stageWords(view.stage);
-  const answer = useAnswer(view);
+  const answer = useAnswer(view).data?.answer;
   return (
     <li>
       <div className="row-apart">

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
-import { answerSentence, isOver, questionSteps, refusalWords, stageWords } from "./words.ts";
+import { answerSentence, questionSteps, refusalWords, stageWords } from "./words.ts";
 
 const STAGES = [
   "prepared",
@@ -20,16 +20,18 @@ describe("the way of a question", () => {
   test("has words for each stage, and stands at one step until it is answered", () => {
     for (const stage of STAGES) {
       assert.notEqual(stageWords(stage).next, "");
-      const states = questionSteps(stage).map(({ state }) => state);
+      const states = questionSteps({ stage }).map(({ state }) => state);
       const at = states.filter((state) => state === "current" || state === "failed");
       assert.equal(at.length, stage === "answered" ? 0 : 1, stage);
-      assert.equal(states.includes("failed"), isOver(stage) && stage !== "answered", stage);
+      assert.equal(states.includes("failed"), ["refused", "lapsed", "expired"].includes(stage), stage);
     }
   });
 
   test("that lapsed tells whether it waited for consent or for payment", () => {
     const failedAt = (hasQuote: boolean): number =>
-      questionSteps("lapsed", hasQuote).findIndex(({ state }) => state === "failed");
+      questionSteps({ stage: "lapsed", ...(hasQuote ? { price: 1n } : {}) }).findIndex(
+        ({ state }) => state === "failed",
+      );
     assert.deepEqual([failedAt(false), failedAt(true)], [1, 3]);
   });
 });

@@ -1,4 +1,4 @@
-import type { QueryStage } from "@quorate/sdk/queries";
+import { getQueryStatus, type QueryStage, type QueryView } from "@quorate/sdk/queries";
 import type { Step, Tone } from "../../ui/index.ts";
 
 /** A stage for people. */
@@ -67,40 +67,19 @@ export function stageWords(stage: QueryStage): StageWords {
   return stages[stage];
 }
 
-/** Stages in which nothing more will happen. */
-export function isOver(stage: QueryStage): boolean {
-  return stage === "answered" || stage === "expired" || stage === "refused" || stage === "lapsed";
-}
-
 const order = ["Question", "Consent", "Price", "Payment", "Answer"] as const;
-
-/** Number of the step that a stage stands at. */
-const reached: Readonly<Record<QueryStage, number>> = {
-  prepared: 1,
-  sent: 2,
-  refused: 2,
-  lapsed: 1,
-  quoted: 3,
-  asking: 3,
-  pending: 4,
-  overdue: 4,
-  answered: 5,
-  expired: 4,
-};
+const positions = { consent: 1, quote: 2, payment: 3, answer: 4 } as const;
 
 /**
- * The way of a question as steps.
+ * The steps of a question.
  *
- * @param stage - Undefined while the question is being written.
- * @param hasQuote - Whether the provider has quoted; a question that lapsed may have come that far.
+ * @param view - Undefined while the question is being written.
  */
-export function questionSteps(stage: QueryStage | undefined, hasQuote = false): readonly Step[] {
-  const at = stage === undefined ? 0 : stage === "lapsed" && hasQuote ? 3 : reached[stage];
-  const hasFailed = stage === "refused" || stage === "lapsed" || stage === "expired";
-  return order.map((title, index) => ({
-    title,
-    state: index < at ? "done" : index > at ? "ahead" : hasFailed ? "failed" : "current",
-  }));
+export function questionSteps(view: Pick<QueryView, "stage" | "price"> | undefined): readonly Step[] {
+  const status = view && getQueryStatus(view);
+  const at = status === undefined ? 0 : status.verdict === "answered" ? order.length : positions[status.step];
+  const current = status?.verdict === "unanswered" ? "failed" : "current";
+  return order.map((title, index) => ({ title, state: index < at ? "done" : index > at ? "ahead" : current }));
 }
 
 /**

@@ -1,10 +1,17 @@
 import { personOf } from "@quorate/proofs";
-import { type Asker, type FetchedDataset, offerFor, type SubjectCard } from "@quorate/sdk/queries";
+import {
+  type FetchedDataset,
+  MAX_QUERY_LABEL,
+  offerFor,
+  type QueryClient,
+  requestConsent,
+  type SubjectCard,
+} from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
-import { useAsker } from "../../../connection/asker.ts";
+import { useQueryClient } from "../../../connection/asker.ts";
 import { Amount, useSession } from "../../../connection/index.ts";
 import { explain } from "../../../lib/explain.ts";
 import { formatDuration } from "../../../lib/format.ts";
@@ -15,8 +22,6 @@ import type { AskDraft, DraftedStatement } from "../askDraft.ts";
 import { NeedsWallet, useCanSign } from "../parts.tsx";
 import styles from "../questions.module.css";
 import { draftedOf } from "./draftedOf.ts";
-
-const MAX_LABEL = 200;
 
 /** What is missing before a question can be prepared, in words. */
 function missingOf(
@@ -31,8 +36,8 @@ function missingOf(
   if (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset) {
     return "Their records are at another data provider. Choose that one.";
   }
-  if (draft.askerName.length > MAX_LABEL || draft.label.length > MAX_LABEL) {
-    return `Shorten the name to ${MAX_LABEL} characters.`;
+  if (draft.askerName.length > MAX_QUERY_LABEL || draft.label.length > MAX_QUERY_LABEL) {
+    return `Shorten the name to ${MAX_QUERY_LABEL} characters.`;
   }
   if (draft.identity !== "papers") return;
   try {
@@ -68,7 +73,7 @@ export function Prepare({
   readonly isTyping: boolean;
 }): ReactNode {
   const { account } = useSession();
-  const asker = useAsker();
+  const client = useQueryClient();
   const canSign = useCanSign();
   const [isAsked, setAsked] = useState(false);
   const missing = missingOf(draft, card, dataset, drafted);
@@ -85,12 +90,13 @@ export function Prepare({
           : draft.identity === "same"
             ? { person: BigInt(draft.person) }
             : {};
-      const { queryId } = await (asker as Asker).prepare({
+      const { queryId } = await requestConsent(client as QueryClient, {
         providerUrl,
         dataset,
         statement,
-        subjectKey: card.subjectKey,
-        cardPapers: card.papers,
+        card,
+        token: offer?.token,
+        maxPrice: offer?.price ?? null,
         ...identity,
         ...(draft.askerName.trim() === "" ? {} : { askerName: draft.askerName.trim() }),
         ...(draft.label.trim() === "" ? {} : { label: draft.label.trim() }),

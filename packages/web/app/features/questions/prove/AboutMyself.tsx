@@ -1,10 +1,16 @@
 import type { Statement } from "@quorate/proofs";
-import { type Asker, offerFor, type PreparedQuery, type SubjectClient } from "@quorate/sdk/queries";
+import {
+  offerFor,
+  type PreparedQuery,
+  type QueryClient,
+  requestConsent,
+  type SubjectClient,
+} from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Address } from "viem";
 import { navigate } from "wouter/use-hash-location";
-import { useAsker } from "../../../connection/asker.ts";
+import { useQueryClient } from "../../../connection/asker.ts";
 import { Amount, useNames, useSession } from "../../../connection/index.ts";
 import { type SubjectDomain, useSubjectDomains } from "../../../connection/subject.ts";
 import { writeSetting } from "../../../data/settings.ts";
@@ -77,7 +83,7 @@ function Ask({
   readonly returning: Returning;
 }): ReactNode {
   const { networkKey } = useSession();
-  const asker = useAsker();
+  const client = useQueryClient();
   const dataset = useDataset(domain.url);
   const states = useQuery({
     queryKey: ["subject", networkKey, domain.provider, subject.publicKey[0].toString()],
@@ -87,11 +93,12 @@ function Ask({
   const preparing = useMutation({
     mutationFn: async () => {
       const card = await subject.card();
-      const { queryId, ...prepared } = await (asker as Asker).prepare({
+      const { queryId, ...prepared } = await requestConsent(client as QueryClient, {
         providerUrl: domain.url,
-        dataset: card.dataset,
+        card,
         statement,
-        subjectKey: card.subjectKey,
+        // The next page shows the price before anything is paid.
+        maxPrice: null,
         person: states.data?.[0]?.persons[card.dataset],
         askerName: "yourself",
         label: `For ${new URL(returning.back).host}`,
@@ -123,7 +130,7 @@ function Ask({
         <div className="row">
           <Button
             kind="primary"
-            isDisabled={asker === undefined || !states.isFetched || preparing.isPending}
+            isDisabled={client === undefined || !states.isFetched || preparing.isPending}
             onPress={() => preparing.mutate()}
           >
             Show me the answer first

@@ -2,7 +2,7 @@ import { Check, Info } from "lucide-react";
 import type { ReactNode } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName } from "../../../connection/index.ts";
-import { Card, Wait, WithDates } from "../../../ui/index.ts";
+import { Card, ErrorNote, Note, Wait, WithDates } from "../../../ui/index.ts";
 import styles from "../questions.module.css";
 import { useAnswer } from "../useAnswer.ts";
 import { answerSentence } from "../words.ts";
@@ -10,14 +10,19 @@ import { Receipt } from "./Receipt.tsx";
 
 /** The answer, what it says and what not, and its receipt. */
 export function Answered({ record, view }: OwnQuestion): ReactNode {
-  const answer = useAnswer(view);
-  if (answer === undefined) {
+  const { data, error, refetch } = useAnswer(view);
+  if (data === undefined) {
     return (
       <Card title="The answer">
-        <Wait>Decrypting the answer</Wait>
+        {error === null ? (
+          <Wait>Decrypting the answer</Wait>
+        ) : (
+          <ErrorNote error={error} onRetry={() => void refetch()} />
+        )}
       </Card>
     );
   }
+  const { answer, isProven } = data;
   return (
     <>
       <Card title="The answer">
@@ -26,15 +31,26 @@ export function Answered({ record, view }: OwnQuestion): ReactNode {
             <span className={answer ? styles.yes : styles.no}>{answer ? "Yes" : "No"}</span>
             <WithDates>{answerSentence(answer, view.statement).replace(/^\w+/, "")}</WithDates>
           </p>
-          <p className="soft">
-            Proven from the records of <AddressName address={view.provider} />
-          </p>
+          {isProven ? (
+            <p className="soft">
+              Proven from the records of <AddressName address={view.provider} />
+            </p>
+          ) : (
+            <Note tone="warn">
+              <p>
+                This app doesn't have the key to check the proof, so the answer may be wrong. Tell whoever runs this
+                site.
+              </p>
+            </Note>
+          )}
         </div>
       </Card>
       <Card title="What this tells you">
         <div className="grid-2">
           <ul className={styles.bullets}>
-            <Point isKnown>The answer follows from the data provider's published records.</Point>
+            {isProven ? (
+              <Point isKnown>The answer follows from the data provider's published records.</Point>
+            ) : undefined}
             <Point isKnown>
               {record.person === 0n
                 ? "The record belongs to the person with that card. You didn't compare ID details."

@@ -1,11 +1,11 @@
-import type { Asker } from "@quorate/sdk/queries";
+import { type QueryClient, startQuery } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
-import { type OwnQuestion, useAsker } from "../../../connection/asker.ts";
+import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
 import { Amount, promptsInWords, useBalances, useSession } from "../../../connection/index.ts";
 import { explain } from "../../../lib/explain.ts";
 import { formatDuration } from "../../../lib/format.ts";
-import { spending, useChainTime } from "../../../market/index.ts";
+import { useChainTime } from "../../../market/index.ts";
 import { SlowTransaction } from "../../../parts/SlowTransaction.tsx";
 import { Term } from "../../../parts/Term.tsx";
 import { Button, Card, Checkbox, Countdown, ErrorNote, Facts, Note, Wait } from "../../../ui/index.ts";
@@ -13,7 +13,7 @@ import { useIsAsker } from "./useIsAsker.tsx";
 
 /** The provider's price, and the button that pays it. */
 export function Pay({ record, view }: OwnQuestion): ReactNode {
-  const asker = useAsker();
+  const client = useQueryClient();
   const now = useChainTime();
   const { account } = useSession();
   const { canSign, notice } = useIsAsker(record);
@@ -31,8 +31,10 @@ export function Pay({ record, view }: OwnQuestion): ReactNode {
       const { signal } = controller;
       current.current?.abort();
       current.current = controller;
-      await spending(record.queryId, () =>
-        (asker as Asker).ask(record.queryId, { signal, raiseFee, ...(nothingIsPending ? { nothingIsPending } : {}) }),
+      await startQuery(
+        client as QueryClient,
+        { queryId: record.queryId },
+        { signal, raiseFee, nothingIsPending, withoutKey: true },
       );
     },
   });

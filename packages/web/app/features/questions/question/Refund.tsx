@@ -1,9 +1,9 @@
-import type { Asker } from "@quorate/sdk/queries";
+import { isQuorateError } from "@quorate/core";
+import { finishQuery, type QueryClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { type OwnQuestion, useAsker } from "../../../connection/asker.ts";
+import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
 import { Amount } from "../../../connection/index.ts";
-import { spending } from "../../../market/index.ts";
 import { routes } from "../../../routes.ts";
 import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { Again } from "./Again.tsx";
@@ -11,11 +11,13 @@ import { useIsAsker } from "./useIsAsker.tsx";
 
 /** The provider's time is over: the money is the asker's again. */
 export function Overdue({ record, view }: OwnQuestion): ReactNode {
-  const asker = useAsker();
+  const client = useQueryClient();
   const { canSign, notice } = useIsAsker(record);
   const refunding = useMutation({
     mutationFn: async () => {
-      await spending(record.queryId, () => (asker as Asker).refund(record.queryId));
+      await finishQuery(client as QueryClient, record.queryId, { withoutKey: true }).catch((error: unknown) => {
+        if (!isQuorateError(error, "QUERY_EXPIRED")) throw error;
+      });
     },
   });
   const { price = 0n } = view;
