@@ -1,10 +1,14 @@
 // A lender, an applicant and a payroll provider, each with a state folder of its own, speak by the command line alone: what
 // docs/guides/queries.md shows, in its order.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import {
   poseidon2Artifact,
   queryMarketArtifact,
@@ -17,6 +21,7 @@ import { createKeystore } from "@quorate/service";
 import { until } from "@quorate/testkit";
 import { createDomainClient } from "@quorate/wire";
 import { type Abi, type Address, parseEther } from "viem";
+import { generatePrivateKey } from "viem/accounts";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
 import { fails, ok, quorate, startCommand } from "../cli/quorate.ts";
@@ -35,7 +40,7 @@ const definition = {
   history: false,
   attributes: [
     {
-      name: "yearly income",
+      name: "annual income",
       unit: "EUR",
       scale: 2,
       signed: false,
@@ -49,11 +54,11 @@ const mapping = {
   subject: { column: "employee" },
   records: [
     {
-      attribute: "yearly income",
+      attribute: "annual income",
       value: { column: "income" },
       validFrom: { column: "from" },
       validUntil: { column: "until" },
-      budget: 5,
+      budget: 7,
     },
   ],
 };
@@ -69,12 +74,14 @@ const person = (name: string): Person => ({
   address: "0x",
 });
 const [provider, lender, applicant] = [person("provider"), person("lender"), person("applicant")];
+const lenderKey = generatePrivateKey();
 let chain: Chain;
 let market: Address;
 let verifiers: { readonly sealedAnswer: Address; readonly scorecard: Address };
 
 before(async () => {
   mkdirSync(files);
+  symlinkSync(fileURLToPath(new URL("../../../node_modules", import.meta.url)), file("node_modules"));
   chain = await startChain();
   const deploy = async (artifact: { abi: unknown; bytecode: Hex }, args: readonly unknown[]): Promise<Address> => {
     const wallet = chain.client(0).wallet;
@@ -100,6 +107,7 @@ before(async () => {
       passphrase: who.env.QUORATE_PASSPHRASE,
       name: "mine.json",
       scrypt: { N: 1_024 },
+      ...(who === lender ? { privateKey: lenderKey } : {}),
     });
     who.address = address;
     await chain.test.setBalance({ address, value: parseEther("10") });
@@ -117,6 +125,8 @@ before(async () => {
             market: chain.domain.market,
             queryMarket: market,
             token: chain.token,
+            // `connect` wants a relay, but questions never call it.
+            relays: [chain.rpcUrl],
             confirmations: 1,
           },
         },
@@ -146,9 +156,25 @@ async function wealthOf({ address: account }: Person): Promise<bigint> {
 
 /** Prepares a query as the lender. */
 function prepare(url: string, threshold: string, request: string, papers = PAPERS): Promise<Record<string, unknown>> {
-  const statement = ["--attribute", "yearly income", "--at-least", threshold];
+  const statement = ["--attribute", "annual income", "--at-least", threshold];
   const rest = ["--asker-name", "Harbor Mortgage", "--out", file(request)];
   return ok(["query", "ask", "--url", url, "--subject", file("card.json"), ...statement, ...papers, ...rest], lender);
+}
+
+/** Runs an example of the guide as the lender, and returns what it prints. */
+async function runExample(name: string, url: string, wallet: "viem" | "ethers", ...args: string[]): Promise<string> {
+  const guide = readFileSync(new URL("../../../docs/guides/queries.md", import.meta.url), "utf8");
+  const block = guide.split(`<!-- example: ${name} -->\n`)[1]?.match(/^```js\n([\s\S]*?)\n```$/m)?.[1];
+  assert.ok(block, `the guide has an example ${name}`);
+  // In a checkout, the libraries of the package `quorate` are separate packages.
+  const source = block.replaceAll('from "quorate/', 'from "@quorate/');
+  const withEthers = source
+    .replace('{ privateKeyToAccount } from "viem/accounts"', '{ Wallet } from "ethers"')
+    .replace("privateKeyToAccount(", "new Wallet(");
+  const script = `${randomUUID()}-${name}`;
+  writeFileSync(file(script), wallet === "viem" ? source : withEthers);
+  const env = { ...process.env, QUORATE_HOME: lender.home, PRIVATE_KEY: lenderKey, PROVIDER_URL: url };
+  return (await promisify(execFile)(process.execPath, [script, ...args], { cwd: files, env })).stdout.trim();
 }
 
 test("a new data provider without any money agrees first, and is then set up by one command", async () => {
@@ -237,7 +263,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     assert.deepEqual(others, []);
     assert.deepEqual(
       [record?.state, record?.values, record?.used, record?.budget],
-      ["published", { "yearly income": "102\u202f345.5 EUR" }, 0, 5],
+      ["published", { "annual income": "102\u202f345.5 EUR" }, 0, 7],
     );
     const card = await ok(["subject", "card", "--out", file("card.json")], applicant);
     assert.equal(card.dataset, dataset);
@@ -260,7 +286,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       assert.match(unconfirmed.stderr, /Asked by .*Harbor Mortgage[\s\S]*USAGE_CONFIRM/);
       const given = await ok(consent, applicant);
       assert.equal(given.query, first);
-      assert.match((given.words as { learns: string }).learns, /yearly income is at least 100\u202f000/);
+      assert.match((given.words as { learns: string }).learns, /annual income is at least 100\u202f000/);
       assert.match((given.words as { asker: string }).asker, /Harbor Mortgage/);
 
       const asking = ["query", "ask", first.slice(0, 12), "--consent", file("consent.json"), "--yes"];
@@ -302,7 +328,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
         [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent],
         [true, true, true, true],
       );
-      writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "yearly income" }));
+      writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "annual income" }));
       const named = [...verify, ...trusted, "--expect", file("named.json")];
       assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
       await fails(
@@ -336,6 +362,21 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     const answered = await ok(["query", "answer", queryId as string, "--wait", "60s"], lender);
     assert.deepEqual([answered.stage, answered.answer, answered.price], ["answered", false, PRICE.toString()]);
   });
+
+  for (const wallet of ["viem", "ethers"] as const) {
+    await step(
+      t,
+      `the guide's two scripts get a verified answer with ${wallet}, and pay once if run twice at once`,
+      async () => {
+        const wealth = await wealthOf(lender);
+        const queryId = await runExample("ask.mjs", url, wallet);
+        await ok(["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"], applicant);
+        const answers = await Promise.all([0, 1].map(() => runExample("answer.mjs", url, wallet, queryId)));
+        assert.deepEqual(answers, ["true", "true"]);
+        assert.equal(await wealthOf(lender), wealth - PRICE);
+      },
+    );
+  }
 
   await step(
     t,
@@ -388,7 +429,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       entries: { outcome: string; asker: string; query: string }[];
     };
     assert.ok(entries.every(({ asker }) => asker === lender.address));
-    assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 2);
+    assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 4);
     assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
     assert.doesNotMatch(JSON.stringify(entries), /102345|100000|Ada/);
   });

@@ -7,10 +7,13 @@ import { domainOf } from "../client.ts";
 import { accountOf } from "../internal/sendCall.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
 import type { Network } from "../network.ts";
+import { fileQueryStore } from "../queries/fileQueryStore.ts";
+import type { QueryClient } from "../queries/types.ts";
 import { fileKeyStore } from "../requester/fileKeyStore.ts";
 import { readJobs } from "../requester/readJobs.ts";
 import { buildHistory } from "../trust/history.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
+import { toSendingStore } from "./sendingStore.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = {
@@ -21,6 +24,8 @@ export type Connection = {
   readonly directory: string;
   /** For the functions of `sdk/jobs`. Its `requester` has the single steps, and its `client` is for contract calls. */
   readonly client: JobClient;
+  /** For `requestConsent` and `runQuery` of `sdk/queries`. */
+  readonly queries: QueryClient;
   /** Makes a certificate of a job's result, which anyone can check. */
   certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
 };
@@ -39,6 +44,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
     address: accountOf(context.client).address,
     directory: context.directory,
     client,
+    queries: openQueryClient(context),
     certify: client.requester.certify,
   };
 }
@@ -70,4 +76,16 @@ async function openJobClient(context: ConnectionContext): Promise<JobClient> {
     earlierSecrets: context.secrets,
     logger,
   });
+}
+
+function openQueryClient({ client, network, directory, encryption, runStore, logger }: ConnectionContext): QueryClient {
+  const locks = toSendingStore(runStore);
+  return {
+    client,
+    network,
+    queryStore: fileQueryStore({ directory: join(directory, "queries"), ...encryption }),
+    // Two processes that quote at once would seal two questions to a key that opens one.
+    sending: (send, queryId, signal) => locks.alone(queryId, send, signal),
+    logger,
+  };
 }

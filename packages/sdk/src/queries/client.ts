@@ -7,34 +7,10 @@ import {
   parseVerificationKeys,
   type VerificationKeys,
 } from "@quorate/proofs";
-import type { Address, Hex } from "viem";
+import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { type Asker, type AskerOptions, createAsker } from "./createAsker.ts";
-import type { QueryStore } from "./store.ts";
-
-/** The settings of a network that questions depend on. */
-export type QueryNetwork = {
-  readonly chainId: number;
-  readonly queryMarket?: Address | undefined;
-  /** The token to pay in, unless a question names another. */
-  readonly token?: Address | undefined;
-  /** Code hashes of the accepted verifier contracts, by circuit. */
-  readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
-  /** Their published verification keys, by circuit or code hash. */
-  readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
-  readonly confirmations?: number | undefined;
-};
-
-/** What the question workflows act on. `connect` returns one. */
-export type QueryClient = Pick<AskerOptions, "clock" | "logger" | "pollIntervalMs" | "fetch"> & {
-  /** The RPC endpoints and the wallet. Its `market` is ignored. */
-  readonly client: MarketClient;
-  readonly network: QueryNetwork;
-  /** Holds each question's decryption key and progress. */
-  readonly queryStore: QueryStore;
-  /** Wraps every step that signs or sends, for example in a lock that other processes see. */
-  readonly sending?: (<T>(send: () => Promise<T>, queryId: Hex) => Promise<T>) | undefined;
-};
+import { type Asker, createAsker } from "./createAsker.ts";
+import type { QueryClient, QueryNetwork } from "./types.ts";
 
 /** The verifiers and verification keys that a network accepts. Local chains also accept those for development. */
 export function getTrustedProofs(network: QueryNetwork): {

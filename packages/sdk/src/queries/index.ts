@@ -1,7 +1,7 @@
 export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./askQuery.ts";
 export { browserQueryStore } from "./browserQueryStore.ts";
 export * from "./buildStatement.ts";
-export { getAsker, getTrustedProofs, type QueryClient, type QueryNetwork } from "./client.ts";
+export { getAsker, getTrustedProofs } from "./client.ts";
 export * from "./createAsker.ts";
 export * from "./createSubject.ts";
 export { readEnrolmentCode } from "./enrolmentCode.ts";
@@ -35,3 +35,4 @@ export {
   type SubjectStore,
   subjectStateId,
 } from "./subjectStore.ts";
+export type * from "./types.ts";

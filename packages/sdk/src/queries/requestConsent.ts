@@ -5,10 +5,11 @@ import type { Address } from "viem";
 import { getToken } from "../actions/getToken.ts";
 import { domainOf, type MarketClient } from "../client.ts";
 import { buildStatement, type StatementInput } from "./buildStatement.ts";
-import { getAsker, getQueryMarket, type QueryClient } from "./client.ts";
+import { getAsker, getQueryMarket } from "./client.ts";
 import { fetchDataset, offerFor } from "./fetchDataset.ts";
 import { parseSubjectCard } from "./handover.ts";
 import type { PreparedQuery, PrepareQueryParameters } from "./prepareQuery.ts";
+import type { QueryClient } from "./types.ts";
 
 /** The longest `askerName` and `label` of a question, in characters. */
 export const MAX_QUERY_LABEL = 200;

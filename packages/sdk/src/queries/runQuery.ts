@@ -2,10 +2,11 @@ import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core";
 import { type Circuit, verificationKeyFor } from "@quorate/proofs";
 import type { Hex } from "viem";
 import type { AskedQuery, AskQueryOptions, RefundedQuery } from "./askQuery.ts";
-import { getAsker, getTrustedProofs, type QueryClient } from "./client.ts";
+import { getAsker, getTrustedProofs } from "./client.ts";
 import type { QueryView } from "./followQuery.ts";
 import { parseConsentFile } from "./handover.ts";
 import type { OpenAnswerOptions, OpenedAnswer } from "./openAnswer.ts";
+import type { QueryClient } from "./types.ts";
 
 /** Which question to run. */
 export type RunQueryParameters = {
@@ -71,7 +72,7 @@ export async function getQueryQuote(
   await requireKey(client, queryId, options);
   options.signal?.throwIfAborted();
   options.onEvent?.({ type: "quoting", queryId });
-  const { quote } = await sending(client, queryId, () => asker.quote(queryId, sealed, options));
+  const { quote } = await sending(client, queryId, options, () => asker.quote(queryId, sealed, options));
   const proposal = { queryId, statement: (await asker.resume(queryId)).statement, quote };
   options.onEvent?.({ type: "quoted", ...proposal });
   return proposal;
@@ -95,7 +96,7 @@ export async function startQuery(
     );
   }
   onEvent?.({ type: "paying", queryId });
-  const asked = await sending(client, queryId, () => asker.ask(queryId, options));
+  const asked = await sending(client, queryId, options, () => asker.ask(queryId, options));
   onEvent?.({ type: "asked", ...asked });
   return asked;
 }
@@ -115,10 +116,12 @@ export async function finishQuery(
       await requireKey(client, queryId, options);
       return { ...view, ...(await asker.answer(queryId, options)) };
     }
-    const refunded = await sending(client, queryId, () => asker.refund(queryId, options)).catch((error: unknown) => {
-      // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's refund.
-      if (!isQuorateError(error, "QUERY_ANSWERED") && !isQuorateError(error, "QUESTION_NOT_PENDING")) throw error;
-    });
+    const refunded = await sending(client, queryId, options, () => asker.refund(queryId, options)).catch(
+      (error: unknown) => {
+        // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's refund.
+        if (!isQuorateError(error, "QUERY_ANSWERED") && !isQuorateError(error, "QUESTION_NOT_PENDING")) throw error;
+      },
+    );
     if (refunded !== undefined) {
       onEvent?.({ type: "refunded", ...refunded });
       throw new FatalError(
@@ -131,8 +134,13 @@ export async function finishQuery(
   }
 }
 
-function sending<T>(client: QueryClient, queryId: Hex, send: () => Promise<T>): Promise<T> {
-  return client.sending === undefined ? send() : client.sending(send, queryId);
+function sending<T>(
+  client: QueryClient,
+  queryId: Hex,
+  { signal }: RunQueryOptions,
+  send: () => Promise<T>,
+): Promise<T> {
+  return client.sending === undefined ? send() : client.sending(send, queryId, signal);
 }
 
 /** Refuses a question whose proof couldn't be verified, before the consent is used up. */

@@ -1,0 +1,35 @@
+// `connect` imports these types, so they can't depend on the GPL packages.
+import type { Clock, Logger } from "@quorate/core";
+import type { Address, Hex } from "viem";
+import type { MarketClient } from "../client.ts";
+import type { QueryStore } from "./store.ts";
+
+/** The settings of a network that questions depend on. */
+export type QueryNetwork = {
+  readonly chainId: number;
+  readonly queryMarket?: Address | undefined;
+  /** The token to pay in, unless a question names another. */
+  readonly token?: Address | undefined;
+  /** Code hashes of the accepted verifier contracts, by circuit. */
+  readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
+  /** Their published verification keys, by circuit or code hash. */
+  readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
+  readonly confirmations?: number | undefined;
+};
+
+/** What the question workflows act on. `connect` returns one as `queries`. */
+export type QueryClient = {
+  /** The RPC endpoints and the wallet. Its `market` is ignored. */
+  readonly client: MarketClient;
+  readonly network: QueryNetwork;
+  /** Holds each question's decryption key and progress. */
+  readonly queryStore: QueryStore;
+  /** Wraps every step that signs or sends, for example in a lock that other processes see. */
+  readonly sending?: (<T>(send: () => Promise<T>, queryId: Hex, signal?: AbortSignal) => Promise<T>) | undefined;
+  readonly clock?: Clock;
+  readonly logger?: Logger;
+  /** Default 1,000. */
+  readonly pollIntervalMs?: number;
+  /** For calls to data providers. */
+  readonly fetch?: typeof fetch;
+};
