@@ -19,6 +19,25 @@ export const urlSetting: z.ZodType<string, string> = z.url({
   error: "a URL begins with http:// or https://",
 });
 
+/** The founding providers in a settings file. Each name has to fit a provider's policy, and to show as it is. */
+export const foundingProvidersSetting: z.ZodType<readonly { readonly provider: Address; readonly name: string }[]> = z
+  .array(
+    z.strictObject({
+      provider: addressSetting.refine((address) => !/^0x0+$/.test(address), "the zero address isn't a provider"),
+      name: z
+        .string()
+        .trim()
+        .min(1)
+        .max(100)
+        .regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, "a name has no control or invisible characters"),
+    }),
+  )
+  .max(64)
+  .refine(
+    (founders) => new Set(founders.map(({ provider }) => provider.toLowerCase())).size === founders.length,
+    "a provider is listed twice",
+  );
+
 /** What a node takes. Whatever is absent is found out. */
 export type NodeLimits = {
   /** Calls of one request; 1 for a node that takes no lists of calls. */

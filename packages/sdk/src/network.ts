@@ -2,6 +2,7 @@ import {
   type Address,
   addressSetting,
   FatalError,
+  foundingProvidersSetting,
   type Hex,
   hashSetting,
   type NodeLimits,
@@ -67,10 +68,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   tokens: z.array(addressSetting).max(32).optional(),
   fromBlock: z.int().nonnegative().default(0),
   relays: z.array(urlSetting).default([]),
-  foundingProviders: z
-    .array(z.strictObject({ provider: addressSetting, name: z.string().min(1).max(120) }))
-    .max(64)
-    .optional(),
+  foundingProviders: foundingProvidersSetting.optional(),
   beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   confirmations: z.int().min(1).max(1_000).default(2),
   agreement: z.int().min(1).max(10).optional(),

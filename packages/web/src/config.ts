@@ -2,6 +2,7 @@ import {
   type Address,
   addressSetting,
   FatalError,
+  foundingProvidersSetting,
   type Hex,
   hashSetting,
   type NodeLimits,
@@ -53,6 +54,8 @@ export type NetworkConfig = {
   /** The first one is what forms begin with. */
   readonly tokens: readonly TokenConfig[];
   readonly relays: readonly string[];
+  /** Providers that started the market. Listing them here doesn't make a visitor trust them. */
+  readonly foundingProviders?: readonly { readonly provider: Address; readonly name: string }[] | undefined;
   /** Relays of the drand beacon, in place of its public ones. */
   readonly beaconRelays?: readonly string[] | undefined;
   /** Base URLs of domain providers' agents. */
@@ -89,6 +92,7 @@ export const networkSchema: z.ZodType<NetworkConfig, unknown> = z.strictObject({
     .min(1)
     .max(32),
   relays: z.array(urlSetting).max(16).default([]),
+  foundingProviders: foundingProvidersSetting.optional(),
   beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   domains: z.array(urlSetting).max(32).default([]),
   fromBlock: z.int().nonnegative().default(0),

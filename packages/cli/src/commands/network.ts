@@ -33,9 +33,11 @@ export function networkCommand(command: Command): void {
     .action(
       action(async (context, name: string, options: NetworkOptions) => {
         const { addNetwork } = await import("../network/settings.ts");
+        const { describeFounders } = await import("../network/founders.ts");
         const network = await addNetwork(context, name, options);
         context.output.result({ name, ...network }, [
           `Network ${name}: market ${network.market} on chain ${network.chainId}.`,
+          ...describeFounders(network),
           ...(options.maxFee === undefined
             ? []
             : [`You sign fees of up to ${network.maxFeeGwei} gwei per unit of gas.`]),
@@ -69,8 +71,8 @@ export function networkCommand(command: Command): void {
           Object.keys(config.networks).length === 0
             ? ["No network yet. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL"]
             : Object.entries(config.networks).map(
-                ([name, { chainId, market, relays }]) =>
-                  `${name === config.network ? "*" : " "} ${name}  chain ${chainId}  market ${market}  ${relays.length} relays`,
+                ([name, { chainId, market, relays, foundingProviders = [] }]) =>
+                  `${name === config.network ? "*" : " "} ${name}  chain ${chainId}  market ${market}  ${relays.length} relays  ${foundingProviders.length} founding providers`,
               ),
         );
       }),
@@ -158,6 +160,7 @@ function withChain(command: Command): Command {
     .option("--rpc-batch <calls>", "most calls your nodes accept in one request (default: detected)")
     .option("--rpc-rate <calls>", "most calls they accept per second (default: detected)")
     .option("--rpc-blocks <blocks>", "most blocks they search for events at once (default: detected)")
+    .option("--founding-provider <name=address...>", 'providers that newcomers trust by default, or "none"')
     .option("--confirmations <number>", "blocks after which an event is acted on")
     .option("--max-fee <gwei>", "highest gas fee you'll sign (default: by the chain, 200 if it isn't known)")
     .option(

@@ -17,6 +17,7 @@ import type { Ceremony } from "./ceremony.ts";
 import { type Deployments, deploymentsOf } from "./deployments.ts";
 import { deployRegistry } from "./draw-registry.ts";
 import { networkFileOf, readNetworkFile } from "./file.ts";
+import { describeFounders } from "./founders.ts";
 import { canAsk, type DeployOptions, makePlan, read, titleOf } from "./plan.ts";
 import { saveNetwork } from "./settings.ts";
 import { creations, doubtOf, verifyBytecode } from "./verify.ts";
@@ -68,6 +69,11 @@ export async function deploy(typed: Context, named: string | undefined, options:
       network.queryMarket === undefined
         ? "It takes jobs. To add questions, run this command again with --ceremony FOLDER."
         : "It takes jobs and questions. Publish the ceremony's folder too: data providers prove with its keys.",
+      ...(network.foundingProviders?.length
+        ? describeFounders(network)
+        : [
+            'It names no founding providers, so new providers are open to framing. To name some, run this command again with --founding-provider "NAME=ADDRESS".',
+          ]),
       `Hand ${out} to others. They join with: quorate network add ${name} --file ${shellWord(out)}${publicRpc === undefined ? " --rpc URL" : ""}`,
       ...(await aboutRelays(done, relayPort)),
     ]);

@@ -49,7 +49,6 @@ export async function webConfigOf(context: Context, publicRpc: readonly string[]
     token: _token,
     deployments: _deployments,
     verifierAddresses: _addresses,
-    foundingProviders: _founders,
     ...shared
   } = getSharedSettings(network);
   return { version: 1, networks: [{ name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens }] };

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { isAddressEqual } from "viem";
 import type { Network } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
 import { readToken, tokensOfNetwork } from "../token.ts";
@@ -30,6 +31,14 @@ export async function checkJoined(
     output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
   if (network.relays.length > 0) output.step(`relays: ${network.relays.join(", ")}`);
   else output.warn(`The file names no relays, and jobs need one. Add it: quorate network add ${name} --relay URL`);
+  const earlier = Object.hasOwn(config.networks, name) ? (config.networks[name]?.foundingProviders ?? []) : undefined;
+  const added = (network.foundingProviders ?? []).filter(
+    ({ provider }) => earlier?.every((known) => !isAddressEqual(known.provider, provider)) === true,
+  );
+  if (added.length > 0)
+    output.warn(
+      `The file adds founding providers: ${added.map(({ provider }) => provider).join(", ")}. Existing policies and trust lists stay as they are.`,
+    );
 
   const node = await context.publicClient();
   const hash = options.fromBlock === undefined ? network.deployments?.market : undefined;

@@ -13,7 +13,7 @@ import { describeNetwork, type NetworkOptions, parseNetworkName } from "./settin
 /** Options of `network deploy`. */
 export type DeployOptions = Pick<
   NetworkOptions,
-  "rpc" | "rpcBatch" | "rpcRate" | "rpcBlocks" | "token" | "relay" | "maxFee" | "confirmations"
+  "rpc" | "rpcBatch" | "rpcRate" | "rpcBlocks" | "token" | "relay" | "foundingProvider" | "maxFee" | "confirmations"
 > & {
   readonly ceremony?: string;
   readonly publicRpc?: readonly string[];

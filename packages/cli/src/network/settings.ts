@@ -15,6 +15,7 @@ import { loadQueries } from "../queries.ts";
 import { parseToken, tokensOfNetwork } from "../token.ts";
 import { parseAddress } from "../units.ts";
 import { readNetworkFile, requireUrls } from "./file.ts";
+import { parseFounders } from "./founders.ts";
 
 /** Options of `network add`. */
 export type NetworkOptions = {
@@ -29,6 +30,7 @@ export type NetworkOptions = {
   readonly verifier?: readonly string[];
   readonly verificationKey?: readonly string[];
   readonly token?: string;
+  readonly foundingProvider?: readonly string[];
   readonly relay?: readonly string[];
   readonly beaconRelay?: readonly string[];
   readonly fromBlock?: string;
@@ -138,6 +140,7 @@ export async function describeNetwork(
     verificationKeys: options.verificationKey === undefined ? undefined : await keysOf(options.verificationKey),
     ...(options.token === undefined ? {} : tokensFrom(options.token, chainId, known)),
     relays: options.relay,
+    foundingProviders: options.foundingProvider && parseFounders(options.foundingProvider),
     beaconRelays: options.beaconRelay,
     fromBlock:
       wholeOf(options.fromBlock, "--from-block") ??

@@ -71,6 +71,11 @@ export function judgeNetwork(draft: NetworkDraft, base: NetworkConfig | undefine
     ...(base?.agreement === undefined || base.rpc.join() !== lines(draft.rpc).join()
       ? {}
       : { agreement: base.agreement }),
+    ...(base?.foundingProviders === undefined ||
+    base.chainId !== wholeNumber(draft.chainId) ||
+    base.market !== draft.market.trim()
+      ? {}
+      : { foundingProviders: base.foundingProviders }),
     ...(base?.demo === undefined ? {} : { demo: base.demo }),
     tokens: lines(draft.tokens).map((line) => {
       const [address, symbol, decimals = ""] = line.split(/[\s,]+/);
