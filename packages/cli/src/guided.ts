@@ -9,7 +9,10 @@ import { askTerminal } from "./passphrase.ts";
 import { requireMarket } from "./setup-checks.ts";
 
 /** Options that answer what a guided command would ask: the network, and whether money may move. */
-export type GuidedOptions = Pick<NetworkOptions, "rpc" | "market" | "queryMarket" | "token" | "relay"> & {
+export type GuidedOptions = Pick<
+  NetworkOptions,
+  "rpc" | "market" | "queryMarket" | "token" | "relay" | "foundingProvider"
+> & {
   readonly deposit?: string;
   readonly gas?: string;
   readonly healthPort?: string;
@@ -135,8 +138,8 @@ export async function onNetwork(typed: Context, options: GuidedOptions, role: Ro
 
 /** Name of the network, once it is there. */
 async function networkFor(context: Context, options: GuidedOptions): Promise<string> {
-  const { rpc, market, queryMarket, token, relay } = options;
-  const said = given({ rpc, market, queryMarket, token, relay });
+  const { rpc, market, queryMarket, token, relay, foundingProvider } = options;
+  const said = given({ rpc, market, queryMarket, token, relay, foundingProvider });
   const typed = context.options.network;
   const known = Object.keys(context.config.networks);
   if (known.length > 0 && (typed === undefined || known.includes(typed))) {

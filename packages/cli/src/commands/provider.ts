@@ -30,6 +30,7 @@ export function providerCommand(command: Command): void {
     .option("--name <text>", "name that customers see")
     .option("--price <amount>", "your price for a job")
     .option("--max-bond <amount>", "highest bond for a job (default: 200, or four times your price if that's more)")
+    .option("--founding-provider <name=address...>", "providers a new policy knows (default: the network's)")
     .action(action(setup));
   command
     .command("init")

@@ -28,7 +28,7 @@ test("the first policy has the network's highest fee, else the chain's", async (
   const capOf = async (options: NetworkOptions): Promise<string> => {
     const network = await add("polygon", { chainId: "137", ...options });
     const token = await chooseToken(contextOf("polygon"), undefined);
-    return JSON.parse(firstPolicy(token, {}, network, 64)).gas.maxFeePerGasWei;
+    return JSON.parse(firstPolicy(token, {}, network, 64, testAddress(2))).gas.maxFeePerGasWei;
   };
   assert.deepEqual([await capOf({}), await capOf({ maxFee: "80.5" })], ["5000000000000", "80500000000"]);
   assert.equal(await depthOf(contextOf("polygon")), 64);

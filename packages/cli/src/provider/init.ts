@@ -12,6 +12,7 @@ import { chooseToken, type Token } from "../token.ts";
 import { writeWhole } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
 import { fitToMachine, memoryProblem } from "./memory.ts";
+import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
 import { signedProfile } from "./profile.ts";
 import { firstTerms } from "./tokens.ts";
 
@@ -38,8 +39,10 @@ export type MadeProvider = {
 export async function init(context: Context, options: InitOptions): Promise<void> {
   const made = await makeProvider(context, options);
   const { provider, agent, isolation, policy } = made;
+  const rules = await loadPolicyFile(policy, (await loadAgent()).policySchema);
   context.output.result(made, [
     `Provider ${provider}, agent ${agent}. Programs run under ${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process. Install bubblewrap for stronger isolation"}.`,
+    describeFraming(rules, context.network().network, provider),
     `Read and adapt the policy: ${policy}`,
     `Next: ${context.next("provider setup")}. It pays in money for bonds, lets the agent sign, and sends it gas money.`,
   ]);
@@ -65,7 +68,9 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   const token = await chooseToken(context, undefined);
   const provider = await context.account();
   const file = policyFile(home);
-  const first = existsSync(file) ? undefined : firstPolicy(token, options, network, await depthOf(context));
+  const first = existsSync(file)
+    ? undefined
+    : firstPolicy(token, options, network, await depthOf(context), provider.address);
   const policy =
     first === undefined
       ? await loadPolicyFile(file, policySchema)
@@ -155,20 +160,21 @@ export async function depthOf({
  * @param options - Of `provider init`.
  * @param network - Its settings.
  * @param depth - Of its chain's finality, blocks.
+ * @param own - The provider's account.
  */
 export function firstPolicy(
   token: Token,
   options: Pick<InitOptions, "price" | "maxBond">,
-  network: Pick<Network, "chainId" | "rpc" | "confirmations" | "maxFeeGwei">,
+  network: Pick<Network, "chainId" | "rpc" | "confirmations" | "maxFeeGwei" | "foundingProviders">,
   depth: number,
+  own: Address,
 ): string {
   const maxFeeGwei = network.maxFeeGwei ?? chainOf(network.chainId)?.maxFeeGwei ?? 200;
   const policy = {
     version: 1,
     tokens: { [token.address]: firstTerms(token, options) },
     requesters: { mode: "any", allow: [], deny: [] },
-    // Whoever is new knows nobody. What a panel of strangers can do to it is bounded by the bonds that it pays in.
-    panel: { known: [], unknown: "accept", deny: [], require: [] },
+    panel: getFirstPanelPolicy(network, own),
     confirmations: network.confirmations,
     finality: {
       mode: "depth",

@@ -16,6 +16,7 @@ import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
 import { makeProvider } from "./init.ts";
 import { memoryProblem } from "./memory.ts";
+import { describeFraming } from "./panel.ts";
 import { signedProfile, staleProfile } from "./profile.ts";
 import { takeToken } from "./tokens.ts";
 
@@ -68,6 +69,11 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     reader.public.getGasPrice(),
   ]);
   for (const problem of [...problems, memoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
+
+  // An exposed provider hears of it before it deposits.
+  const framing = describeFraming(policy, context.network().network, provider);
+  const isExposed = policy.panel.unknown === "accept";
+  if (isExposed) output.warn(framing);
 
   const tokens = Object.keys(policy.tokens) as Address[];
   const usual = (await chooseToken(context, isNew ? undefined : options.token)).address.toLowerCase() as Address;
@@ -124,7 +130,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
-    `It takes up to ${token.format(most)} of bond for a job, even with providers you don't know. Change what it takes, and for how much: ${policyFile(home)}`,
+    `It takes up to ${token.format(most)} of bond for a job. Change what it takes, and for how much: ${policyFile(home)}`,
+    ...(isExposed ? [] : [framing]),
     isRunning
       ? `It's running, and picks up changed settings at its next start. To see how it's doing: ${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
