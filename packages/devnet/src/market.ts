@@ -76,6 +76,8 @@ export type LocalMarket = {
   readonly relays: readonly LocalRelay[];
   readonly chain: Actor;
   readonly providers: readonly Provider[];
+  /** The honest ones, as the network file names them. */
+  readonly foundingProviders: readonly { readonly provider: Address; readonly name: string }[];
   readonly requester: { readonly address: Address; readonly home: string; readonly process: Actor };
   /** Name of an account, or its short form. */
   nameOf(account: Address): string;
@@ -259,22 +261,18 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       version: 1,
       allow: providers.map(({ name, provider }) => ({ provider, organization: name })),
     });
+    const foundingProviders = providers
+      .filter(({ corruptRuns }) => options.isEverybodyHonest === true || corruptRuns === 0)
+      .map(({ provider, name }) => ({ provider, name }));
+    const { chainId, market, token, fromBlock } = deployment;
+    const network = { chainId, rpc: [rpc], market, token, fromBlock, relays: config.relays, foundingProviders };
+    writeJson(join(folder, "network.json"), { version: 1, ...network });
     // The layout of the command line: `quorate --home <this folder>` goes on where the stories end.
     writeJson(join(requesterHome, "config.json"), {
       version: 1,
       network: "local",
       account: "requester",
-      networks: {
-        local: {
-          chainId: deployment.chainId,
-          rpc: [rpc],
-          market: deployment.market,
-          token: deployment.token,
-          fromBlock: deployment.fromBlock,
-          relays: config.relays,
-          confirmations: 1,
-        },
-      },
+      networks: { local: { ...network, confirmations: 1 } },
     });
     const requester = start("requester", siblingModule("requester-process"), [join(folder, "requester.json")]);
 
@@ -294,6 +292,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       relays,
       chain,
       providers,
+      foundingProviders,
       requester: { address: requesterKeys.address, home: requesterHome, process: requester },
       nameOf: (account) => names.get(account.toLowerCase()) ?? `${account.slice(0, 8)}…${account.slice(-4)}`,
       casualties: () => casualtiesOf(actors),

@@ -1,3 +1,4 @@
+import { shellWord } from "@quorate/core";
 import type { Address } from "viem";
 import type { LocalMarket } from "./market.ts";
 
@@ -12,7 +13,8 @@ export function networkLine(
     rpc,
     deployment,
     relays,
-  }: Pick<LocalMarket, "rpc"> & {
+    foundingProviders,
+  }: Pick<LocalMarket, "rpc" | "foundingProviders"> & {
     readonly deployment: Pick<LocalMarket["deployment"], "chainId" | "market" | "token">;
     readonly relays: readonly { readonly url: string }[];
   },
@@ -25,6 +27,7 @@ export function networkLine(
     ...(queryMarket === undefined ? {} : { "query-market": queryMarket }),
     token: deployment.token,
     confirmations: 1,
+    "founding-provider": foundingProviders.map(({ name, provider }) => shellWord(`${name}=${provider}`)).join(" "),
     relay: relays.map(({ url }) => url).join(" "),
   };
   const words = Object.entries(options).map(([name, value]) => `--${name} ${value}`);

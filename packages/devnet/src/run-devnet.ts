@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, isQuorateError, shellWord } from "@quorate/core";
 import { holdBack, type Out } from "./hold-back.ts";
-import { startLocalMarket } from "./market.ts";
+import { type LocalMarket, startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
 import { networkLine } from "./network-line.ts";
 import type { Casualty } from "./processes.ts";
@@ -83,7 +83,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         tell.step(text);
       };
       side = await queries.startQuerySide(market, options.port + FIRST_DOMAIN_PORT, PEOPLE, onStep);
-      addQueryMarket(market.requester.home, side.site.market);
+      addQueryMarket(market, side.site.market);
       if (!options.withStories) return undefined;
       const players = await queries.startQueryPlayers(market, side, onStep);
       return told(queries.runQueryStories({ ...side, ...players }, tell, end));
@@ -125,6 +125,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         narrator.say(`  your site    ${file} has these settings and a question to ask, for a site that checks proofs`);
       }
       if (web !== undefined) narrator.say(`  web app      ${web.url}`);
+      narrator.say(`  network file ${join(market.folder, "network.json")}`);
       narrator.say(`  logs         ${join(market.folder, "logs")}`);
       narrator.say(
         `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ${shellWord(join(market.requester.home, "passphrase"))} account show`,
@@ -162,12 +163,13 @@ async function together<A, B>(
 /** A checkout has its command line below node_modules; elsewhere `npx` might fetch a stranger's package of that name. */
 const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx quorate";
 
-/** The command line goes on with the requester's settings, for questions too. */
-function addQueryMarket(home: string, queryMarket: Address): void {
-  const file = join(home, "config.json");
-  const config = JSON.parse(readFileSync(file, "utf8"));
-  config.networks.local.queryMarket = queryMarket;
-  writeFileSync(file, `${JSON.stringify(config, null, 2)}\n`);
+/** Names the query market in the network file and in the requester's settings. */
+function addQueryMarket({ folder, requester }: LocalMarket, queryMarket: Address): void {
+  for (const file of [join(folder, "network.json"), join(requester.home, "config.json")]) {
+    const json = JSON.parse(readFileSync(file, "utf8"));
+    (json.networks?.local ?? json).queryMarket = queryMarket;
+    writeFileSync(file, `${JSON.stringify(json, null, 2)}\n`);
+  }
 }
 
 /** On the payroll: whoever guesses in the stories has many to guess among. */
