@@ -1,5 +1,5 @@
 import { type FatalError, isQuorateError } from "@quorate/core";
-import { type Answers, type AnyDoubt, type AnyDoubt, withAnswer } from "@quorate/tables";
+import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quorate/tables";
 import type { AskAboutTable, OptionSpelling } from "./types.ts";
 
 /** A doubt as a question, with the text that raised it. */
@@ -18,7 +18,7 @@ export type Settling = {
   readonly refuse: (
     message: string,
     options: { cause?: unknown; details?: Readonly<Record<string, string>> },
-    doubt?: AnyDoubt,
+    doubt?: TableDoubt,
   ) => FatalError;
   /** Replaces the list of options, for a file that they don't apply to. */
   readonly advice?: string | undefined;
@@ -30,7 +30,7 @@ export type Settling = {
  * @param read - Reads it with the answers so far.
  * @throws What `refuse` makes of a table that can't be read, or of its doubts if nobody can be asked.
  */
-export async function settleDoubts<T extends { readonly doubts: readonly AnyDoubt[] }>(
+export async function settleDoubts<T extends { readonly doubts: readonly TableDoubt[] }>(
   { file, answers: given, ask, spelling, refuse, advice }: Settling,
   read: (answers: Answers) => Promise<T>,
 ): Promise<T> {
@@ -43,7 +43,7 @@ export async function settleDoubts<T extends { readonly doubts: readonly AnyDoub
     if (ask === undefined) {
       // Later doubts may depend on the first answer, but not if it's about a single line.
       const doubts = doubt.option === "lines" ? seen.doubts.filter(({ option }) => option === "lines") : [doubt];
-      const ways = (one: AnyDoubt): string =>
+      const ways = (one: TableDoubt): string =>
         advice ??
         `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${spelling.answer(one, value)}  ${meaning}`).join("")}`;
       const message = doubts.map((one) => `${file}: ${describeDoubt(one)} ${ways(one)}`).join("\n");
