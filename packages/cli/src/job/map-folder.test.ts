@@ -32,7 +32,7 @@ test("a retry keeps what was paid for, leaves no job behind, and puts no result 
 });
 
 test("price and time of all jobs are told beforehand", () => {
-  const wishes = { token: testAddress(1), priceCeiling: 200n, seats: 3 };
+  const wishes = { token: testAddress(1), priceCeiling: 200n, seats: 3, spares: 0 };
   const takers = [80n, 90n, 100n, 110n, 120n].map((price) => ({ price }));
   const told = forecast({ jobs: 10, seconds: 7 }, wishes, takers, { format: String });
   assert.match(told, /about 42 ?s, .* You pay about 3100, and at most 6100\./);

@@ -1,24 +1,15 @@
-import {
-  DEFAULT_STANDBY_BPS,
-  defaultCarrierFee,
-  encryptedBytes,
-  FatalError,
-  type Package,
-  RetryableError,
-  requirementsOf,
-  writeNumber,
-} from "@quorate/core";
+import { encryptedBytes, FatalError, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
 import {
   compareTerms,
-  type JobWishes,
   type KnownProvider,
   listProviders,
-  roundPrice,
+  type PlannedJob,
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
   trustedAmong,
 } from "@quorate/sdk";
+import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
 import { relaysOf } from "../relay-client.ts";
@@ -84,23 +75,9 @@ export function termsProblem(
   return `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`;
 }
 
-/**
- * Looks up what providers say to a job, before anything is uploaded or paid.
- *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @param wishes - What is asked of providers; without a price, any will do.
- * @returns Undefined when no relay tells in time: then only asking them helps.
- */
-export async function askTerms(
-  context: Context,
-  pkg: Package,
-  wishes: Omit<JobWishes, "priceCeiling"> & { readonly priceCeiling?: bigint },
-): Promise<TermsComparison | undefined> {
-  const online = await onlineProviders(context);
-  if (online === undefined) return undefined;
-  const job = { wishes, requirements: requirementsOf(pkg.manifest), packageBytes: encryptedBytes(pkg) };
-  return compareTerms(trustedAmong(online, readTrust(context.home)), job);
+/** What providers' terms are compared with. */
+function describeWork(pkg: Package): Omit<PlannedJob, "wishes"> {
+  return { requirements: requirementsOf(pkg.manifest), packageBytes: encryptedBytes(pkg) };
 }
 
 async function onlineProviders(context: Context): Promise<readonly KnownProvider[] | undefined> {
@@ -127,11 +104,13 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
 export async function checkTerms(
   context: Context,
   pkg: Package,
-  wishes: JobWishes,
+  wishes: JobOptions,
   token: Token,
   opensNow: boolean,
 ): Promise<readonly TermsAnswer[]> {
-  const comparison = await askTerms(context, pkg, wishes);
+  const online = await onlineProviders(context);
+  const comparison =
+    online && compareTerms(trustedAmong(online, readTrust(context.home)), { wishes, ...describeWork(pkg) });
   const problem = comparison && termsProblem(comparison, token);
   const takers = comparison?.takers ?? [];
   if (problem === undefined) return takers;
@@ -156,8 +135,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
   const online = await onlineProviders(context);
   if (online === undefined)
     throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.");
-  const wishes = { token: token.address };
-  const job = { wishes, requirements: requirementsOf(pkg.manifest), packageBytes: encryptedBytes(pkg) };
+  const job = { wishes: { token: token.address }, ...describeWork(pkg) };
   const { takers, others } = compareTerms(online, job);
   const wordsOf = ({ provider, price, objections }: TermsAnswer): string => {
     if (objections.length === 0) return price === undefined ? "a price it doesn't publish" : token.format(price);
@@ -180,9 +158,6 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
   );
 }
 
-/** Places of a job unless it says otherwise. */
-const SEATS = 3;
-
 /**
  * What a job would cost, in a line.
  *
@@ -194,23 +169,21 @@ export async function costLine(context: Context, pkg: Package): Promise<string |
   try {
     const { token: address, relays } = context.network().network;
     if (address === undefined || relays.length === 0) return undefined;
-    const comparison = await askTerms(context, pkg, { token: address, seats: SEATS });
-    if (comparison === undefined) return "can't tell what a job would cost: no relay answered in time";
-    if (comparison.needed < SEATS) return undefined;
+    const online = await onlineProviders(context);
+    if (online === undefined) return "can't tell what a job would cost: no relay answered in time";
+    const policy = readTrust(context.home);
+    const [options, work] = [{ token: address }, describeWork(pkg)];
+    const estimate = estimateWithProviders(online, policy, { options, ...work });
+    const comparison = estimate?.providers ?? compareTerms(trustedAmong(online, policy), { wishes: options, ...work });
+    if (comparison.needed < JOB_DEFAULTS.seats) return undefined;
     const token = await readToken(context, address);
-    const all = comparison.takers.flatMap(({ price }) => price ?? []);
-    const prices = all.slice(0, SEATS);
-    // Whoever may replace a silent one is paid like the others.
-    const [highest, spare = highest] = all.slice(SEATS - 1);
-    if (highest === undefined || spare === undefined) {
+    if (estimate?.likelyCost === undefined) {
       const problem = termsProblem(comparison, token);
       return problem && `too few providers would take it as a job: ${problem}`;
     }
-    const ceiling = roundPrice(spare);
-    const standby = all.length > SEATS ? (spare * BigInt(DEFAULT_STANDBY_BPS)) / 10_000n : 0n;
-    const sum = prices.reduce((all, price) => all + price, defaultCarrierFee(ceiling) + standby);
-    const option = optionFor(token)({ figure: "priceCeiling", to: ceiling });
-    return `a job with ${SEATS} providers would cost about ${token.format(sum)}. Ask for it with ${option}`;
+    const { seats, priceCeiling } = estimate.options;
+    const option = optionFor(token)({ figure: "priceCeiling", to: priceCeiling });
+    return `a job with ${seats} providers would cost about ${token.format(estimate.likelyCost)}. Ask for it with ${option}`;
   } catch {
     // Nobody needs a network to run a program here.
     return undefined;
