@@ -1,4 +1,5 @@
 import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core";
+import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
 import pc from "picocolors";
 import { formatUnits } from "viem";
 import type { Out } from "./hold-back.ts";
@@ -130,7 +131,7 @@ export function createNarrator(
               : colours.yellow;
         item(
           "",
-          `${nameOfAccount(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ${colour(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}${bondWords(result.verdict, facts.terms.bond)}`,
+          `${nameOfAccount(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ${colour(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
         );
       });
       const flow = moneyOf({ ...facts, settled });
@@ -138,9 +139,9 @@ export function createNarrator(
     },
   };
 
-  function bondWords(verdict: number, bond: bigint): string {
-    if (verdict === Verdict.Fault) return `, bond of ${money(bond)} on hold`;
-    if (verdict === Verdict.Late) return `, bond of ${money(bond)} lost`;
+  function bondWords(fate: BondFate, bond: bigint): string {
+    if (fate === "quarantined") return `, bond of ${money(bond)} on hold`;
+    if (fate === "burnt") return `, bond of ${money(bond)} lost`;
     return "";
   }
 

@@ -1,7 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import {
   type Address,
-  escrowOf,
   foldJobEvent,
   type Hex,
   isJobEventName,
@@ -12,6 +11,7 @@ import {
   roleOfPlace,
   Verdict,
 } from "@quorate/core";
+import { type BondFate, getBondFate, getJobEscrow } from "@quorate/sdk/jobs";
 import { type PublicClient, parseEventLogs } from "viem";
 
 /** One transaction that touched a job. */
@@ -147,13 +147,13 @@ export type MoneyFlow = {
  */
 export function moneyOf(facts: JobFacts & { readonly settled: NonNullable<JobFacts["settled"]> }): MoneyFlow {
   const { terms, settled, openings } = facts;
-  const count = (verdict: number): bigint =>
-    BigInt(settled.results.filter((result) => result.verdict === verdict).length);
-  const lateBonds = openings.length === 0 ? 0n : count(Verdict.Late) * terms.bond;
+  const sumBonds = (fate: BondFate): bigint =>
+    BigInt(settled.results.filter(({ verdict }) => getBondFate(verdict, openings.length > 0) === fate).length) *
+    terms.bond;
   return {
-    escrow: escrowOf(terms),
-    lateBonds,
-    quarantined: count(Verdict.Fault) * terms.bond,
+    escrow: getJobEscrow(facts),
+    lateBonds: sumBonds("burnt"),
+    quarantined: sumBonds("quarantined"),
     paid: settled.results.reduce((sum, { paid }) => sum + paid, 0n),
     carrierFee: terms.carrierFee,
     refunded: settled.refunded,
