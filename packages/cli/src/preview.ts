@@ -1,7 +1,5 @@
-import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { extname, normalize } from "node:path";
-import { Worker } from "node:worker_threads";
+import { normalize } from "node:path";
 import {
   FailureCause,
   FatalError,
@@ -15,59 +13,17 @@ import {
 } from "@quorate/core";
 import { isFolder, toPackageName } from "@quorate/core/node";
 import type { RunResult } from "@quorate/sandbox";
-import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
-import { hitLimit, measureLimits, previewPackage } from "@quorate/sdk";
-import { cacheFolder, nameInPackage } from "@quorate/sdk/node";
+import { runIsolated } from "@quorate/sandbox/node";
+import { hitLimit, measureLimits } from "@quorate/sdk";
+import { nameInPackage, previewOwn as preview, previewApart } from "@quorate/sdk/node";
 import { adviseOnLimits } from "./limit-advice.ts";
 import type { Output } from "./output.ts";
 import { providePinnedNode } from "./parts.ts";
 
+export { preview, previewApart };
+
 /** Work of a first look: programs load with less, and it is done in a blink. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
-/** A thread has to load the engine and compile the interpreter, which providers have ready. */
-const THREAD_START_MS = 5_000;
-
-/**
- * Runs a package in a process of its own, as providers do: the way for programs of strangers.
- *
- * @param pkg - Manifest and files.
- * @param signal - Ends the run.
- * @param isolated - Replaces the process of its own, for tests.
- * @returns What an honest provider would vote.
- * @throws FatalError `ISOLATION_UNAVAILABLE` where no provider could run
- */
-export async function previewApart(
-  pkg: Package,
-  signal: AbortSignal,
-  isolated: typeof runIsolated = runIsolated,
-): ReturnType<typeof previewPackage> {
-  const [isolation = "process"] = await availableIsolations();
-  const folder = cacheFolder();
-  const keep = folder === undefined ? {} : { keep: folder };
-  return await previewPackage(pkg, { signal, run: (given, run) => isolated(given, { isolation, ...keep, ...run }) });
-}
-
-/**
- * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on Windows or before
- * the providers' Node is installed.
- *
- * @param pkg - Manifest and files.
- * @param signal - Ends the run.
- * @param isolated - Replaces the process of its own, for tests.
- * @returns What an honest provider would vote.
- */
-export async function preview(
-  pkg: Package,
-  signal: AbortSignal,
-  isolated: typeof runIsolated = runIsolated,
-): ReturnType<typeof previewPackage> {
-  try {
-    return await previewApart(pkg, signal, isolated);
-  } catch (error) {
-    if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
-    return await inThread(pkg, signal);
-  }
-}
 
 /**
  * Runs a package on exactly the providers' engine, and downloads their Node if it's missing.
@@ -92,27 +48,6 @@ export async function runOnProvidersEngine(
       "ENGINE_UNAVAILABLE",
       `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${(error as Error).message}`,
     );
-  }
-}
-
-/** A thread can have as much stack as a provider's process, and can be ended. */
-async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
-  const entry = new URL(`./preview-thread${extname(import.meta.url)}`, import.meta.url);
-  const { engine, limits } = pkg.manifest;
-  const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
-  const thread = new Worker(entry, { workerData: pkg, resourceLimits: { stackSizeMb } });
-  const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
-  const overdue = AbortSignal.timeout(elapsedMs);
-  try {
-    return (await once(thread, "message", { signal: AbortSignal.any([signal, overdue]) }))[0] as RunResult;
-  } catch (error) {
-    signal.throwIfAborted();
-    if (!overdue.aborted) throw error;
-    const detail = `The run took longer than its ${limits.wallTimeMs} ms.`;
-    const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs };
-    return { kind: "report", code: ReportCode.WallTime, detail, usage };
-  } finally {
-    await thread.terminate();
   }
 }
 

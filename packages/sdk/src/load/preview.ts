@@ -1,0 +1,69 @@
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import { isQuorateError, type Package, ReportCode } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
+import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
+import { cacheFolder } from "./cacheFolder.ts";
+
+/** A thread has to load the engine and compile the interpreter, which providers have ready. */
+const THREAD_START_MS = 5_000;
+
+/**
+ * Runs a package in a process of its own, as providers do: the way for programs of strangers.
+ *
+ * @param isolated - Replaces the process of its own, for tests.
+ * @returns What an honest provider would vote.
+ * @throws FatalError `ISOLATION_UNAVAILABLE` where no provider could run
+ */
+export async function previewApart(
+  pkg: Package,
+  signal: AbortSignal,
+  isolated: typeof runIsolated = runIsolated,
+): Promise<RunResult> {
+  const [isolation = "process"] = await availableIsolations();
+  const folder = cacheFolder();
+  const keep = folder === undefined ? {} : { keep: folder };
+  return await isolated(pkg, { isolation, ...keep, signal });
+}
+
+/**
+ * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on Windows or before
+ * the providers' Node is installed.
+ *
+ * @param isolated - Replaces the process of its own, for tests.
+ * @returns What an honest provider would vote.
+ */
+export async function previewOwn(
+  pkg: Package,
+  signal: AbortSignal,
+  isolated: typeof runIsolated = runIsolated,
+): Promise<RunResult> {
+  try {
+    return await previewApart(pkg, signal, isolated);
+  } catch (error) {
+    if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
+    return await inThread(pkg, signal);
+  }
+}
+
+/** A thread can have as much stack as a provider's process, and can be ended. */
+async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
+  const entry = new URL("./previewThread.ts", import.meta.url);
+  const { engine, limits } = pkg.manifest;
+  const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
+  // The caller's own flags, such as --input-type, may be invalid for a thread.
+  const thread = new Worker(entry, { workerData: pkg, execArgv: [], resourceLimits: { stackSizeMb } });
+  const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
+  const overdue = AbortSignal.timeout(elapsedMs);
+  try {
+    return (await once(thread, "message", { signal: AbortSignal.any([signal, overdue]) }))[0] as RunResult;
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!overdue.aborted) throw error;
+    const detail = `The run took longer than its ${limits.wallTimeMs} ms.`;
+    const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs };
+    return { kind: "report", code: ReportCode.WallTime, detail, usage };
+  } finally {
+    await thread.terminate();
+  }
+}
