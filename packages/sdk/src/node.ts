@@ -1,8 +1,11 @@
+export type { Amount, Token } from "./connect/amounts.ts";
 export * from "./connect/connect.ts";
 export type { ConnectOptions } from "./connect/context.ts";
+export type * from "./connect/jobRequest.ts";
 export { type FileRunStoreOptions, fileRunStore } from "./jobs/fileRunStore.ts";
 export { cacheFolder } from "./load/cacheFolder.ts";
 export { loadProgram } from "./load/loadProgram.ts";
+export * from "./load/preview.ts";
 export { nameInPackage } from "./load/readFiles.ts";
 export { type LaterNumber, laterSettingsOf, withNumber } from "./load/rehearsal.ts";
 export * from "./load/tableDoubts.ts";

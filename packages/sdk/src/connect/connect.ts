@@ -1,22 +1,27 @@
 import { join } from "node:path";
 import { viemBlockSource } from "@quorate/chain";
+import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CertifyOptions } from "../certificates/certifyJob.ts";
 import { domainOf } from "../client.ts";
 import { accountOf } from "../internal/sendCall.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
+import { previewApart, previewOwn } from "../load/preview.ts";
 import type { Network } from "../network.ts";
 import { fileQueryStore } from "../queries/fileQueryStore.ts";
 import type { QueryClient } from "../queries/types.ts";
 import { fileKeyStore } from "../requester/fileKeyStore.ts";
+import type { PackageRunner } from "../requester/previewPackage.ts";
 import { readJobs } from "../requester/readJobs.ts";
 import { buildHistory } from "../trust/history.ts";
+import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
+import { createJobCalls, type JobCalls } from "./jobs.ts";
 import { toSendingStore } from "./sendingStore.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
-export type Connection = {
+export type Connection = JobCalls & {
   readonly network: Network;
   /** The account that pays. */
   readonly address: Address;
@@ -26,6 +31,10 @@ export type Connection = {
   readonly client: JobClient;
   /** For `requestConsent` and `runQuery` of `sdk/queries`. */
   readonly queries: QueryClient;
+  /** What amounts are in. Undefined if neither the network nor the caller names a token. */
+  readonly token: Token | undefined;
+  /** Writes base units for people, such as `12.5 USDC`. */
+  formatAmount(amount: bigint): string;
   /** Makes a certificate of a job's result, which anyone can check. */
   certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
 };
@@ -45,6 +54,9 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
     directory: context.directory,
     client,
     queries: openQueryClient(context),
+    token: context.token,
+    formatAmount: (amount) => formatAmount(amount, requireToken(context.token)),
+    ...createJobCalls(context, client),
     certify: client.requester.certify,
   };
 }
@@ -74,6 +86,8 @@ async function openJobClient(context: ConnectionContext): Promise<JobClient> {
     fromBlock,
     confirmations,
     earlierSecrets: context.secrets,
+    run: (pkg, { signal = new AbortController().signal } = {}) => previewOwn(pkg, signal),
+    referenceRun,
     logger,
   });
 }
@@ -89,3 +103,16 @@ function openQueryClient({ client, network, directory, encryption, runStore, log
     logger,
   };
 }
+/** Unlike the command line, a library doesn't download the providers' Node. The cause's message says how to install it. */
+const referenceRun: PackageRunner = async (pkg, { signal = new AbortController().signal } = {}) => {
+  try {
+    return await previewApart(pkg, signal);
+  } catch (cause) {
+    if (!isQuorateError(cause, "ISOLATION_UNAVAILABLE")) throw cause;
+    throw new FatalError(
+      "ENGINE_UNAVAILABLE",
+      `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${cause.message}`,
+      { cause },
+    );
+  }
+};

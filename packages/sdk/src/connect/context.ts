@@ -2,7 +2,15 @@ import { hkdfSync } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { isLocalChain } from "@quorate/chain";
-import { FatalError, isQuorateError, type Logger, silentLogger, urlSetting } from "@quorate/core";
+import {
+  type Address,
+  addressSetting,
+  FatalError,
+  isQuorateError,
+  type Logger,
+  silentLogger,
+  urlSetting,
+} from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import * as z from "zod";
 import { domainOf, type MarketClient } from "../client.ts";
@@ -13,6 +21,7 @@ import type { RunStore } from "../jobs/runStore.ts";
 import type { Network } from "../network.ts";
 import { deriveRequesterSecrets } from "../requester/deriveJobKeys.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
+import { loadToken, type Token } from "./amounts.ts";
 import { findNetwork, getDefaultHome } from "./findNetwork.ts";
 import { createMarketClient, type Wallet } from "./marketClient.ts";
 import { checkOptions } from "./options.ts";
@@ -29,6 +38,8 @@ export type ConnectOptions = {
   readonly trust?: Trust | undefined;
   /** RPC endpoints. Default: the network's, else the wallet's. */
   readonly rpc?: string | readonly string[] | undefined;
+  /** The ERC-20 token that you pay in. Default: the network's. */
+  readonly token?: Address | undefined;
   /** Holds keys and runs, in a folder per market and account. Default: `sdk` in the state folder. */
   readonly directory?: string | undefined;
   /** The command line's state folder. Default: `QUORATE_HOME`, else `~/.quorate`. */
@@ -46,6 +57,8 @@ export type ConnectionContext = {
   /** Of the job market. */
   readonly client: MarketClient;
   readonly relays: RelayClient;
+  /** Undefined if neither the network nor the caller names one. */
+  readonly token: Token | undefined;
   readonly trustPolicy: TrustPolicy;
   /** The folder of this market and account. */
   readonly directory: string;
@@ -64,6 +77,7 @@ const schema = z.strictObject({
   wallet: z.unknown().optional(),
   trust: z.unknown().optional(),
   rpc: z.union([urlSetting, z.array(urlSetting).min(1)], "expected one or more URLs").optional(),
+  token: addressSetting.optional(),
   directory: text.optional(),
   home: text.optional(),
   passphrase: text.optional(),
@@ -85,6 +99,8 @@ export async function createContext(options: ConnectOptions): Promise<Connection
     );
   const trustPolicy = resolveTrust(options.trust, found);
   const client = await createMarketClient(network, options.wallet);
+  const address = options.token ?? network.token;
+  const token = address && (await loadToken(client, address, warn));
   const directory = await makeDirectory(options.directory ?? join(found.folder ?? home, "sdk"), client, network);
   const secrets = passphrase === undefined ? await deriveSecrets(client) : [];
   const key = secrets[0] && new Uint8Array(hkdfSync("sha256", secrets[0], "", "quorate/sdk/key-store/v1", 32));
@@ -97,6 +113,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
     network,
     client: { ...client, sending: toSendingStore(fileRunStore({ directory: join(directory, "sending") })) },
     relays: createRelayClient({ urls: network.relays, domain: domainOf(client), logger }),
+    token,
     trustPolicy,
     directory,
     encryption: { ...(passphrase && { passphrase }), ...(key && { key }) },

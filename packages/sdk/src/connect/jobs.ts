@@ -1,0 +1,129 @@
+import { isLocalChain } from "@quorate/chain";
+import { FatalError, type Package, programHashOf } from "@quorate/core";
+import { numberFromElsewhere, programOfHash } from "@quorate/programs";
+import { drawSeed } from "../draws/drawSeed.ts";
+import { fixedDrawOf } from "../draws/fixedDrawOf.ts";
+import type { JobClient } from "../jobs/client.ts";
+import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
+import { requireSuccess, runLocally } from "../jobs/localRun.ts";
+import type { JobOptions } from "../jobs/options.ts";
+import { runJob } from "../jobs/runJob.ts";
+import type { RunOptions, RunOutput } from "../jobs/types.ts";
+import { loadProgram } from "../load/loadProgram.ts";
+import { findCautions } from "../load/packageFiles.ts";
+import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
+import type { LoadedProgram } from "../load/types.ts";
+import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
+import { type Amount, requireToken, toBaseUnits } from "./amounts.ts";
+import type { ConnectionContext } from "./context.ts";
+import type { EstimateRequest, JobRequest, WithWarnings } from "./jobRequest.ts";
+import { checkOptions } from "./options.ts";
+import { jobSchema, runOptionsSchema, TERMS_SHAPE } from "./requestSchema.ts";
+import { requireTrust } from "./trust.ts";
+
+/** The calls of a connection that take a program and its files. */
+export type JobCalls = {
+  /** Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing. */
+  estimateJob(request: EstimateRequest, options?: Pick<RunOptions, "signal">): Promise<JobEstimate & WithWarnings>;
+  /**
+   * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call continues, and
+   * pays for no job twice.
+   *
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `loadProgram` and `runJob` throw.
+   */
+  runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings>;
+};
+
+/** Binds the job workflows to a connection. */
+export function createJobCalls(context: ConnectionContext, client: JobClient): JobCalls {
+  return {
+    async estimateJob(request, options) {
+      checkOptions("estimateJob", jobSchema, request);
+      const terms = parseTerms(context, request);
+      const price = request.maxPrice === undefined ? {} : parsePrice(context, request);
+      const { pkg, warnings } = await load(context, request);
+      const parameters = { ...request, ...terms, options: { ...terms.options, ...price }, package: pkg };
+      return { ...(await estimateJob(client, parameters, options)), warnings };
+    },
+    async runJob(request, options = {}) {
+      checkOptions("runJob", jobSchema, request);
+      checkOptions("runJob", runOptionsSchema, options);
+      const terms = parseTerms(context, request);
+      const parameters = { ...request, ...terms, options: { ...terms.options, ...parsePrice(context, request) } };
+      const { pkg, warnings } = await load(context, request);
+      const seeded = await withSeed(context, client, pkg, request, options);
+      return { ...(await runJob(client, { ...parameters, package: seeded }, options)), warnings };
+    },
+  };
+}
+
+type Terms = { readonly options: Omit<JobOptions, "priceCeiling">; readonly maxTotal: bigint | undefined };
+
+function parseTerms(context: ConnectionContext, request: EstimateRequest): Terms {
+  requireTrust(context.trustPolicy);
+  const token = requireToken(context.token);
+  const parse = (name: "bond" | "carrierFee" | "maxTotal"): bigint | undefined =>
+    request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
+  const unchanged = Object.entries(request).filter(([name]) => Object.hasOwn(TERMS_SHAPE, name));
+  const given = [...unchanged, ["bond", parse("bond")], ["carrierFee", parse("carrierFee")]];
+  const options = Object.fromEntries(given.filter(([, value]) => value !== undefined));
+  return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };
+}
+
+function parsePrice(
+  { token }: ConnectionContext,
+  { maxPrice }: { readonly maxPrice?: Amount | undefined },
+): Pick<JobOptions, "priceCeiling"> {
+  return { priceCeiling: toBaseUnits(maxPrice, "maxPrice", requireToken(token)) };
+}
+
+async function load(
+  { warn }: ConnectionContext,
+  request: EstimateRequest,
+  { hasTasks = false } = {},
+): Promise<{ readonly pkg: LoadedProgram } & WithWarnings> {
+  const pkg = await loadProgram(request, { rehearse: !hasTasks });
+  const ready = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
+  const warnings = [
+    ...(pkg.notes ?? []),
+    ...findGarbledTexts(pkg),
+    ...(await findCautions(pkg)),
+    ...(hasTasks ? [] : findUnsetValues(pkg)),
+    ...(ready && numberFromElsewhere(ready, pkg.manifest.args) !== undefined
+      ? [
+          "Nothing checks where your seed comes from, so a certificate will say that you could have chosen who wins. For a draw that others can verify, leave out seed and from.",
+        ]
+      : []),
+  ];
+  for (const warning of warnings) warn(warning);
+  return { pkg, warnings };
+}
+
+/** Gives a rehearsal its seed. Any other package stays as it is. */
+async function withSeed(
+  { network }: ConnectionContext,
+  client: JobClient,
+  pkg: LoadedProgram,
+  { program, draw, label }: JobRequest,
+  { signal }: RunOptions,
+): Promise<Package> {
+  const { manifest, files, isRehearsal = false } = pkg;
+  if (isRehearsal !== (draw !== undefined)) {
+    throw new FatalError(
+      "USAGE_DRAW",
+      isRehearsal
+        ? `${program} needs a seed that nobody can know yet. Add draw: { name: "…" }, with the name that participants were told. That locks the list on chain, for good. Nothing was locked or paid.`
+        : "draw is for a draw without a seed. Leave out either it, or the settings seed and from.",
+    );
+  }
+  if (draw === undefined) return { manifest, files };
+  // A list that the program refuses mustn't use up the name.
+  requireSuccess(await runLocally(client, { manifest, files }, signal));
+  const isLocal = isLocalChain(network.chainId);
+  const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
+  const { seed, source } = await drawSeed(
+    { ...client.client, agreement },
+    { ...draw, draw: fixedDrawOf(pkg, laterSettingsOf(pkg)), label, beaconRelays, confirmations, signal },
+  );
+  return withNumber(pkg, { number: seed, source });
+}

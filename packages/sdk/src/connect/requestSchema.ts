@@ -1,0 +1,92 @@
+import { addressSetting } from "@quorate/core";
+import * as z from "zod";
+
+const text = z.string().min(1);
+const count = z.int().nonnegative().optional();
+const flag = z.boolean().optional();
+const texts = z.record(z.string(), z.string()).optional();
+const lines = z.array(z.int().positive()).optional();
+const callback = z.function().optional();
+/** Checked once the token is known. */
+const amount = z.unknown().optional();
+
+/** Members of a `ProgramSource`. */
+export const SOURCE_SHAPE: z.ZodRawShape = {
+  program: text,
+  data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
+  files: z.record(text, z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes")).optional(),
+  stdin: text.optional(),
+  args: z.array(z.string()).optional(),
+  env: texts,
+  runtime: text.optional(),
+  limits: z.strictObject({ fuel: count, memoryBytes: count, outputBytes: count, wallTimeMs: count }).optional(),
+  settings: texts,
+  table: z
+    .strictObject({
+      encoding: text.optional(),
+      delimiter: text.optional(),
+      sheet: text.optional(),
+      header: count,
+      decimal: z.enum([".", ","]).optional(),
+      dates: z.enum(["dmy", "mdy"]).optional(),
+      hiddenRows: z.enum(["keep", "skip"]).optional(),
+      keepLines: lines,
+      skipLines: lines,
+      columns: texts,
+    })
+    .optional(),
+};
+
+/** Members of `JobOptions` that a request has unchanged. */
+export const TERMS_SHAPE: z.ZodRawShape = {
+  seats: count,
+  quorum: count,
+  spares: count,
+  shadows: count,
+  calloutBps: count,
+  standbyBps: count,
+  commitWindow: count,
+  revealWindow: count,
+  offerWindow: count,
+  acceptProbation: flag,
+  setVotes: flag,
+  callback: addressSetting.optional(),
+  callbackGas: count,
+};
+
+/** What jobs, batches and series have in common. */
+const COMMON_SHAPE: z.ZodRawShape = {
+  ...SOURCE_SHAPE,
+  ...TERMS_SHAPE,
+  maxPrice: amount,
+  maxTotal: amount,
+  bond: amount,
+  carrierFee: amount,
+  replication: z.enum(["majority", "two-first"]).optional(),
+  secondPanel: flag,
+  id: text.optional(),
+  label: text.optional(),
+  public: flag,
+};
+
+/** Of a `JobRequest`. */
+export const jobSchema: z.ZodType = z.strictObject({
+  ...COMMON_SHAPE,
+  localRun: flag,
+  preferred: z.array(addressSetting).optional(),
+  via: text.optional(),
+  draw: z
+    .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
+    .optional(),
+});
+
+const OPTIONS_SHAPE: z.ZodRawShape = {
+  signal: z.instanceof(AbortSignal).optional(),
+  onEvent: callback,
+  confirm: callback,
+  offersTimeoutMs: count,
+  deliveryTimeoutMs: count,
+};
+
+/** Of `RunOptions`. */
+export const runOptionsSchema: z.ZodType = z.strictObject({ ...OPTIONS_SHAPE, onResult: callback, minOffers: count });
