@@ -9,6 +9,7 @@ import {
   type PlacedCommitment,
   type Request,
   readPackageRoot,
+  readSharedFile,
   termsOf,
   type Vote,
 } from "@quorate/core";
@@ -122,7 +123,11 @@ async function compute(
       readPackageRoot(request.packageHash, root).leaves.map((cid) => relays.getBlock(cid)),
     );
     const { packageHash, contentHash } = request;
-    const run = await runPackage(openPackage({ packageHash, contentHash, root, leaves }, key));
+    const { manifest, files } = openPackage({ packageHash, contentHash, root, leaves }, key);
+    const whole = new Map(files);
+    for (const [name, file] of Object.entries(manifest.shared ?? {}))
+      whole.set(name, await readSharedFile(file, (cid) => relays.getBlock(cid)));
+    const run = await runPackage({ manifest, files: whole });
     if (run.kind !== "ok") throw new Error(`the program ended ${run.kind}`);
     const vote = provider.vote(jobId, key, run.output);
     await provider.commit(terms, place, vote);

@@ -14,11 +14,11 @@ import { findCautions } from "../load/packageFiles.ts";
 import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
-import { type Amount, requireToken, toBaseUnits } from "./amounts.ts";
+import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
 import type { ConnectionContext } from "./context.ts";
 import type { EstimateRequest, JobRequest, WithWarnings } from "./jobRequest.ts";
 import { checkOptions } from "./options.ts";
-import { jobSchema, runOptionsSchema, TERMS_SHAPE } from "./requestSchema.ts";
+import { jobSchema, runOptionsSchema, TERM_NAMES } from "./requestSchema.ts";
 import { requireTrust } from "./trust.ts";
 
 /** The calls of a connection that take a program and its files. */
@@ -52,7 +52,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       const parameters = { ...request, ...terms, options: { ...terms.options, ...parsePrice(context, request) } };
       const { pkg, warnings } = await load(context, request);
       const seeded = await withSeed(context, client, pkg, request, options);
-      return { ...(await runJob(client, { ...parameters, package: seeded }, options)), warnings };
+      const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
+      return { ...(await runJob(client, { ...parameters, package: seeded }, { diagnose, ...options })), warnings };
     },
   };
 }
@@ -64,7 +65,7 @@ function parseTerms(context: ConnectionContext, request: EstimateRequest): Terms
   const token = requireToken(context.token);
   const parse = (name: "bond" | "carrierFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
-  const unchanged = Object.entries(request).filter(([name]) => Object.hasOwn(TERMS_SHAPE, name));
+  const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
   const given = [...unchanged, ["bond", parse("bond")], ["carrierFee", parse("carrierFee")]];
   const options = Object.fromEntries(given.filter(([, value]) => value !== undefined));
   return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };

@@ -1,5 +1,10 @@
 import { addressSetting } from "@quorate/core";
 import * as z from "zod";
+import type { RunOptions } from "../jobs/types.ts";
+import type { JobRequest } from "./jobRequest.ts";
+
+/** Makes the compiler keep a schema's members equal to its type's. */
+type Shape<T> = Record<keyof T, z.ZodType>;
 
 const text = z.string().min(1);
 const count = z.int().nonnegative().optional();
@@ -10,8 +15,7 @@ const callback = z.function().optional();
 /** Checked once the token is known. */
 const amount = z.unknown().optional();
 
-/** Members of a `ProgramSource`. */
-export const SOURCE_SHAPE: z.ZodRawShape = {
+const SOURCE_SHAPE = {
   program: text,
   data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
   files: z.record(text, z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes")).optional(),
@@ -37,8 +41,7 @@ export const SOURCE_SHAPE: z.ZodRawShape = {
     .optional(),
 };
 
-/** Members of `JobOptions` that a request has unchanged. */
-export const TERMS_SHAPE: z.ZodRawShape = {
+const TERMS_SHAPE = {
   seats: count,
   quorum: count,
   spares: count,
@@ -54,8 +57,11 @@ export const TERMS_SHAPE: z.ZodRawShape = {
   callbackGas: count,
 };
 
+/** Members of `JobOptions` that a request has unchanged. */
+export const TERM_NAMES: readonly string[] = Object.keys(TERMS_SHAPE);
+
 /** What jobs, batches and series have in common. */
-const COMMON_SHAPE: z.ZodRawShape = {
+const COMMON_SHAPE = {
   ...SOURCE_SHAPE,
   ...TERMS_SHAPE,
   maxPrice: amount,
@@ -74,13 +80,13 @@ export const jobSchema: z.ZodType = z.strictObject({
   ...COMMON_SHAPE,
   localRun: flag,
   preferred: z.array(addressSetting).optional(),
-  via: text.optional(),
+  via: z.enum(["relays", "chain", "both"]).optional(),
   draw: z
     .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
     .optional(),
-});
+} satisfies Shape<JobRequest>);
 
-const OPTIONS_SHAPE: z.ZodRawShape = {
+const OPTIONS_SHAPE = {
   signal: z.instanceof(AbortSignal).optional(),
   onEvent: callback,
   confirm: callback,
@@ -89,4 +95,9 @@ const OPTIONS_SHAPE: z.ZodRawShape = {
 };
 
 /** Of `RunOptions`. */
-export const runOptionsSchema: z.ZodType = z.strictObject({ ...OPTIONS_SHAPE, onResult: callback, minOffers: count });
+export const runOptionsSchema: z.ZodType = z.strictObject({
+  ...OPTIONS_SHAPE,
+  onResult: callback,
+  minOffers: count,
+  diagnose: z.looseObject({}).optional(),
+} satisfies Shape<RunOptions>);

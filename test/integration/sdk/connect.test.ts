@@ -1,0 +1,186 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, it, type TestContext } from "node:test";
+import { getFunds } from "@quorate/sdk";
+import { packageScript, type RunEvent } from "@quorate/sdk/jobs";
+import { type Connection, type ConnectOptions, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
+import { JsonRpcProvider, Wallet } from "ethers";
+import { createWalletClient, type Hex, http } from "viem";
+import { privateKeyToAccount, toAccount } from "viem/accounts";
+import { foundry, sepolia } from "viem/chains";
+import { temporaryFolder } from "./fixture.ts";
+import { type RelayMarket, startRelayMarket } from "./relayMarket.ts";
+
+const job = { program: "main.js", files: { "main.js": "print(6 * 7)" }, maxPrice: "1" };
+
+describe("connect", () => {
+  let market: RelayMarket;
+  before(async () => {
+    market = await startRelayMarket();
+  });
+  after(() => market.stop());
+
+  async function open(t: TestContext, options: Partial<ConnectOptions> = {}): Promise<Connection> {
+    const wallet = privateKeyToAccount(market.privateKey);
+    return connect({
+      network: market.network,
+      wallet,
+      home: await temporaryFolder(t),
+      onWarning: assert.fail,
+      ...options,
+    });
+  }
+  async function getMoney({ client, address }: Connection): Promise<bigint> {
+    const { free, wallet } = await getFunds(client.client, { token: market.chain.token, account: address });
+    return free + wallet;
+  }
+  const getTrusted = ({ client }: Connection): readonly string[] =>
+    client.trustPolicy.allow.map(({ provider }) => provider);
+  function saveNetwork(folder: string, name: string, changes: object = {}): void {
+    const { version, ...network } = market.network;
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(
+      join(folder, "config.json"),
+      JSON.stringify({ version, networks: { [name]: { ...network, ...changes } } }),
+    );
+  }
+
+  it("continues an aborted job from another connection, pays once, and stores no key in the clear", async (t) => {
+    const home = await temporaryFolder(t);
+    const first = await open(t, { home });
+    const money = await getMoney(first);
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+    await assert.rejects(first.runJob(job, { signal: stop.signal, onEvent }));
+    const second = await open(t, { home, wallet: new Wallet(market.privateKey) });
+    const { text, cost, jobId } = await second.runJob(job, { confirm: () => assert.fail("it was agreed before") });
+    assert.deepEqual([text, cost, money - (await getMoney(second))], ["42\n", 2_750_000n, 2_750_000n]);
+    const [record] = await second.client.requester.listJobs();
+    const stored = readFileSync(join(second.directory, "jobs", `${jobId}.json`), "utf8");
+    assert.ok(record !== undefined && !stored.includes(record.packageKey.slice(2)));
+    assert.equal(statSync(second.directory).mode & 0o777, 0o700);
+  });
+
+  it("pays through an ethers JsonRpcSigner, whose provider stands in for a missing endpoint", async (t) => {
+    const provider = new JsonRpcProvider(market.chain.rpcUrl, undefined, { batchMaxCount: 1 });
+    t.after(() => provider.destroy());
+    const { rpc: _, ...network } = market.network;
+    await assert.rejects(open(t, { network }), { code: "USAGE_NETWORK", message: /rpc/ });
+    const quorate = await open(t, { network, wallet: await provider.getSigner(market.chain.account(1).address) });
+    assert.equal((await quorate.runJob(job)).text, "42\n");
+  });
+
+  it("locks a draw only when asked to, and never pays for the rehearsal", async (t) => {
+    const quorate = await open(t);
+    const draw = {
+      program: "draw",
+      files: { "names.csv": "name\nAda\nBen\nChloe\n" },
+      settings: { seats: "1" },
+      maxPrice: "1",
+    };
+    const nonce = () => market.chain.public.getTransactionCount({ address: quorate.address });
+    const sent = await nonce();
+    await assert.rejects(quorate.runJob(draw), { code: "USAGE_DRAW" });
+    await assert.rejects(quorate.runJob({ ...job, draw: {} }), { code: "USAGE_DRAW" });
+    assert.equal(await nonce(), sent);
+    const onProgress = ({ step }: { step: string }): void =>
+      void (step === "waiting" && market.chain.test.mine({ blocks: 1 }));
+    const { text } = await quorate.runJob({ ...draw, draw: { name: "Test raffle", seedFrom: "block", onProgress } });
+    assert.match(text, /Test.raffle|Test%20raffle/);
+    assert.doesNotMatch(text, /rehearsal|0{64}/);
+  });
+
+  it("gives each type of amount one meaning, and refuses unknown options", async (t) => {
+    const quorate = await open(t);
+    for (const [maxPrice, units] of [
+      ["1.500", 1_500_000n],
+      [150n, 150n],
+    ] as const)
+      assert.equal((await quorate.estimateJob({ ...job, maxPrice })).options.priceCeiling, units);
+    const refuse = (changes: object, code: string, options = {}): Promise<void> =>
+      assert.rejects(quorate.runJob({ ...job, ...changes } as JobRequest, options), { code });
+    for (const maxPrice of [150, undefined, "", "1,500", "1e3", "-1", -1n, "0.0000001"])
+      await refuse({ maxPrice }, "USAGE_AMOUNT");
+    for (const maxTotal of [10, null]) await refuse({ maxTotal }, "USAGE_AMOUNT");
+    await refuse({ maxTotal: "1" }, "BUDGET_TOO_LOW");
+    for (const changes of [
+      { maxtotal: "1" },
+      { confirm: () => false },
+      { secondPanel: "false" },
+      { limits: { memory: 1 } },
+    ])
+      await refuse(changes, "INVALID_OPTIONS");
+    await refuse({}, "INVALID_OPTIONS", { confrim: () => false });
+    await refuse({ data: "missing.csv" }, "USAGE_FILE");
+    assert.deepEqual(await quorate.client.requester.listJobs(), []);
+  });
+
+  it("passes warnings on, and ends a program that never would", async (t) => {
+    const seen: string[] = [];
+    const quorate = await open(t, { onWarning: (message) => seen.push(message) });
+    const { warnings } = await quorate.estimateJob({ ...job, files: { ...job.files, "a.csv": Uint8Array.of(0xfc) } });
+    assert.deepEqual(seen, warnings);
+    assert.match(seen.join(), /a\.csv isn't UTF-8/);
+    const endless = packageScript({ script: "for (;;);", limits: { fuel: Number.MAX_SAFE_INTEGER, wallTimeMs: 100 } });
+    const pkg = await loadProgram({ ...job, files: { "main.js": "for (;;);" }, limits: endless.manifest.limits });
+    assert.deepEqual(pkg, endless);
+    assert.equal((await quorate.client.run?.(pkg))?.kind, "report");
+  });
+
+  it("trusts whom it's told, else the saved list, else the founders, and otherwise nobody", async (t) => {
+    const [one, two] = market.providers as [Hex, Hex];
+    const home = await temporaryFolder(t);
+    saveNetwork(home, "test");
+    assert.deepEqual(getTrusted(await open(t, { network: "test", home })), market.providers);
+    writeFileSync(join(home, "trust.json"), `// Mine\n{"version": 1, "allow": [{"provider": "${one}"}]}`);
+    assert.deepEqual(getTrusted(await open(t, { network: "test", home })), [one]);
+    assert.deepEqual(getTrusted(await open(t, { network: "test", home, trust: [two] })), [two]);
+    for (const options of [{ trust: [] }, { network: { ...market.network, foundingProviders: undefined } }])
+      await assert.rejects((await open(t, options)).runJob(job), { code: "TRUST_MISSING" });
+  });
+
+  it("finds the local market of the working directory, but no real chain there", async (t) => {
+    const [here, folder] = [process.cwd(), await temporaryFolder(t)];
+    process.chdir(folder);
+    try {
+      await assert.rejects(open(t, { network: "local" }), { code: "CONFIG_UNKNOWN_NETWORK", message: /devnet start/ });
+      saveNetwork(".quorate/devnet/requester", "local");
+      assert.match((await open(t, { network: "local" })).directory, /\.quorate.devnet.requester.sdk/);
+      saveNetwork(".quorate/devnet/requester", "local", { chainId: 1 });
+      await assert.rejects(open(t, { network: "local" }), { code: "CONFIG_UNKNOWN_NETWORK" });
+    } finally {
+      process.chdir(here);
+    }
+  });
+
+  it("refuses a wrong chain, a missing file and a bare private key before it stores anything", async (t) => {
+    const home = await temporaryFolder(t);
+    const [account, transport] = [privateKeyToAccount(market.privateKey), http(market.chain.rpcUrl)];
+    for (const [options, code] of [
+      [{ wallet: createWalletClient({ account, chain: sepolia, transport }) }, "WRONG_CHAIN"],
+      [{ wallet: createWalletClient({ chain: foundry, transport }) }, "WALLET_MISSING"],
+      [{ wallet: market.privateKey as never }, "WALLET_MISSING"],
+      [{ network: { ...market.network, chainId: 1337 } }, "WRONG_CHAIN"],
+      [{ network: { ...market.network, market: account.address } }, "CONTRACT_MISSING"],
+      [{ network: join(home, "network.json") }, "USAGE_FILE"],
+      [{ network: {} }, "USAGE_FILE"],
+    ] as const)
+      await assert.rejects(
+        open(t, { ...options, home }),
+        (error: Error & { code: string }) => error.code === code && !error.message.includes(market.privateKey),
+      );
+    assert.deepEqual(readdirSync(home), []);
+  });
+
+  it("warns if the wallet can't provide a key for the store, unless there's a passphrase", async (t) => {
+    const account = privateKeyToAccount(market.privateKey);
+    let count = 0;
+    const wallet = toAccount({ ...account, signTypedData: async () => `0x0${++count}` });
+    const seen: string[] = [];
+    await open(t, { wallet, onWarning: (message) => seen.push(message) });
+    assert.match(seen.join(), /aren't encrypted/);
+    await open(t, { wallet, passphrase: "secret" });
+    assert.equal(count, 2);
+  });
+});
