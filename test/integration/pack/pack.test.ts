@@ -10,7 +10,7 @@ import { build } from "esbuild";
 import { installedWith, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
-import { readScopedExample, runExample } from "../sdk/guide.ts";
+import { runExamples, runReleasedExample } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { install, oldestNodeOf, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
@@ -90,7 +90,7 @@ test("the guide's example runs with the packages that the SDK needs, and the old
   const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
   t.after(() => rmSync(project, { recursive: true, force: true }));
   installPacked(project, Object.fromEntries(packed.filter(([name]) => wanted.includes(name))));
-  await runExample(t, project, oldestNode("sdk"), await readScopedExample());
+  await runExamples(t, ["confirm.mjs"], { folder: project, node: oldestNode("sdk"), isScoped: true });
 });
 
 describe("packed packages", () => {
@@ -217,7 +217,7 @@ describe("packed packages", () => {
       answer: true,
       shown: [true, false].map((answer) => ({ ok: true, answer, anchored: false })),
     });
-    await runExample(t, built, oldestNode("sdk"), readFileSync(join(built, "request.js"), "utf8"));
+    await runReleasedExample(t, built, oldestNode("sdk"), readFileSync(join(built, "request.js"), "utf8"));
   });
 
   for (const name of ISOMORPHIC) {

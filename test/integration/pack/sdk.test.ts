@@ -13,7 +13,7 @@ import { listFiles, writeFiles } from "../../../scripts/lib/emit.ts";
 import { collectInterfaces } from "../../../scripts/lib/interfaces.ts";
 import { ALL_LIBRARIES, SDK_LIBRARIES } from "../../../scripts/lib/libraries.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
-import { runExample } from "../sdk/guide.ts";
+import { runExamples } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { install, oldestNodeOf, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
@@ -80,7 +80,11 @@ for (const { file, libraries, maxMegabytes } of [
       assert.equal(new Set(hashes).size, hashes.length);
     });
 
-    it("runs the guide's example on the oldest Node", (t) => runExample(t, project, oldestNodeOf(root)));
+    it("runs the guide's example on the oldest Node", (t) =>
+      runExamples(t, [file === "slim" ? "confirm.mjs" : "first-job.mjs"], {
+        folder: project,
+        node: oldestNodeOf(root),
+      }));
 
     it("has every entry point with the exports on record, on the oldest Node", () => {
       const wanted = entries.map(({ name, subpath, specifier }) => [
@@ -101,7 +105,7 @@ for (const { file, libraries, maxMegabytes } of [
     it("is bundled for the browser without a module of Node or GPL code", async () => {
       const { metafile } = await build({
         stdin: {
-          contents: ["sdk", "sdk/result-element", "wire", "receipt-check"]
+          contents: ["sdk", "sdk/jobs", "sdk/result-element", "wire", "receipt-check"]
             .map((entry, index) => `export * as m${index} from "quorate/${entry}";`)
             .join("\n"),
           resolveDir: project,
@@ -171,6 +175,12 @@ for (const { file, libraries, maxMegabytes } of [
     });
 
     if (file === "slim") {
+      it("says that a Python script needs the interpreters", () => {
+        const program = `import { loadProgram } from "quorate/sdk/node";
+          await loadProgram({ program: "a.py", files: { "a.py": "" } }).catch(({ code }) => console.log(code));`;
+        assert.equal(evaluate(program), "RUNTIMES_NOT_INSTALLED\n");
+      });
+
       it("has nothing but the SDK's libraries and their dependencies, and no GPL code", () => {
         const isGpl = (path: string): boolean =>
           /SPDX-License-Identifier: GPL|GNU GENERAL PUBLIC/.test(readFileSync(join(installed, path), "utf8"));
