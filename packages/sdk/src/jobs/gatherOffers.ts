@@ -1,8 +1,15 @@
 import type { Address, Hex } from "viem";
-import type { Requester } from "../requester/createRequester.ts";
+import type { CollectOffersOptions } from "../requester/collectOffers.ts";
 import type { ReceivedOffer } from "../requester/examineOffer.ts";
+import type { SelectOffersOptions } from "../requester/selectPanel.ts";
+import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/selectOffers.ts";
-import type { JobClient } from "./client.ts";
+
+/** The part of a `Requester` that handles offers. */
+export type OfferSteps = {
+  collectOffers(jobId: Hex, options?: CollectOffersOptions): AsyncIterable<ReceivedOffer>;
+  selectOffers(jobId: Hex, received: readonly ReceivedOffer[], options?: SelectOffersOptions): Promise<Selection>;
+};
 
 /** Whom a panel should and shouldn't have, beyond the trust policy. */
 export type PanelPreferences = {
@@ -37,7 +44,7 @@ const STRAGGLER_MS = 15_000;
 
 /** Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is up. */
 export async function gatherOffers(
-  { requester, trustPolicy }: Pick<JobClient, "requester" | "trustPolicy">,
+  { requester, trustPolicy }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy },
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {
@@ -74,7 +81,7 @@ export async function gatherOffers(
 
 /** Selects a panel like `requester.selectOffers`, with preferences. */
 export async function selectPanelAvoiding(
-  requester: Pick<Requester, "selectOffers">,
+  requester: Pick<OfferSteps, "selectOffers">,
   jobId: Hex,
   received: readonly ReceivedOffer[],
   { exclude = [], avoid = [], preferred = [] }: PanelPreferences = {},

@@ -1,21 +1,13 @@
-import { type Hex, isQuorateError, Mutex, readTaskResults, type TaskResult } from "@quorate/core";
-import { getBlockHead } from "../internal/head.ts";
-import { type MapTask, packageOfTasks } from "../tasks/packageOfTasks.ts";
+import type { Hex, TaskResult } from "@quorate/core";
+import { BatchOpener } from "../jobs/batch/opener.ts";
+import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/jobTasks.ts";
+import type { MapTask } from "../tasks/packageOfTasks.ts";
 import { isOver, MOST_PER_JOB } from "../tasks/trial.ts";
-import type { Selection } from "../trust/selectOffers.ts";
 import type { JobWishes } from "./buildRequest.ts";
-import { collectOffers } from "./collectOffers.ts";
 import type { RequesterContext } from "./context.ts";
-import type { ReceivedOffer } from "./examineOffer.ts";
 import { fetchResult } from "./fetchResult.ts";
-import { Gathering } from "./gathering.ts";
-import type { MakePackageParameters, PreparedPackage } from "./makePackage.ts";
-import { type OpenedJob, openSelectedJob } from "./openSelectedJob.ts";
-import { openTogether, type SelectedJob } from "./openTogether.ts";
-import { MAX_LABEL } from "./record.ts";
+import type { MakePackageParameters } from "./makePackage.ts";
 import { requestJob } from "./requestJob.ts";
-import { resumeJob } from "./resumeJob.ts";
-import { selectPanel } from "./selectPanel.ts";
 import { watchJob } from "./watchJob.ts";
 
 /** Parameters of `Requester.map`. */
@@ -78,271 +70,55 @@ export type MappedJob = {
     }
 );
 
-type Options = MapOptions & { readonly secret?: Uint8Array | undefined };
-
-const LEFT_OUT: TaskResult = { kind: "failed", cause: "Trap", exitCode: 0 };
-
-/** Offers that come together with the one that fills the panel, milliseconds. */
-const LINGER_MS = 2_000;
-/** How long jobs that have their offers wait for the next one, to be opened with it. Milliseconds. */
-const GATHER_MS = 6_000;
-
-/**
- * Runs a program once for each of many tasks: cuts them into jobs, spreads these over the providers that are trusted, and gives each job's
- * results as they come. One job that fails leaves the others alone.
- *
- * @param context The requester's context.
- * @param parameters Program, tasks, wishes, earlier jobs.
- * @param options Signal, hooks.
- */
+/** One pass over the jobs of many tasks, without the saved state, checks and second panels of `runBatch`. */
 export async function* mapTasks(
   context: RequesterContext,
   parameters: MapParameters,
-  options: Options,
+  options: MapOptions & { readonly secret?: Uint8Array | undefined },
 ): AsyncGenerator<MappedJob, void, undefined> {
-  const { tasks, perJob = MOST_PER_JOB, jobs = new Map(), done: had = new Set() } = parameters;
+  const { tasks, perJob = MOST_PER_JOB, wishes, jobs, done } = parameters;
   const { signal, atOnce = 8 } = options;
-  const numbers = Array.from({ length: Math.ceil(tasks.length / perJob) }, (_, number) => number);
-  const waiting = numbers.filter((number) => !had.has(number));
-  const asking = [new Mutex(), new Mutex()];
-  const opening = new Mutex();
-  /** Jobs under way, by provider. */
-  const busy = new Map<string, number>();
-  const offered = new Gathering<OfferedJob>(
-    (group) => opening.run(() => openGroup(context, group, options), signal),
-    GATHER_MS,
-  );
-  const running = new Map<number, Promise<MappedJob>>();
-  const start = (number: number): void => {
-    const first = number * perJob;
-    const running_ = runJob(context, parameters, options, {
-      number,
-      jobId: jobs.get(number),
-      asking: asking[number % asking.length] as Mutex,
-      offered,
-      opening,
-      busy,
-    });
-    running.set(
-      number,
-      running_.then(
-        (done) => ({ number, first, ...done }),
-        (error: unknown) => ({ number, first, error }),
-      ),
-    );
-  };
-  while (waiting.length > 0 || running.size > 0) {
-    for (const number of waiting.splice(0, atOnce - running.size)) start(number);
-    const done = await Promise.race(running.values());
-    running.delete(done.number);
-    signal?.throwIfAborted();
-    yield done;
-  }
-}
-
-type Place = {
-  readonly number: number;
-  readonly jobId: Hex | undefined;
-  /** Providers make a requester few offers at a time: jobs that all ask at once might each get too few. */
-  readonly asking: Mutex;
-  readonly offered: Gathering<OfferedJob>;
-  readonly opening: Mutex;
-  readonly busy: Map<string, number>;
-};
-
-/** A job that has its offers. */
-type OfferedJob = {
-  readonly jobId: Hex;
-  /** Selects its panel, whose providers count as busy from then on. Further calls give the same. */
-  readonly select: () => Promise<Selection>;
-};
-
-async function runJob(
-  context: RequesterContext,
-  parameters: MapParameters,
-  options: Options,
-  place: Place,
-): Promise<
-  { readonly jobId?: Hex; readonly cost: bigint } & (
-    | { readonly results: readonly TaskResult[] }
-    | { readonly error: unknown }
-  )
-> {
-  const own = tasksOfJob(parameters, place.number);
-  if (own.every((task) => task === undefined)) return { cost: 0n, results: own.map(() => LEFT_OUT) };
-  const { signal } = options;
-  const call = signal === undefined ? {} : { signal };
-  const taken: string[] = [];
-  try {
-    const jobId = await ensureOpen(context, parameters, options, place, taken);
-    let cost = 0n;
-    try {
-      for await (const { money } of watchJob(context, jobId, call))
-        cost = money.refunded === undefined ? 0n : money.escrow - money.refunded;
-      signal?.throwIfAborted();
-      const results = readTaskResults((await fetchResult(context, jobId, call)).bytes);
-      for (const [at, task] of own.entries()) if (task === undefined) results.splice(at, 0, LEFT_OUT);
-      return { jobId, cost, results };
-    } catch (error) {
-      if (isOver(error) || cost > 0n) return { jobId, cost, error };
-      throw error;
-    }
-  } finally {
-    for (const provider of taken) place.busy.set(provider, (place.busy.get(provider) ?? 1) - 1);
-  }
-}
-
-/** Brings a job from wherever it stands to being open. Providers that it makes busy are added to `taken`. */
-async function ensureOpen(
-  context: RequesterContext,
-  parameters: MapParameters,
-  options: Options,
-  { number, jobId: earlier, asking, offered, opening, busy }: Place,
-  taken: string[],
-): Promise<Hex> {
-  const { signal, sending = (send) => send() } = options;
-  const open = (jobId: Hex, selection?: Selection): Promise<OpenedJob> =>
-    opening.run(() => sending(() => openSelectedJob(context, jobId, selection, signal && { signal })), signal);
-  const tell = ({ jobId, escrow }: OpenedJob): Hex => {
-    options.onOpened?.(number, escrow);
-    return jobId;
-  };
-  const resumed = earlier === undefined ? undefined : await resumeJob(context, earlier, signal);
-  if (resumed?.stage === "open" || resumed?.stage === "settled") return resumed.record.jobId;
-  const record = resumed?.stage === "drafted" ? undefined : resumed?.record;
-  const leftS = record === undefined ? 0 : record.request.expiry - (await getBlockHead(context.client)).timestamp;
-  // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the market takes it.
-  if (record?.selection !== undefined && (leftS > 0 || resumed?.stage === "opening")) {
-    const opened = await open(record.jobId).catch(unlessRefused);
-    if (opened !== undefined) return tell(opened);
-  }
-  let requested = leftS >= LEAST_LEFT_S ? record?.jobId : undefined;
-  const take = (selection: Selection): Selection => {
-    for (const { offer } of selection.chosen) {
-      taken.push(offer.provider);
-      busy.set(offer.provider, (busy.get(offer.provider) ?? 0) + 1);
-    }
-    return selection;
-  };
-  const ask = async (): Promise<OfferedJob> => {
-    requested ??= await requestNext(context, parameters, options, number);
-    const jobId = requested;
-    const received = await offersFor(context, jobId, options);
-    let panel: Promise<Selection> | undefined;
-    const select = (): Promise<Selection> => {
-      panel ??= selectIdle(context, jobId, received, busy).then(take);
-      return panel;
-    };
-    return { jobId, select };
-  };
-  for (let attempt = 1; ; attempt += 1) {
-    const { jobId, select } = await offered.add(() => asking.run(ask, signal));
-    const trying = open(jobId, await select());
-    const opened = await (attempt < MOST_PANELS ? trying.catch(unlessRefused) : trying);
-    if (opened !== undefined) return tell(opened);
-  }
-}
-
-/** Panels that are tried for one job: a provider's balance may cover the bond of each job, but not of all. */
-const MOST_PANELS = 3;
-
-/** After these, nothing is under way for the job, and other offers or a new request may do. */
-const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS", "REQUEST_EXPIRED"];
-
-function unlessRefused(error: unknown): undefined {
-  if (!REFUSALS.some((code) => isQuorateError(error, code))) throw error;
-}
-
-/** Selects the panels of jobs, and opens those together that can be. */
-async function openGroup(
-  context: RequesterContext,
-  group: readonly OfferedJob[],
-  { signal, sending = (send) => send() }: Options,
-): Promise<void> {
-  const selected: SelectedJob[] = [];
-  for (const { jobId, select } of group) {
-    // A job hears of its own failure when it asks for its panel. The others go on.
-    const selection = await select().catch(() => undefined);
-    if (selection !== undefined) selected.push({ jobId, selection });
-  }
-  if (selected.length > 1) await sending(() => openTogether(context, selected, signal));
-}
-
-/** Time that a request has to have left to be gone on with, seconds. */
-const LEAST_LEFT_S = 300;
-
-async function requestNext(
-  context: RequesterContext,
-  parameters: MapParameters,
-  { signal, secret, onJob }: Options,
-  number: number,
-): Promise<Hex> {
-  const { wishes, tasks, perJob = MOST_PER_JOB, public: isPublic = false } = parameters;
+  const call = signal && { signal };
   const count = Math.ceil(tasks.length / perJob);
-  const part = count === 1 ? "" : ` (${number + 1}/${count})`;
-  const label = parameters.label?.slice(0, MAX_LABEL - part.length).concat(part);
-  const prepared = await prepare(context, parameters, number);
-  const parts = { prepared, wishes, public: isPublic, ...(label === undefined ? {} : { label }) };
-  const { jobId } = await requestJob(context, parts, { ...(signal && { signal }), secret });
-  await onJob?.(number, jobId);
-  return jobId;
-}
-
-/** Undefined for those that are left out. */
-function tasksOfJob(
-  { tasks, perJob = MOST_PER_JOB, leaveOut }: MapParameters,
-  number: number,
-): readonly (MapTask | undefined)[] {
-  const first = number * perJob;
-  return tasks.slice(first, first + perJob).map((task, at) => (leaveOut?.has(first + at) ? undefined : task));
-}
-
-async function prepare(context: RequesterContext, parameters: MapParameters, number: number): Promise<PreparedPackage> {
-  const { shared } = parameters;
-  const pkg = packageOfTasks(
-    parameters,
-    tasksOfJob(parameters, number).filter((task) => task !== undefined),
-  );
-  return await context.makePackage({ ...pkg, ...(shared === undefined ? {} : { shared }) });
-}
-
-/** Offers until the panel is full and no more come. */
-async function offersFor(
-  context: RequesterContext,
-  jobId: Hex,
-  { signal, offersMs = 120_000 }: MapOptions,
-): Promise<readonly ReceivedOffer[]> {
-  const quiet = new AbortController();
-  const received: ReceivedOffer[] = [];
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const limit = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
-  for await (const offer of collectOffers(context, jobId, { signal: limit, timeoutMs: offersMs })) {
-    received.push(offer);
-    clearTimeout(timer);
-    if ((await selectPanel(context, jobId, received)).missing.length > 0) continue;
-    timer = setTimeout(() => quiet.abort(), LINGER_MS);
+  const opener = new BatchOpener(context, { ...options, offersTimeoutMs: options.offersMs });
+  const run = async (number: number): Promise<MappedJob> => {
+    const job = { number, first: number * perJob };
+    const own = getJobTasks(parameters, number);
+    if (own.every((task) => task === undefined)) return { ...job, cost: 0n, results: readJobResults(undefined, own) };
+    const request = async (): Promise<Hex> => {
+      const prepared = await context.makePackage(getJobPackage(parameters, own));
+      const label = getJobLabel(parameters.label, number, count);
+      const { jobId } = await requestJob(
+        context,
+        { prepared, wishes, public: parameters.public === true, ...label },
+        { ...call, secret: options.secret },
+      );
+      await options.onJob?.(number, jobId);
+      return jobId;
+    };
+    const follow = async (jobId: Hex): Promise<MappedJob> => {
+      let cost = 0n;
+      try {
+        for await (const { money } of watchJob(context, jobId, call))
+          cost = money.refunded === undefined ? 0n : money.escrow - money.refunded;
+        signal?.throwIfAborted();
+        return { ...job, jobId, cost, results: readJobResults((await fetchResult(context, jobId, call)).bytes, own) };
+      } catch (error) {
+        if (isOver(error) || cost > 0n) return { ...job, jobId, cost, error };
+        throw error;
+      }
+    };
+    return opener
+      .run({ jobId: jobs?.get(number), request, onOpened: ({ escrow }) => options.onOpened?.(number, escrow) }, follow)
+      .catch((error: unknown) => ({ ...job, error }));
+  };
+  const waiting = Array.from({ length: count }, (_, number) => number).filter((number) => !done?.has(number));
+  const running = new Map<number, Promise<MappedJob>>();
+  while (waiting.length > 0 || running.size > 0) {
+    for (const number of waiting.splice(0, atOnce - running.size)) running.set(number, run(number));
+    const ended = await Promise.race(running.values());
+    running.delete(ended.number);
+    signal?.throwIfAborted();
+    yield ended;
   }
-  clearTimeout(timer);
-  signal?.throwIfAborted();
-  return received;
-}
-
-/** The panel with the fewest other jobs of this call: the best offer alone would have all jobs wait for the same providers. */
-async function selectIdle(
-  context: RequesterContext,
-  jobId: Hex,
-  received: readonly ReceivedOffer[],
-  busy: ReadonlyMap<string, number>,
-): Promise<Selection> {
-  const loads = [...new Set(received.map((item) => loadOf(item, busy)))].sort((a, b) => a - b);
-  for (const most of loads) {
-    const idle = received.filter((item) => loadOf(item, busy) <= most);
-    const selection = await selectPanel(context, jobId, idle);
-    if (selection.missing.length === 0) return selection;
-  }
-  return selectPanel(context, jobId, received);
-}
-
-function loadOf(item: ReceivedOffer, busy: ReadonlyMap<string, number>): number {
-  return item.kind === "offer" ? (busy.get(item.offer.provider) ?? 0) : 0;
 }

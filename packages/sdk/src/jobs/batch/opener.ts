@@ -1,0 +1,164 @@
+import { type Hex, isQuorateError, Mutex } from "@quorate/core";
+import { getBlockHead } from "../../internal/head.ts";
+import { collectOffers } from "../../requester/collectOffers.ts";
+import type { RequesterContext } from "../../requester/context.ts";
+import type { ReceivedOffer } from "../../requester/examineOffer.ts";
+import { Gathering } from "../../requester/gathering.ts";
+import { type OpenedJob, openSelectedJob } from "../../requester/openSelectedJob.ts";
+import { openTogether, type SelectedJob } from "../../requester/openTogether.ts";
+import { resumeJob } from "../../requester/resumeJob.ts";
+import { selectPanel } from "../../requester/selectPanel.ts";
+import type { Selection } from "../../trust/selectOffers.ts";
+import {
+  gatherOffers,
+  hasAddress,
+  type OfferSteps,
+  type PanelPreferences,
+  selectPanelAvoiding,
+} from "../gatherOffers.ts";
+
+/** How long jobs that have their offers wait for the next one, to be opened with it. */
+const GATHER_MS = 6_000;
+/** A request with less time left is replaced. Seconds. */
+const MIN_TIME_LEFT = 300;
+/** Panels that are tried for one job: a provider's balance may cover the bond of each job, but not of all. */
+const MAX_PANELS = 3;
+/** After these, nothing is under way for the job, and other offers or a new request may do. */
+const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS", "REQUEST_EXPIRED"];
+
+/** A job for {@link BatchOpener.run}. */
+export type JobToOpen = {
+  /** From an earlier call. It goes on, and is paid for once. */
+  readonly jobId: Hex | undefined;
+  /** Publishes a new request, and saves its id. */
+  readonly request: () => Promise<Hex>;
+  readonly preferences?: PanelPreferences;
+  readonly onOffers?: (received: readonly ReceivedOffer[]) => Promise<void>;
+  readonly onOpened: (opened: OpenedJob) => void;
+};
+
+/** A job that has its offers. `select` picks its panel once, and those providers count as busy from then on. */
+type OfferedJob = { readonly jobId: Hex; readonly select: () => Promise<Selection> };
+
+type Options = {
+  readonly sending?: (<T>(send: () => Promise<T>) => Promise<T>) | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly offersTimeoutMs?: number | undefined;
+};
+
+/** Opens the jobs of one batch: spreads them over the providers, and pays for those that are ready together in one transaction. */
+export class BatchOpener {
+  readonly #context: RequesterContext;
+  readonly #requester: OfferSteps;
+  readonly #options: Options;
+  /** Providers make a requester few offers at a time, so jobs that all ask at once might each get too few. */
+  readonly #asking = [new Mutex(), new Mutex()];
+  readonly #opening = new Mutex();
+  /** Jobs under way, by provider. */
+  readonly #busy = new Map<string, number>();
+  readonly #offered = new Gathering<OfferedJob>((group) => this.#openGroup(group), GATHER_MS);
+
+  constructor(context: RequesterContext, options: Options) {
+    this.#context = context;
+    this.#requester = {
+      collectOffers: (jobId, call) => collectOffers(context, jobId, call),
+      selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
+    };
+    this.#options = options;
+  }
+
+  /** Brings a job from wherever it stands to being open. Its providers count as busy until `follow` ends. */
+  async run<T>(job: JobToOpen, follow: (jobId: Hex) => Promise<T>): Promise<T> {
+    const taken: string[] = [];
+    try {
+      return await follow(await this.#ensureOpen(job, taken));
+    } finally {
+      for (const provider of taken) this.#busy.set(provider, (this.#busy.get(provider) ?? 1) - 1);
+    }
+  }
+
+  async #ensureOpen(job: JobToOpen, taken: string[]): Promise<Hex> {
+    const requester = this.#requester;
+    const { signal, offersTimeoutMs: timeoutMs } = this.#options;
+    const call = signal && { signal };
+    const open = async (jobId: Hex, selection?: Selection): Promise<Hex> => {
+      job.onOpened(await this.#send(() => openSelectedJob(this.#context, jobId, selection, call)));
+      return jobId;
+    };
+    const resumed = job.jobId === undefined ? undefined : await resumeJob(this.#context, job.jobId, signal);
+    if (resumed?.stage === "open" || resumed?.stage === "settled") return resumed.record.jobId;
+    const record = resumed?.stage === "drafted" ? undefined : resumed?.record;
+    const timeLeft =
+      record === undefined ? 0 : record.request.expiry - (await getBlockHead(this.#context.client)).timestamp;
+    // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the market takes it.
+    if (record?.selection !== undefined && (timeLeft > 0 || resumed?.stage === "opening")) {
+      const opened = await open(record.jobId).catch(unlessRefused);
+      if (opened !== undefined) return opened;
+    }
+    let requested = timeLeft >= MIN_TIME_LEFT ? record?.jobId : undefined;
+    const ask = async (): Promise<OfferedJob> => {
+      requested ??= await job.request();
+      const jobId = requested;
+      const client = { requester, trustPolicy: this.#context.policy };
+      const { received } = await gatherOffers(client, jobId, { ...job.preferences, signal, timeoutMs });
+      await job.onOffers?.(received);
+      let panel: Promise<Selection> | undefined;
+      const select = (): Promise<Selection> => {
+        panel ??= this.#selectIdle(jobId, received, job.preferences).then((selection) => {
+          for (const { offer } of selection.chosen) {
+            taken.push(offer.provider);
+            this.#busy.set(offer.provider, (this.#busy.get(offer.provider) ?? 0) + 1);
+          }
+          return selection;
+        });
+        return panel;
+      };
+      return { jobId, select };
+    };
+    const asking = this.#asking.reverse()[0] as Mutex;
+    for (let attempt = 1; ; attempt += 1) {
+      const { jobId, select } = await this.#offered.add(() => asking.run(ask, signal));
+      const trying = open(jobId, await select());
+      const opened = await (attempt < MAX_PANELS ? trying.catch(unlessRefused) : trying);
+      if (opened !== undefined) return opened;
+    }
+  }
+
+  #send<T>(send: () => Promise<T>): Promise<T> {
+    const { signal, sending = (task) => task() } = this.#options;
+    return this.#opening.run(() => sending(send), signal);
+  }
+
+  async #openGroup(group: readonly OfferedJob[]): Promise<void> {
+    const selected: SelectedJob[] = [];
+    for (const { jobId, select } of group) {
+      // A job hears of its own failure when it asks for its panel. The others go on.
+      const selection = await select().catch(() => undefined);
+      if (selection !== undefined) selected.push({ jobId, selection });
+    }
+    if (selected.length > 1) await this.#send(() => openTogether(this.#context, selected, this.#options.signal));
+  }
+
+  /** The panel with the fewest other jobs of this batch: by price alone, all jobs would wait for the same providers. */
+  async #selectIdle(
+    jobId: Hex,
+    received: readonly ReceivedOffer[],
+    preferences: PanelPreferences = {},
+  ): Promise<Selection> {
+    const getLoad = (item: ReceivedOffer): number => {
+      if (item.kind !== "offer") return 0;
+      const { provider } = item.offer;
+      return hasAddress(preferences.avoid ?? [], provider) ? Number.MAX_SAFE_INTEGER : (this.#busy.get(provider) ?? 0);
+    };
+    for (const limit of [...new Set(received.map(getLoad))].sort((a, b) => a - b)) {
+      const idle = received.filter((item) => getLoad(item) <= limit);
+      const selection = await selectPanelAvoiding(this.#requester, jobId, idle, preferences);
+      if (selection.missing.length === 0) return selection;
+    }
+    return selectPanelAvoiding(this.#requester, jobId, received, preferences);
+  }
+}
+
+function unlessRefused(error: unknown): undefined {
+  if (!REFUSALS.some((code) => isQuorateError(error, code))) throw error;
+}
