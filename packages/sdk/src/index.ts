@@ -104,7 +104,12 @@ export * from "./requester/buildRequest.ts";
 export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/collectOffers.ts";
 export * from "./requester/compareTerms.ts";
 export type { SelfHelp } from "./requester/context.ts";
-export * from "./requester/createRequester.ts";
+export {
+  type CallOptions,
+  createRequester,
+  type Requester,
+  type RequesterOptions,
+} from "./requester/createRequester.ts";
 export type { DeliveryProblem, JobResult } from "./requester/deliveries.ts";
 export * from "./requester/deriveJobKeys.ts";
 export type { ProviderFacts, ReceivedOffer } from "./requester/examineOffer.ts";

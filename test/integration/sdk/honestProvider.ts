@@ -1,11 +1,15 @@
 import { jobMarketAbi } from "@quorate/abi";
 import {
+  type Address,
   cidOfPackage,
+  encodeFailure,
   type Hex,
   jobIdOf,
   Mutex,
+  Outcome,
   openingOf,
   openPackage,
+  type Package,
   type PlacedCommitment,
   type Request,
   readPackageRoot,
@@ -25,8 +29,15 @@ type Seated = {
   readonly provider: ScriptedProvider;
   readonly place: number;
   readonly vote: Vote;
-  readonly output: Uint8Array;
+  readonly output: Uint8Array | undefined;
 };
+
+/** What a provider does instead of the honest thing, in one job. */
+export type Misbehave = (job: {
+  readonly provider: Address;
+  readonly pkg: Package;
+  readonly panel: readonly Address[];
+}) => { readonly runs?: Package; readonly reports?: boolean; readonly withholds?: boolean } | undefined;
 
 /**
  * Lets providers serve the next request on the relays honestly: offer, fetch, run, commit, open, deliver.
@@ -61,13 +72,15 @@ export async function serveSideBySide(
   relays: RelayClient,
   providers: readonly ScriptedProvider[],
   signal: AbortSignal,
+  misbehave?: Misbehave,
 ): Promise<void> {
   const sending = new Mutex();
   const jobs: Promise<unknown>[] = [];
   for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
     if (envelope.kind !== "request") continue;
     const { request } = envelope.body;
-    const work = (opened?: Opened) => opened && sending.run(() => compute(chain, relays, providers, request, opened));
+    const work = (opened?: Opened) =>
+      opened && sending.run(() => compute(chain, relays, providers, request, opened, misbehave));
     jobs.push(offerFor(chain, providers, request, signal).then(work));
   }
   await Promise.all(jobs);
@@ -110,6 +123,7 @@ async function compute(
   providers: readonly ScriptedProvider[],
   request: Request,
   opened: Opened,
+  misbehave?: Misbehave,
 ): Promise<Hex> {
   const { jobId } = opened;
   const terms = termsOf(request, opened.spares, opened.places);
@@ -127,11 +141,16 @@ async function compute(
     const whole = new Map(files);
     for (const [name, file] of Object.entries(manifest.shared ?? {}))
       whole.set(name, await readSharedFile(file, (cid) => relays.getBlock(cid)));
-    const run = await runPackage({ manifest, files: whole });
-    if (run.kind !== "ok") throw new Error(`the program ended ${run.kind}`);
-    const vote = provider.vote(jobId, key, run.output);
+    const pkg = { manifest, files: whole };
+    const fault = misbehave?.({ provider: address, pkg, panel: opened.places.map((each) => each.provider) }) ?? {};
+    const run = fault.reports ? undefined : await runPackage(fault.runs ?? pkg);
+    const output = run?.kind === "ok" ? run.output : undefined;
+    const vote =
+      run?.kind === "failed"
+        ? provider.vote(jobId, key, encodeFailure(run), Outcome.Failed)
+        : provider.vote(jobId, key, output ?? "report");
     await provider.commit(terms, place, vote);
-    seated.push({ provider, place, vote, output: run.output });
+    seated.push({ provider, place, vote, output: fault.withholds ? undefined : output });
   }
   const commitments: PlacedCommitment[] = placed(
     seated.map(({ place, vote }) => [place, vote] as const),
@@ -140,7 +159,8 @@ async function compute(
   const openings = seated.map(({ place, vote }) => openingOf(place, vote));
   await revealJob(chain.client(9), { jobId, terms, commitments, openings });
   const { phase } = await getJob(chain.client(9), { jobId });
-  if (phase !== "accepted") throw new Error(`the job is ${phase}`);
-  for (const { provider, place, output } of seated) await provider.deliver({ jobId, request }, place, output);
+  if (phase !== "accepted" && misbehave === undefined) throw new Error(`the job is ${phase}`);
+  for (const { provider, place, output } of seated)
+    if (output) await provider.deliver({ jobId, request }, place, output);
   return jobId;
 }

@@ -1,3 +1,6 @@
+export { runBatch } from "./batch/runBatch.ts";
+export { DEFAULT_SAMPLE_RATE } from "./batch/sample.ts";
+export type * from "./batch/types.ts";
 export * from "./browserRunStore.ts";
 export * from "./budget.ts";
 export * from "./client.ts";

@@ -3,13 +3,23 @@ import type { Hex } from "viem";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../queries/schemas.ts";
 import type { RunStore } from "./runStore.ts";
-import type { Run } from "./types.ts";
+import type { Run, RunAttempt } from "./types.ts";
 
 /** Every run's key starts with it. Batches and series have other prefixes. */
 export const RUN_PREFIX = "job-";
 
-const amount = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), { decode: BigInt, encode: String });
-const addresses = z.array(addressSchema).readonly();
+export const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), {
+  decode: BigInt,
+  encode: String,
+});
+export const addresses: z.ZodType<readonly Hex[], unknown> = z.array(addressSchema).readonly();
+export const attemptEndSchema: z.ZodType<NonNullable<RunAttempt["end"]>, unknown> = z.strictObject({
+  outcome: z.enum(["result", "failed", "reported", "inconclusive", "wrong"]),
+  cost: amount,
+  panel: addresses,
+  dishonest: addresses,
+  unable: addresses,
+});
 
 const runSchema = z.strictObject({
   version: z.literal(1),
@@ -26,15 +36,7 @@ const runSchema = z.strictObject({
     .array(
       z.strictObject({
         jobId: hexSchema(32),
-        end: z
-          .strictObject({
-            outcome: z.enum(["result", "failed", "reported", "inconclusive", "wrong"]),
-            cost: amount,
-            panel: addresses,
-            dishonest: addresses,
-            unable: addresses,
-          })
-          .optional(),
+        end: attemptEndSchema.optional(),
       }),
     )
     .min(1)

@@ -134,12 +134,8 @@ export type Requester = {
   plan(): ReplicationPlan;
 };
 
-/**
- * Creates a requester's client. It holds no state of its own: what it must not forget is in the key store, the rest on chain.
- *
- * @param options Ports and settings.
- */
-export function createRequester(options: RequesterOptions): Requester {
+/** Fills in the defaults of what a requester works with. */
+export function createContext(options: RequesterOptions): RequesterContext {
   const { client, pollIntervalMs = 1_000 } = options;
   const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
   const account = client.wallet?.account;
@@ -152,7 +148,7 @@ export function createRequester(options: RequesterOptions): Requester {
           signTypedData: (typedData: Parameters<typeof wallet.signTypedData>[0]) =>
             wallet.signTypedData({ ...typedData, account }),
         };
-  const context: RequesterContext = {
+  return {
     client,
     domain: domainOf(client),
     relays: options.relays,
@@ -172,6 +168,16 @@ export function createRequester(options: RequesterOptions): Requester {
     openResult: options.openResult ?? openResult,
     secrets: [...(options.secret === undefined ? [] : [options.secret]), ...(options.earlierSecrets ?? [])],
   };
+}
+
+/**
+ * Creates a requester's client. It holds no state of its own: what it must not forget is in the key store, the rest on chain.
+ *
+ * @param options Ports and settings.
+ */
+export function createRequester(options: RequesterOptions): Requester {
+  const { client } = options;
+  const context = createContext(options);
   return {
     requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
     continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),

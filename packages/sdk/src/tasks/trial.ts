@@ -132,3 +132,26 @@ export function reasonIn(said: string): string {
   const thrown = lines.find((line) => line.startsWith("Uncaught "));
   return thrown ?? lines.findLast((line) => !/^(\s|stack traceback:|note: )/.test(line)) ?? lines.at(-1) ?? "";
 }
+
+/** Failures that are looked at: many have the same cause. */
+const MAX_EXPLAINED = 20;
+
+/**
+ * Runs the first failed tasks on this machine, because providers tell only that a task failed.
+ *
+ * @param failed Task numbers, without those that would end their whole job.
+ * @returns The program's own words, by task number.
+ */
+export async function findFailureReasons(
+  work: Package & { readonly tasks: readonly MapTask[] },
+  failed: readonly number[],
+  run: (pkg: Package) => Promise<RunResult>,
+): Promise<ReadonlyMap<number, string>> {
+  const numbers = failed.slice(0, MAX_EXPLAINED);
+  const tasks = numbers.map((number) => work.tasks[number] as MapTask);
+  const ended = tasks.length === 0 ? undefined : await run(trialOf(work, tasks));
+  const tried = ended?.kind === "ok" ? readTried(ended, numbers) : [];
+  return new Map(
+    tried.filter(({ result }) => result.kind === "failed").map(({ number, said }) => [number, reasonIn(said)]),
+  );
+}

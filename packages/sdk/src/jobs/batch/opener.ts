@@ -33,6 +33,8 @@ export type JobToOpen = {
   /** Publishes a new request, and saves its id. */
   readonly request: () => Promise<Hex>;
   readonly preferences?: PanelPreferences;
+  /** With this many seats filled, it doesn't wait long for the rest. */
+  readonly minSeats?: number | undefined;
   readonly onOffers?: (received: readonly ReceivedOffer[]) => Promise<void>;
   readonly onOpened: (opened: OpenedJob) => void;
 };
@@ -100,7 +102,12 @@ export class BatchOpener {
       requested ??= await job.request();
       const jobId = requested;
       const client = { requester, trustPolicy: this.#context.policy };
-      const { received } = await gatherOffers(client, jobId, { ...job.preferences, signal, timeoutMs });
+      const { received } = await gatherOffers(client, jobId, {
+        ...job.preferences,
+        minSeats: job.minSeats,
+        signal,
+        timeoutMs,
+      });
       await job.onOffers?.(received);
       let panel: Promise<Selection> | undefined;
       const select = (): Promise<Selection> => {

@@ -1,0 +1,246 @@
+import assert from "node:assert/strict";
+import { after, before, describe, it, type TestContext } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
+import { type Address, type Hex, type Package, utf8 } from "@quorate/core";
+import { getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import {
+  type BatchEvent,
+  type BatchOutput,
+  type BatchParameters,
+  type BatchProposal,
+  createJobClient,
+  getMaxJobCost,
+  getMaxRunCost,
+  memoryRunStore,
+  runBatch,
+} from "@quorate/sdk/jobs";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Misbehave, serveSideBySide } from "./honestProvider.ts";
+import { scriptedProviders } from "./scriptedProvider.ts";
+
+const PROGRAM = `export default ({ args }) => (args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : args[0])`;
+
+let chain: Chain;
+before(async () => {
+  chain = await startChain();
+  await chain.mint(chain.account(1).address, 10_000n * PRICE);
+});
+after(() => chain.stop());
+
+const lie = (pkg: Package, text = "lie"): Package => ({
+  ...pkg,
+  files: new Map([["main.js", utf8(`export default () => "${text}"`)]]),
+});
+
+const readWords = ({ results }: BatchOutput): unknown[] =>
+  results.map((result) => (result?.kind === "ok" ? new TextDecoder().decode(result.output) : result?.kind));
+
+const readCodes = ({ problems }: BatchOutput): unknown[] =>
+  problems.map(({ error }) => (error as { code: string }).code);
+
+/** Makes the first panel that is opened misbehave, in every job that its providers get. */
+function byFirstPanel(misbehave: Misbehave): Misbehave & { readonly culprits: Address[] } {
+  const culprits: Address[] = [];
+  const wrapped: Misbehave = (job) => {
+    if (culprits.length === 0) culprits.push(...job.panel);
+    return culprits.includes(job.provider) ? misbehave(job) : undefined;
+  };
+  return Object.assign(wrapped, { culprits });
+}
+
+/** A market of its own, and a batch with one job for each word. */
+async function setUp(t: TestContext, providerCount: number, words: readonly string[], misbehave?: Misbehave) {
+  const snapshot = await chain.test.snapshot();
+  const relays = memoryRelays(chain.domain);
+  const providers = await scriptedProviders(chain, relays, [2, 3, 4, 5, 6, 7].slice(0, providerCount));
+  const stop = new AbortController();
+  const serving = serveSideBySide(chain, relays, providers, stop.signal, misbehave);
+  t.after(async () => {
+    stop.abort();
+    await serving;
+    await chain.test.revert({ id: snapshot });
+  });
+  const client = createJobClient({
+    client: chain.client(1),
+    relays,
+    keyStore: memoryKeyStore(),
+    runStore: memoryRunStore(),
+    trustPolicy: parseTrustPolicy({ version: 1, allow: providers.map(({ address }) => ({ provider: address })) }),
+    pollIntervalMs: 50,
+    selfHelp: "off",
+  });
+  const parameters: BatchParameters = {
+    package: smallPackage(PROGRAM).package,
+    tasks: words.map((word) => ({ args: [word] })),
+    perJob: 1,
+    options: wishes(chain),
+  };
+  const getBalance = async (): Promise<bigint> => {
+    const { free, wallet } = await getFunds(client.client, { token: chain.token, account: chain.account(1).address });
+    return free + wallet;
+  };
+  const start = await getBalance();
+  const filter = { address: chain.domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
+  return {
+    client,
+    parameters,
+    getSpent: async () => start - (await getBalance()),
+    countOpened: async () => (await chain.public.getContractEvents(filter)).length,
+  };
+}
+
+describe("runBatch", { timeout: 600_000 }, () => {
+  it("asks once, checks a sample, and pays nothing when it's called again", async (t) => {
+    const { client, parameters, getSpent, countOpened } = await setUp(t, 3, ["a", "b", "c"]);
+    await assert.rejects(runBatch(client, parameters, { confirm: () => false }), { code: "RUN_DECLINED" });
+    await assert.rejects(runBatch(client, { ...parameters, maxTotal: PRICE }), { code: "BUDGET_TOO_LOW" });
+    await assert.rejects(runBatch(client, { ...parameters, perJob: 0 }), { code: "BATCH_INVALID" });
+    const proposals: BatchProposal[] = [];
+    const confirm = (proposal: BatchProposal): boolean => proposals.push(proposal) > 0;
+    const named = { ...parameters, id: "mine", retry: true };
+    for (const _ of ["first", "again"]) {
+      const batch = await runBatch(client, named, { confirm });
+      assert.deepEqual([readWords(batch), batch.checked, batch.cost], [["a", "b", "c"], 1, await getSpent()]);
+    }
+    const maxTotal = 3n * getMaxRunCost(parameters.options, true);
+    assert.deepEqual(proposals, [{ reason: "start", jobs: 3, secondPanel: true, spent: 0n, maxTotal }]);
+    await assert.rejects(runBatch(client, { ...named, tasks: [{ args: ["x"] }] }), { code: "BATCH_CHANGED" });
+    assert.equal(await countOpened(), 3);
+  });
+
+  it("catches a colluding panel and repairs its job, although it's killed at every save", async (t) => {
+    const misbehave = byFirstPanel(({ pkg }) => ({ runs: lie(pkg) }));
+    const { client, parameters, getSpent, countOpened } = await setUp(t, 6, ["a"], misbehave);
+    const seen = new Set<string>();
+    let batch: BatchOutput | undefined;
+    while (batch === undefined) {
+      const kill = new AbortController();
+      // Each new kind of state kills the process twice: once before it's written, once after.
+      const put = async (key: string, value: string): Promise<void> => {
+        kill.signal.throwIfAborted();
+        const state = value.replace(/0x[0-9a-f]+/gi, "");
+        const moment = [`before ${state}`, `after ${state}`].find((each) => !seen.has(each));
+        if (!moment?.startsWith("before")) await client.runStore.put(key, value);
+        if (moment !== undefined && seen.add(moment)) kill.abort(new Error("killed"));
+        kill.signal.throwIfAborted();
+      };
+      const dying = { ...client, runStore: { ...client.runStore, put } };
+      batch = await runBatch(dying, parameters, { signal: kill.signal }).catch((error: unknown) => {
+        if (!kill.signal.aborted) throw error;
+        return undefined;
+      });
+    }
+    assert.ok(seen.size > 16);
+    assert.deepEqual([readWords(batch), batch.checked, await countOpened()], [["a"], 1, 2]);
+    assert.deepEqual(batch.dishonest.toSorted(), misbehave.culprits.toSorted());
+    assert.deepEqual([batch.cost, batch.lost], [await getSpent(), batch.cost / 2n]);
+  });
+
+  it("checks everything else that the liars agreed on, and returns none of it without a second panel", async (t) => {
+    const { client, parameters, countOpened } = await setUp(t, 3, ["a", "b", "c"], ({ pkg }) =>
+      pkg.manifest.tasks?.[0]?.args[0] === "c" ? { withholds: true } : { runs: lie(pkg) },
+    );
+    const batch = await runBatch(client, { ...parameters, secondPanel: false }, { deliveryTimeoutMs: 3_000 });
+    assert.deepEqual(readWords(batch), [undefined, undefined, "c"]);
+    assert.deepEqual([readCodes(batch), batch.dishonest.length], [["RESULT_WRONG", "RESULT_WRONG"], 3]);
+    assert.equal(await countOpened(), 3);
+  });
+
+  it("refuses an archive with more results than tasks, even with checks off", async (t) => {
+    const { client, parameters } = await setUp(t, 3, ["a"], ({ pkg }) => ({
+      runs: { ...pkg, manifest: { ...pkg.manifest, tasks: [{ args: ["a"] }, { args: ["extra"] }] } },
+    }));
+    const batch = await runBatch(client, { ...parameters, sampleRate: 0 });
+    assert.deepEqual([readWords(batch), readCodes(batch)], [[undefined], ["RESULT_WRONG"]]);
+  });
+
+  it("gives a split job to a second panel, and names those who were wrong", async (t) => {
+    const misbehave = byFirstPanel(({ pkg, provider, panel }) =>
+      provider === panel[0] ? { runs: lie(pkg) } : undefined,
+    );
+    const { client, parameters } = await setUp(t, 4, ["a"], misbehave);
+    const events: BatchEvent[] = [];
+    const batch = await runBatch(
+      client,
+      { ...parameters, replication: "two-first" },
+      { onEvent: (event) => events.push(event) },
+    );
+    assert.deepEqual([readWords(batch), batch.dishonest], [["a"], [misbehave.culprits[0]]]);
+    const repairs = events.flatMap((event) => (event.type === "secondPanel" ? [[event.reason, event.seats]] : []));
+    assert.deepEqual(repairs, [["inconclusive", 3]]);
+  });
+
+  it("gives a reported job to more and other providers, under a fresh key", async (t) => {
+    const panels = new Map<string, readonly Address[]>();
+    const reports = byFirstPanel(() => ({ reports: true }));
+    const { client, parameters, getSpent } = await setUp(t, 5, ["a"], (job) => {
+      panels.set(job.panel.join(), job.panel);
+      return reports(job);
+    });
+    const batch = await runBatch(client, { ...parameters, options: wishes(chain, { seats: 2 }) });
+    assert.deepEqual([readWords(batch), batch.dishonest, batch.cost], [["a"], [], await getSpent()]);
+    assert.ok(batch.cost <= batch.maxTotal);
+    const [first = [], second = []] = panels.values();
+    assert.deepEqual([first.length, second.length, new Set([...first, ...second]).size], [2, 3, 5]);
+    assert.equal(new Set((await client.keyStore.list()).map(({ packageKey }) => packageKey)).size, 2);
+  });
+
+  it("doesn't repeat a program that itself fails, not even on a retry", async (t) => {
+    const { client, parameters, countOpened } = await setUp(t, 6, ["a"]);
+    const broken = { ...parameters, package: smallPackage("\0").package, retry: true };
+    for (const _ of ["first", "again"]) assert.deepEqual(readCodes(await runBatch(client, broken)), ["JOB_FAILED"]);
+    assert.equal(await countOpened(), 1);
+  });
+
+  it("without a second panel, pays for a reported job again only after a retry is confirmed", async (t) => {
+    let isBroken = true;
+    const { client, parameters, getSpent, countOpened } = await setUp(t, 3, ["a"], () => ({ reports: isBroken }));
+    const once = { ...parameters, secondPanel: false };
+    for (const _ of ["first", "again"]) assert.deepEqual(readCodes(await runBatch(client, once)), ["JOB_REPORTED"]);
+    const bound = getMaxJobCost(parameters.options);
+    const capped = await runBatch(client, { ...once, retry: true, maxTotal: bound });
+    await assert.rejects(runBatch(client, { ...once, retry: true }, { confirm: () => false }), {
+      code: "RUN_DECLINED",
+    });
+    assert.deepEqual([await countOpened(), capped.cost], [1, await getSpent()]);
+    isBroken = false;
+    const batch = await runBatch(client, { ...once, retry: true });
+    assert.deepEqual([readWords(batch), batch.cost, batch.lost], [["a"], await getSpent(), capped.cost]);
+    assert.equal(batch.maxTotal, capped.cost + bound);
+  });
+
+  it("leaves out a task that ends its whole job, and runs the job's other tasks", async (t) => {
+    const { client, parameters, getSpent } = await setUp(t, 3, ["a", "deep"], () => undefined);
+    const batch = await runBatch(client, { ...parameters, perJob: 2 });
+    assert.deepEqual([readWords(batch), Object.keys(batch.leftOut)], [["a", "failed"], ["1"]]);
+    assert.ok(batch.lost > 0n && batch.cost === (await getSpent()));
+  });
+
+  it("takes over an interrupted requester.map, without paying again or raising its total", async (t) => {
+    const { client, parameters, countOpened } = await setUp(t, 3, ["a", "b", "c"]);
+    const jobs: Record<number, Hex> = {};
+    const stop = new AbortController();
+    const onJob = (number: number, jobId: Hex): void => {
+      jobs[number] = jobId;
+      if (number === 1) stop.abort(new Error("killed"));
+    };
+    const { tasks } = parameters;
+    // The two have different defaults for this, and an unpaid request on other terms is replaced.
+    const options = { ...parameters.options, setVotes: false };
+    const mapping = client.requester.map(
+      { ...parameters.package, tasks, perJob: 1, wishes: options },
+      { atOnce: 1, onJob, signal: stop.signal },
+    );
+    await assert.rejects(async () => {
+      for await (const { error } of mapping) assert.ifError(error);
+    }, /killed/);
+    const batch = await runBatch(
+      client,
+      { ...parameters, options, earlier: { jobs, lost: 7n } },
+      { confirm: () => assert.fail("asked") },
+    );
+    assert.deepEqual([readWords(batch), batch.jobs[0], batch.jobs[1]], [["a", "b", "c"], jobs[0], jobs[1]]);
+    assert.deepEqual([await countOpened(), batch.lost, batch.maxTotal], [3, 7n, 7n + 3n * getMaxJobCost(options)]);
+  });
+});
