@@ -491,9 +491,12 @@ test("a program is published and run for each line of a table, stopped, resumed 
   begun.child.kill("SIGINT");
   assert.match((await begun.ended()).stderr, /Stopped\..*job map --resume/);
   const jobs = jobsOfMap();
+  // Without its id, the folder is what the released version left: all progress is in map.json.
+  const { id: _, ...released } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
+  writeFileSync(join(out, "map.json"), JSON.stringify(released));
   const { cost, tables, ...mapped } = await ok(["job", "map", "--resume"], user);
   assert.equal((tables as { rows: number }[])[0]?.rows, 4);
-  assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1 });
+  assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1, jobs: 1, checked: 1, dishonest: [] });
   assert.ok(BigInt(cost as string) > 0n);
   assert.deepEqual(jobsOfMap(), { 0: jobs[0] }, "the job is paid for once");
   assert.equal(readFileSync(join(out, "failed.csv"), "utf8"), "side\r\nthre\r\n");

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { action, lazyAction } from "../action.ts";
 import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
 import { withOut } from "../job/save-result.ts";
+import { withSecondPanelOptions } from "../job/second-panel.ts";
 import { keptJobs } from "../kept-jobs.ts";
 
 const steps = () => import("../job/actions.ts");
@@ -101,7 +102,7 @@ export function jobCommand(command: Command): void {
     .action(lazyAction(async () => (await steps()).repeatJob));
 
   const map = command.command("map [program]");
-  withRequestOptions(withPackageOptions(map))
+  withSecondPanelOptions(withRequestOptions(withPackageOptions(map)))
     .description("run a program for each line of a table, or for each file")
     .requiredOption("--out <folder>", "folder for the results. Run the same command again to continue")
     .option("--resume", "continue the last run, as it was started")
@@ -113,6 +114,7 @@ export function jobCommand(command: Command): void {
     )
     .option("--each-file <file...>", "files that are the tasks")
     .option("--per-job <n>", "tasks in one job (default: as many as fit, up to 100)")
+    .option("--check <percent>", "share of jobs to run again here, at random (default: 10)")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("--no-preview", "skip the free try")
     .option("-y, --yes", "start without asking first")
@@ -121,7 +123,6 @@ export function jobCommand(command: Command): void {
       "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
-  map.setOptionValueWithSource("setVotes", true, "default");
   // Everything else comes from the run that goes on.
   map.on("option:resume", () => {
     for (const name of ["price", "out"]) map.setOptionValue(name, map.getOptionValue(name) ?? "0");

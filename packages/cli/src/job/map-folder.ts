@@ -18,8 +18,13 @@ import { parseFile } from "../json-file.ts";
 import { writeWhole } from "../write-whole.ts";
 import { asReleased } from "./as-released.ts";
 
-/** What a folder of results knows of its jobs: whoever runs the command again goes on from it. */
+/**
+ * Which batch a folder of results belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a copy
+ * for scripts, and all that earlier versions saved: a batch that the store doesn't have is taken over from them.
+ */
 export type MapState = MarketDomain & {
+  /** The batch's idempotency key. Earlier versions had none. */
+  readonly id?: string | undefined;
   /** Hash of program, data and tasks. */
   readonly work: string;
   /** With the version that its bare name means in this batch. */
@@ -42,6 +47,7 @@ export type MapState = MarketDomain & {
 const stateSchema = z.strictObject({
   type: z.literal("quorate-map"),
   version: z.literal(1),
+  id: z.string().optional(),
   work: z.string(),
   programId: z.string().optional(),
   chainId: z.int().positive(),
@@ -94,7 +100,7 @@ export function readMap(
     throw new FatalError("USAGE_TASKS", `${folder} has no earlier run to retry. Name that run's folder with --out.`);
   }
   const state = parseState(file);
-  const { work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
+  const { id, work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
   if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
     if (isCollected !== true && Object.keys(jobs).length > 0)
       throw new FatalError(
@@ -117,7 +123,7 @@ export function readMap(
     ...own,
     perJob,
     only,
-    ...given({ leftOut, lost }),
+    ...given({ id, leftOut, lost }),
     jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])),
   };
 }
@@ -171,10 +177,12 @@ function nameOf({ rows, tasks }: Tasks, number: number): string {
  * @param folder - Of the results.
  * @param work - All tasks.
  * @param number - Of the task, from 0.
- * @param result - A failure isn't kept.
+ * @param result - Anything but a success removes what was kept.
  */
-export function keepResult(folder: string, work: Tasks, number: number, result: TaskResult): void {
-  if (result.kind === "ok") writeWhole(join(keptIn(folder), nameOf(work, number)), result.output);
+export function keepResult(folder: string, work: Tasks, number: number, result: TaskResult | undefined): void {
+  const file = join(keptIn(folder), nameOf(work, number));
+  if (result?.kind === "ok") writeWhole(file, result.output);
+  else rmSync(file, { force: true });
 }
 
 /**

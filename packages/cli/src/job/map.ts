@@ -1,23 +1,26 @@
+import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { FatalError, type Hex, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
-import { MAX_LABEL, type MapParameters, type MapTask, type Requester } from "@quorate/sdk";
-import { findStoppers, type Tasks, taskTable } from "@quorate/sdk/tasks";
+import { FatalError, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
+import { MAX_LABEL, type MapTask } from "@quorate/sdk";
+import { type BatchOutput, type BatchParameters, type BatchProposal, estimateCost, runBatch } from "@quorate/sdk/jobs";
+import { type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
-import { Interrupted, withCode } from "../exit-codes.ts";
+import { Interrupted } from "../exit-codes.ts";
+import { given } from "../given.ts";
 import { warningsOf } from "../job-files.ts";
-import { preview } from "../preview.ts";
 import { findProject } from "../project.ts";
 import { packageOf } from "../ready-program.ts";
-import { requesterOf } from "../requester.ts";
+import { getJobClient } from "../requester.ts";
 import { createAsk, tellTables } from "../table-doubts.ts";
 import { withoutTableOptions } from "../table-options.ts";
-import { chooseToken, inTokens, type Token } from "../token.ts";
-import { parseDuration } from "../units.ts";
+import { chooseToken, type Token } from "../token.ts";
+import { parseDuration, parsePercent } from "../units.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 import { forecast } from "./forecast.ts";
 import { keepLatest, readLatest } from "./latest-map.ts";
+import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts";
 import {
   forgetResults,
   hashWork,
@@ -28,18 +31,20 @@ import {
   readProgramId,
   writeMap,
 } from "./map-folder.ts";
-import { MapRounds, type RoundPorts, type RoundsOutcome } from "./map-rounds.ts";
-import { confirm, diagnose, type OpenOptions, requireYes } from "./panel.ts";
+import { confirm, type OpenOptions, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
 import { fundsOf, type RequestOptions, wishesOf } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
+import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
 
 export type MapOptions = RequestOptions &
   OpenOptions &
+  SecondPanelOptions &
   TaskOptions & {
+    readonly check?: string;
     readonly out: string;
     readonly perJob?: string;
     readonly retry?: boolean;
@@ -75,7 +80,12 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   tellTables(output, pkg.tables);
   for (const text of warningsOf(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
-  const wishes = wishesOf(options, token);
+  const { setVotes: _unset, ...common } = wishesOf(options, token);
+  const wishes = { ...common, ...given({ setVotes: options.setVotes }) };
+  // Without a terminal, a batch that was agreed to goes on without a question, as if with --yes.
+  const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;
+  const terms = { options: wishes, ...parseSecondPanel({ ...options, yes: !isAsked }, token) };
+  const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   const folder = resolve(options.out);
   requireFolder(folder);
   const lock = lockFolder(home, "maps", folder);
@@ -97,52 +107,85 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     if (wanted.length === 0)
       throw new FatalError("USAGE_TASKS", `Every task has a result in ${folder}, so there's nothing to retry.`);
     if (isRetry) output.step(`keeping ${numberOf(results.length - wanted.length, "result")} of the earlier run`);
+    const isNew = state === undefined;
     if (state === undefined) {
       const takers = await checkTerms(context, pkg, wishes, token, true);
       const { perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
       const jobs = Math.ceil(wanted.length / perJob);
       const funds = await fundsOf(context, token);
+      const estimate = estimateCost([], { ...terms, jobs });
       output.step(
-        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds, funds }, wishes, takers, token)}`,
+        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
       );
+      if (estimate.secondPanel) output.step(describeTotal(estimate, token));
       requireYes(context, options);
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
-      state = { ...own, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
+      state = { ...own, id: randomUUID(), perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
       output.step(`continuing with ${numberOf(state.jobs.size, "job")} of an earlier run`);
     keepLatest(home, program, typed);
-    const parameters: MapParameters = {
-      ...pkg,
+    const parameters: BatchParameters = {
+      ...terms,
+      package: pkg,
       tasks: wanted.map((number) => work.tasks[number] as MapTask),
-      perJob: state.perJob,
-      wishes,
+      sampleRate,
       public: options.public === true,
       label: options.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
     };
-    const { problems, cost, leftOut } = await runJobs(context, parameters, state, folder, {
+    const agree = async (proposal: BatchProposal): Promise<boolean> => {
+      if (isNew) return true;
+      output.step(`${numberOf(proposal.jobs, "job")} to request. ${describeTotal(proposal, token)}`);
+      await confirm(context, "Continue?", "Not continued. You haven't paid more.", { yes: !isAsked });
+      return true;
+    };
+    const { batch, problems } = await runJobs(context, parameters, state, {
+      folder,
       token,
+      wanted,
       wait: options.wait,
-      onResult: (index, result) => {
-        const number = wanted[index] as number;
-        results[number] = result;
-        keepResult(folder, work, number, result);
-      },
+      agree,
     });
+    const { cost, leftOut, checked, jobCount, dishonest } = batch;
+    // Only checked results are kept, because --retry relies on them.
+    for (const [index, result] of batch.results.entries()) {
+      // What an earlier command kept stays while its job only lacks a delivery.
+      if (result === undefined && Math.floor(index / state.perJob) in batch.jobs) continue;
+      results[wanted[index] as number] = result;
+      keepResult(folder, work, wanted[index] as number, result);
+    }
+    const isCollected = batch.problems.every(
+      ({ number, error }) => !(number in batch.jobs) || isQuorateError(error, "SELECTION_INCOMPLETE"),
+    );
+    writeMap(folder, { ...(readMap(folder, own, isRetry) as MapState), isCollected });
+    const checks = describeChecks(context, batch);
     const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
     const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
     const reasons = await reasonsOf(context, pkg, work, results, new Map(known));
     const summary = writeResults(folder, work, results, reasons);
-    if (problems.size > 0) {
+    if (problems.length > 0) {
+      const advice = batch.problems.every(({ error }) => isQuorateError(error, "JOB_FAILED"))
+        ? "Fix the program, then run the same command with --retry."
+        : "Run the same command again for the rest.";
       throw new RetryableError(
         "MAP_UNFINISHED",
-        `${summary}. ${[...problems].join(" ")} You have paid at least ${token.format(cost)} so far. Run the same command again for the rest.`,
+        `${summary}. ${[...new Set(problems), ...checks].join(" ")}\nYou have paid at least ${token.format(cost)} so far. ${advice}`,
       );
     }
     output.result(
-      { folder, tasks: results.length, done: results.length - failed.length, failed: failed.length, cost },
+      {
+        folder,
+        tasks: results.length,
+        done: results.length - failed.length,
+        failed: failed.length,
+        cost,
+        jobs: jobCount,
+        checked,
+        dishonest,
+      },
       [
         `${summary}. You paid ${token.format(cost)} ${isRetry ? "for the retry" : "in all"}.`,
+        ...checks,
         ...(failed.length === 0
           ? []
           : [
@@ -162,7 +205,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
  * @param typed - May ask to run its failed tasks again, which is a new payment.
  * @throws FatalError `USAGE_TASKS` when there was none
  */
-export async function resumeMap(context: Context, { retry, yes }: MapOptions): Promise<void> {
+export async function resumeMap(context: Context, typed: MapOptions): Promise<void> {
+  const { retry, yes, secondPanel, maxTotal, check } = typed;
   const { cwd, program, options } = readLatest(context.home);
   try {
     process.chdir(cwd);
@@ -170,7 +214,8 @@ export async function resumeMap(context: Context, { retry, yes }: MapOptions): P
     throw new FatalError("USAGE_FILE", `${cwd}, where the last run was started, can't be opened.`, { cause });
   }
   // What was typed was read by the same options.
-  await mapProgram(context, program, (retry === true ? { ...options, retry, yes } : options) as unknown as MapOptions);
+  const changes = { ...given({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
+  await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
 }
 
 /** Before anything is paid for results that could not be written. */
@@ -186,56 +231,68 @@ function requireFolder(folder: string): void {
   }
 }
 
-/** Runs the jobs that are left, and notes each in the folder before anything is paid for it. */
+function describeTotal(
+  { secondPanel, maxTotal }: Pick<BatchProposal, "secondPanel" | "maxTotal">,
+  token: Token,
+): string {
+  const repair = secondPanel ? "A job without a right result goes to a second panel. With that, you" : "You";
+  return `${repair} pay at most ${token.format(maxTotal)} in all.`;
+}
+
+/** Runs the batch of a folder, and notes each job there before it's paid for. */
 async function runJobs(
   context: Context,
-  parameters: MapParameters,
-  state: MapState,
-  folder: string,
-  { token, wait, onResult }: Pick<RoundPorts, "onResult"> & { readonly token: Token; readonly wait: string },
-): Promise<RoundsOutcome> {
+  parameters: BatchParameters,
+  saved: MapState,
+  run: {
+    readonly folder: string;
+    readonly token: Token;
+    readonly wanted: readonly number[];
+    readonly wait: string;
+    readonly agree: (proposal: BatchProposal) => Promise<boolean>;
+  },
+): Promise<{ readonly batch: BatchOutput; readonly problems: readonly string[] }> {
   const { output, signal, next } = context;
-  const offersMs = parseDuration(wait, "--wait") * 1_000;
-  const save = (changed: MapState): void => writeMap(folder, changed);
+  const { folder, token, wanted } = run;
+  const offersTimeoutMs = parseDuration(run.wait, "--wait") * 1_000;
+  const { id = randomUUID(), work: fingerprint, perJob, leftOut = {}, lost = "0" } = saved;
+  const hasBegun = saved.id === undefined || saved.jobs.size > 0 || lost !== "0";
+  const earlier = hasBegun ? { jobs: Object.fromEntries(saved.jobs), leftOut, lost: BigInt(lost) } : undefined;
+  const state = { ...saved, id, isCollected: undefined };
   // `--resume` finds the run even if no key can be opened now.
-  save({ ...state, isCollected: undefined });
-  const requester = await requesterOf(context, { signs: true, judges: true });
-  const onOpened = (number: number, escrow: bigint): void =>
-    output.step(`job ${number + 1} started. The contract holds ${token.format(escrow)}`);
-  const rounds = new MapRounds(parameters, state, {
-    output,
-    next,
-    token,
-    save,
-    onResult,
-    run: (work, onJob) => requester.map(work, { signal, offersMs, sending: context.sending, onJob, onOpened }),
-    findStoppers: (work, first) =>
-      findStoppers({ ...work, perJob: state.perJob }, first, (pkg) => preview(pkg, signal)),
-    explain: (error, jobId) => explain(context, requester, error, jobId, token),
-  });
+  writeMap(folder, state);
+  const client = await getJobClient(context);
   try {
-    return await rounds.run();
+    const batch = await runBatch(
+      client,
+      { ...parameters, id, fingerprint, perJob, earlier, retry: true },
+      {
+        signal,
+        offersTimeoutMs,
+        confirm: run.agree,
+        onEvent: (event) => showBatchEvent(context, token, wanted, event),
+        onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
+          const current = new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId]));
+          writeMap(folder, { ...state, jobs: current, leftOut, lost: String(lost) });
+          output.progress(`${Object.keys(costs).length} of ${jobCount} jobs done`);
+        },
+      },
+    );
+    const problems = batch.problems.map((problem) => explainProblem(context, client.requester, problem, token));
+    return { batch, problems: await Promise.all(problems) };
   } catch (error) {
+    if (isQuorateError(error, "BUDGET_TOO_LOW")) {
+      const needed = token.format(BigInt(error.details?.needed ?? 0));
+      throw new FatalError(
+        "BUDGET_TOO_LOW",
+        `The jobs can cost ${needed}, which is more than --max-total. You haven't paid. Raise it, or lower --price.`,
+      );
+    }
     if (!signal.aborted) throw error;
     throw new Interrupted(
       `Stopped. Open jobs keep running without this command. To pick them up again: ${next("job map --resume")}`,
     );
   }
-}
-
-/** Why a job gave no results, and what to do. */
-async function explain(
-  context: Context,
-  requester: Requester,
-  error: unknown,
-  jobId: Hex | undefined,
-  token: Token,
-): Promise<string> {
-  const known = isQuorateError(error) ? await inTokens(context, error, token.address) : withCode(error);
-  const { message } = known as Error;
-  if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
-  const reasons = await diagnose(context, requester, jobId, [], token);
-  return ["Too few providers offered.", ...reasons.map((reason) => reason.message)].join(" ");
 }
 
 /** Writes the table, and what doesn't fit into it. Lines to mend are written once: somebody may have mended them. */

@@ -1,25 +1,23 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, isQuorateError, MAX_TASKS, type Package, readProgramResult, type TaskResult } from "@quorate/core";
+import { FatalError, MAX_TASKS, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
+  findFailureReasons,
   fitTasks,
   MOST_PER_JOB,
   readTried,
-  reasonIn,
   sampleOf,
   type Tasks,
   type TriedTask,
   trialOf,
 } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
-import { findNeededLimits, tryProgram, withAdvice } from "../preview.ts";
+import { findNeededLimits, preview, tryProgram, withAdvice } from "../preview.ts";
 import { parseWhole } from "../units.ts";
 
 /** What a process takes before its first task, milliseconds. */
 const START_MS = 1_000;
-/** Failures that are looked at: many have the same cause. */
-const MOST_REASONS = 20;
 
 /** What to do about a task that reached a limit. */
 const LIMITS: Readonly<Record<string, string>> = {
@@ -137,18 +135,14 @@ export async function reasonsOf(
     if (known.has(number)) continue;
     const limit = limitOf(result);
     if (limit !== undefined) reasons.set(number, limit);
-    else if (result?.kind === "failed" && unknown.length < MOST_REASONS) unknown.push(number);
+    else if (result?.kind === "failed") unknown.push(number);
   }
   if (unknown.length === 0) return reasons;
   context.output.progress("running what failed here, to see why");
-  try {
-    for (const { number, result, said } of (await tryTasks(pkg, work, unknown, context)).tried)
-      if (result.kind === "failed" && limitOf(result) === undefined) reasons.set(number, reasonIn(said));
-  } catch (error) {
-    // The results are paid for, and are written without the reasons.
-    if (!isQuorateError(error, "JOB_FAILED")) throw error;
-  }
-  return reasons;
+  const found = await findFailureReasons({ ...pkg, tasks: work.tasks }, unknown, (trial) =>
+    preview(trial, context.signal),
+  );
+  return new Map([...reasons, ...found]);
 }
 
 /** A number with its noun: `1 task`, `1,000 tasks`. */

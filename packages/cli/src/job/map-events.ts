@@ -1,0 +1,75 @@
+import { isQuorateError } from "@quorate/core";
+import type { Requester } from "@quorate/sdk";
+import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/jobs";
+import type { Context } from "../context.ts";
+import { withCode } from "../exit-codes.ts";
+import { inTokens, type Token } from "../token.ts";
+import { diagnose } from "./panel.ts";
+import { numberOf } from "./task-trial.ts";
+
+const LOCAL_RUNS = {
+  check: (job: string): string => `checking ${job} on this computer`,
+  recover: (job: string): string => `nobody delivered the results of ${job}. Computing them here`,
+  diagnose: (job: string): string => `providers couldn't finish ${job}. Running it here to see why`,
+};
+
+const REPAIRS: Readonly<Record<string, string>> = {
+  wrong: "gave results that can't be trusted",
+  reported: "couldn't be run by its providers",
+};
+
+/**
+ * Shows what happens in `job map`. Problems are explained at the end.
+ *
+ * @param wanted - Each task's number in the user's table.
+ */
+export function showBatchEvent(
+  { output, next }: Context,
+  token: Token,
+  wanted: readonly number[],
+  event: BatchEvent,
+): void {
+  if (event.type === "leftOut") {
+    output.warn(`Task ${(wanted[event.task] as number) + 1} can't be finished, so it's left out. ${event.reason}`);
+    return;
+  }
+  const job = `job ${event.number + 1}`;
+  if (event.type === "opened") output.step(`${job} started. The contract holds ${token.format(event.escrow)}`);
+  else if (event.type === "localRun") output.progress(LOCAL_RUNS[event.purpose](job));
+  else if (event.type === "problem") output.warn(`${job} has no results.`);
+  else if (event.type === "secondPanel")
+    output.step(`${job} ${REPAIRS[event.reason] ?? "ended without a quorum"}. Asking a second panel of ${event.seats}`);
+  else if (event.type === "stalled")
+    output.step(
+      `still waiting for ${job}. If one of its providers has stopped, it waits until that provider's time is up. See how long: ${next(`job watch ${event.jobId.slice(0, 10)}`)}`,
+    );
+  else if (!event.isDecided) output.warn(`This computer couldn't finish ${job}, so it wasn't checked.`);
+  else if (event.dishonest.length > 0) output.warn(`${event.dishonest.join(", ")} gave a wrong result for ${job}.`);
+}
+
+/** How many jobs were checked, and who lied. */
+export function describeChecks(
+  { next }: Pick<Context, "next">,
+  { checked, jobCount, dishonest }: BatchOutput,
+): string[] {
+  return [
+    `Checked ${checked} of ${numberOf(jobCount, "job")} on this computer.`,
+    ...dishonest.map(
+      (provider) => `${provider} gave a wrong result. To stop using them: ${next(`trust deny ${provider}`)}`,
+    ),
+  ];
+}
+
+/** Why a job gave no results, and what to do. */
+export async function explainProblem(
+  context: Context,
+  requester: Requester,
+  { error, jobId }: BatchProblem,
+  token: Token,
+): Promise<string> {
+  const known = isQuorateError(error) ? await inTokens(context, error, token.address) : withCode(error);
+  const { message } = known as Error;
+  if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
+  const reasons = await diagnose(context, requester, jobId, [], token);
+  return ["Too few providers offered.", ...reasons.map((reason) => reason.message)].join(" ");
+}
