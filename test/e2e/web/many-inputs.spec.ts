@@ -54,9 +54,13 @@ test("a Python program runs for each line of a table, is paid for once, and surv
     "eth_sendTransaction",
   ]);
 
-  // Closed while jobs are requested and opened, and opened again.
+  // Interrupted under an earlier release, continued, and then closed again while jobs are under way.
+  await expect(page.getByText("Its 2 jobs")).toBeVisible();
+  await storeAsReleased(page);
+  await expect(page.getByText(/Looking for companies and paying them|Companies are working on it/)).toBeVisible();
   await page.reload();
   await expect(page.getByText("4 of 4")).toBeVisible();
+  await expect(page.getByText(/This browser checked [12] of 2 jobs/)).toBeVisible();
   const results = page.getByRole("region", { name: "Results" });
   await expect(results.getByText("could not convert string to float: 'much'").first()).toBeVisible();
   const [download] = await Promise.all([
@@ -69,6 +73,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   const words = await page.getByText("What was left is back in your wallet.").textContent();
   const [, paid = ""] = /You paid ([\d.]+) tUSD/.exec(words ?? "") ?? [];
   expect(before - (await balanceOf(market, account)), "two jobs, each paid once").toBe(parseUnits(paid, 6));
+  await expect(page.getByText("Its 2 jobs")).toBeVisible();
   expect((await visitor.prompts()).length, "nothing more was asked").toBe(prompts.length);
   const runPage = new URL(page.url()).hash;
   await checkPage(page, "tasks");
@@ -91,6 +96,30 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await visitor.leave();
   await findMoney(visit, market, requester.privateKey);
 });
+
+/** Leaves the batch as release 01d8f3d9 stored it, without a run store, and opens its page again. */
+async function storeAsReleased(page: Page): Promise<void> {
+  const app = page.url();
+  await page.goto(new URL("favicon.svg", app).href);
+  await page.evaluate(async () => {
+    const wait = <T>(request: IDBRequest<T>): Promise<T> =>
+      new Promise((resolve, reject) => {
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
+      });
+    await wait(indexedDB.deleteDatabase("quorate-runs"));
+    const database = await wait(indexedDB.open("quorate"));
+    const transaction = database.transaction("settings", "readwrite");
+    const settings = transaction.objectStore("settings");
+    const keys = await wait(settings.getAllKeys());
+    const key = keys.find((each) => String(each).startsWith("tasks/") && !String(each).endsWith("/work")) as string;
+    const [{ secondPanel: _, progress: __, requested: ___, ...released }] = await wait(settings.get(key));
+    settings.put([released], key);
+    await new Promise((resolve) => transaction.addEventListener("complete", resolve));
+    database.close();
+  });
+  await page.goto(app);
+}
 
 /** What still reaches the account that paid is found in a browser that knows of no run, with the wallet alone. */
 async function findMoney(visit: Visit, market: WebMarket, privateKey: Hex): Promise<void> {

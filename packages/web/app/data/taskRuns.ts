@@ -1,10 +1,14 @@
 import type { Hex, Manifest, TaskResult } from "@quorate/core";
 import type { JobWishes, MapTask } from "@quorate/sdk";
+import type { BatchOptions, BatchProgress } from "@quorate/sdk/jobs";
 import { privateKeyToAddress } from "viem/accounts";
 import { exclusively } from "./db.ts";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
 
-/** A program that runs for many inputs, as this browser knows it: whoever comes back goes on from it. */
+/**
+ * A program that runs for many inputs. The batch's progress is in the run store, and {@link saveProgress} copies it here for the pages.
+ * Earlier releases saved only this copy, and their batches are taken over from it.
+ */
 export type TaskRun = {
   readonly id: string;
   readonly label: string;
@@ -21,6 +25,10 @@ export type TaskRun = {
   /** Tasks of one job. */
   readonly perJob: number;
   readonly wishes: JobWishes;
+  /** Whether the total that was shown includes second panels. */
+  readonly secondPanel?: boolean | undefined;
+  /** Absent until `runBatch` has worked on it. */
+  readonly progress?: Pick<BatchProgress, "checked" | "dishonest" | "isFinished" | "lost"> | undefined;
   /** Jobs by their number; each is here before anything is paid for it. */
   readonly jobs: Readonly<Record<number, Hex>>;
   /** Every job that was requested, including those that were replaced. Absent where an earlier release began the batch. */
@@ -53,6 +61,11 @@ export type TaskWork = {
  */
 export function jobsOf({ count, perJob, opened, costs }: TaskRun): { readonly all: number; readonly paid: number } {
   return { all: Math.ceil(count / perJob), paid: new Set([...opened, ...Object.keys(costs).map(Number)]).size };
+}
+
+/** Whether all results are here, and have been through the sample check. */
+export function isComplete(run: TaskRun): boolean {
+  return Object.keys(run.costs).length === jobsOf(run).all && run.progress?.isFinished !== false;
 }
 
 /** The account that pays for a batch's jobs on chain. */
@@ -129,7 +142,7 @@ export async function changeRun(
  */
 export async function forgetRun(network: string, run: TaskRun): Promise<void> {
   await changeList(network, (runs) => runs.filter(({ id }) => id !== run.id));
-  for (const job of Object.keys(run.costs)) await writeSetting(resultsOf(run.id, Number(job)), undefined);
+  for (let job = 0; job < jobsOf(run).all; job++) await writeSetting(resultsOf(run.id, job), undefined);
   await writeSetting(workOf(run.id), undefined);
 }
 
@@ -143,21 +156,25 @@ export async function readWork(id: string): Promise<TaskWork | undefined> {
   return await readSetting(workOf(id));
 }
 
-/**
- * Keeps the results of a job: relays give them for some weeks only.
- *
- * @param network - Key of the run's network.
- * @param id - Run.
- * @param job - Its number, results and cost.
- * @throws FatalError `STORAGE_UNAVAILABLE`.
- */
-export async function keepResults(
-  network: string,
-  id: string,
-  job: { readonly number: number; readonly results: readonly TaskResult[]; readonly cost: bigint },
-): Promise<void> {
-  await writeSetting(resultsOf(id, job.number), job.results);
-  await changeRun(network, id, ({ costs }) => ({ costs: { ...costs, [job.number]: job.cost } }));
+/** Keeps the results of a run's jobs: relays have them for some weeks only. */
+export function getResultCache(id: string): NonNullable<BatchOptions["cache"]> {
+  return {
+    get: (job) => readSetting(resultsOf(id, job)),
+    put: (job, results) => writeSetting(resultsOf(id, job), results),
+  };
+}
+
+/** @throws FatalError `STORAGE_UNAVAILABLE` */
+export async function saveProgress(network: string, id: string, progress: BatchProgress): Promise<void> {
+  const { jobs, opened, costs, leftOut, checked, dishonest, isFinished, lost } = progress;
+  await changeRun(network, id, ({ requested }) => ({
+    jobs,
+    opened,
+    costs,
+    leftOut: Object.keys(leftOut).map(Number),
+    requested: requested && [...new Set([...requested, ...Object.values(jobs)])],
+    progress: { checked, dishonest, isFinished, lost },
+  }));
 }
 
 /** The results of all tasks of a run, in their order; undefined where there are none yet. */

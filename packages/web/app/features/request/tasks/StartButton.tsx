@@ -1,9 +1,10 @@
 import type { JobWishes } from "@quorate/sdk";
+import { estimateCost } from "@quorate/sdk/jobs";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { navigate } from "wouter/use-hash-location";
-import { newPurse, useSession, useTrust } from "../../../connection/index.ts";
+import { Amount, newPurse, useSession, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/taskRuns.ts";
 import { count } from "../../../lib/format.ts";
@@ -33,6 +34,7 @@ export function StartButton({
   const [failure, setFailure] = useState<unknown>();
   const { draft, files } = stored;
   const length = work.tasks.length;
+  const { options, secondPanel, maxTotal } = estimateCost([], { options: wishes, jobs: Math.ceil(length / perJob) });
   const start = async (owner: NonNullable<typeof account>): Promise<void> => {
     setStarting(true);
     setFailure(undefined);
@@ -56,7 +58,8 @@ export function StartButton({
         owner: owner.address,
         count: length,
         perJob,
-        wishes,
+        wishes: options,
+        secondPanel,
         jobs: {},
         requested: [],
         opened: [],
@@ -81,6 +84,12 @@ export function StartButton({
   const isReady = jobs.wallet !== undefined && account?.isContract !== undefined && !account.isOnWrongNetwork;
   return (
     <div className="stack">
+      {secondPanel ? (
+        <p className="soft">
+          A job without a right result goes to other providers. With that, you pay at most{" "}
+          <Amount value={maxTotal} token={wishes.token} /> in all.
+        </p>
+      ) : undefined}
       {failure === undefined ? undefined : <ErrorNote error={failure} />}
       <div className={styles.nav}>
         <span />

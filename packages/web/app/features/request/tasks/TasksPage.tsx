@@ -1,8 +1,8 @@
 import { type ReactNode, useMemo } from "react";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
-import { Amount, useSession, useTrust } from "../../../connection/index.ts";
-import { forgetRun, jobsOf, type TaskRun, useTaskRuns } from "../../../data/taskRuns.ts";
+import { AddressName, Amount, useSession, useTrust } from "../../../connection/index.ts";
+import { forgetRun, isComplete as hasAllResults, jobsOf, type TaskRun, useTaskRuns } from "../../../data/taskRuns.ts";
 import { count } from "../../../lib/format.ts";
 import { JobLink } from "../../../parts/JobTable.tsx";
 import { useNews } from "../../../parts/useNews.tsx";
@@ -22,7 +22,7 @@ import {
 } from "../../../ui/index.ts";
 import { RunAgain } from "../job/RunAgain.tsx";
 import { ResultsCard } from "./ResultsCard.tsx";
-import type { RunStep } from "./runTasks.ts";
+import { estimateRest, type RunStep } from "./runTasks.ts";
 import { useBatchCost } from "./useBatchCost.ts";
 import { useResults } from "./useResults.ts";
 import { type Running, useRunning } from "./useRunning.ts";
@@ -51,7 +51,7 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
   const { networkKey } = useSession();
   const running = useRunning(run);
   const { data, error } = useResults(networkKey, run);
-  const isDone = Object.keys(run.costs).length === jobsOf(run).all;
+  const isDone = hasAllResults(run);
   const news = useNews(run.label, isDone ? "done" : running.step && "running");
   const [jobId] = Object.values(run.jobs);
   const progress = <ProgressCard run={run} running={running} />;
@@ -60,6 +60,7 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
       <div className="stack-wide">
         {isDone ? undefined : progress}
         {error ? <ErrorNote error={error} /> : undefined}
+        <Checks run={run} />
         {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
         {isDone ? progress : undefined}
         {isDone && jobId !== undefined ? <RunAgain jobId={jobId} /> : undefined}
@@ -68,9 +69,39 @@ function Run({ run }: { readonly run: TaskRun }): ReactNode {
   );
 }
 
+/** What this browser's own runs say about the results. */
+function Checks({ run }: { readonly run: TaskRun }): ReactNode {
+  if (run.progress === undefined || (Object.keys(run.costs).length === 0 && run.progress.dishonest.length === 0))
+    return undefined;
+  const { checked, dishonest, isFinished } = run.progress;
+  return (
+    <>
+      <p className="soft">
+        {isFinished
+          ? `This browser checked ${checked} of ${count(jobsOf(run).all, "job")}.`
+          : "These results can still change. This browser checks a random sample once the jobs have ended."}
+      </p>
+      {dishonest.length === 0 ? undefined : (
+        <Note tone="bad">
+          <p>These providers gave a wrong result, and get no more jobs of this run:</p>
+          <ul>
+            {dishonest.map((provider) => (
+              <li key={provider}>
+                <AddressName address={provider} />
+              </li>
+            ))}
+          </ul>
+          <ButtonLink href={routes.trust}>Choose whom you trust</ButtonLink>
+        </Note>
+      )}
+    </>
+  );
+}
+
 const steps: Readonly<Record<RunStep, string>> = {
   paying: "Waiting for your wallet. Look for its window",
   working: "Companies are working on it",
+  checking: "Running a job in this browser, to check it",
   returning: "Sending back what's left",
 };
 
@@ -83,7 +114,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     () => ended.reduce((sum, number) => sum + Math.min(perJob, run.count - number * perJob), 0),
     [ended, perJob, run.count],
   );
-  const isDone = ended.length === jobs;
+  const isDone = hasAllResults(run);
   const { total, withoutResults, isComplete } = useBatchCost(run);
   const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
   const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
@@ -110,6 +141,11 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           </Note>
         ))}
         {error === undefined ? undefined : <ErrorNote error={error} />}
+        {step !== undefined || opened === jobs ? undefined : (
+          <p className="soft">
+            The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.
+          </p>
+        )}
         {step !== undefined || (isDone && !hasMoney) ? undefined : running.canStart ? (
           <div className="row">
             {isDone ? undefined : (

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type TaskResult, utf8 } from "@quorate/core";
 import { buildManifest, testAddress } from "@quorate/testkit";
-import { addRun, keepResults, readRun, type TaskRun } from "../../../data/taskRuns.ts";
+import { addRun, changeRun, getResultCache, readRun, type TaskRun } from "../../../data/taskRuns.ts";
 import { allResults } from "./allResults.ts";
 
 const NETWORK = "31337-test";
@@ -17,6 +17,15 @@ async function keep(id: string, values: readonly string[], again?: TaskRun["agai
   const tasks = values.map((rate) => ({ args: [rate] }));
   const work = { manifest: buildManifest(), files: new Map(), rows, tasks, form: {} };
   await addRun(NETWORK, { id, ...fixed, count: values.length, perJob: 2, again }, work);
+}
+
+async function keepResults(
+  network: string,
+  id: string,
+  { number, results, cost }: { number: number; results: readonly TaskResult[]; cost: bigint },
+): Promise<void> {
+  await getResultCache(id).put(number, results);
+  await changeRun(network, id, ({ costs }) => ({ costs: { ...costs, [number]: cost } }));
 }
 
 async function look(id: string): Promise<unknown> {

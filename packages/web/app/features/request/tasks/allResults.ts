@@ -1,11 +1,7 @@
 import type { TaskResult } from "@quorate/core";
-import type { MapTask } from "@quorate/sdk";
-import { readTried, reasonIn, trialOf } from "@quorate/sdk/tasks";
+import { findFailureReasons } from "@quorate/sdk/tasks";
 import { readResults, readRun, readWork, type TaskRun, type TaskWork } from "../../../data/taskRuns.ts";
-import { run as runHere } from "../../../workers/run.ts";
-
-/** Failures that are looked at: many have the same cause. */
-const MOST_REASONS = 20;
+import { runInWorker } from "../../../workers/run.ts";
 
 /** What is known of all tasks of a run. */
 export type TaskResults = {
@@ -32,7 +28,7 @@ export async function allResults(
   network: string,
   run: TaskRun,
   signal: AbortSignal,
-  explain: Explain = runAgain,
+  explain: Explain = (work, failed) => findFailureReasons(work, failed, (pkg) => runInWorker(pkg, { signal })),
 ): Promise<TaskResults | undefined> {
   const work = await readWork(run.id);
   if (work === undefined) return undefined;
@@ -58,17 +54,4 @@ export async function allResults(
       ...[...reasons].map(([index, words]) => [numbers[index] as number, words] as const),
     ]),
   };
-}
-
-/** Providers tell only that a task failed, so it runs here. */
-async function runAgain(
-  work: TaskWork,
-  failed: readonly number[],
-  signal: AbortSignal,
-): Promise<ReadonlyMap<number, string>> {
-  const numbers = failed.slice(0, MOST_REASONS);
-  const tasks = numbers.map((number) => work.tasks[number] as MapTask);
-  const ended = await runHere(trialOf(work, tasks), signal);
-  if (ended.kind !== "ok") return new Map();
-  return new Map(readTried(ended, numbers).map(({ number, said }) => [number, reasonIn(said)]));
 }

@@ -1,13 +1,20 @@
 import { isQuorateError } from "@quorate/core";
-import { emptyAccount, fundAccount, type MarketClient, type Requester } from "@quorate/sdk";
-import { getMaxJobCost } from "@quorate/sdk/jobs";
-import { findStoppers, isOver } from "@quorate/sdk/tasks";
-import { changeRun, jobsOf, keepResults, readRun, readWork, type TaskRun } from "../../../data/taskRuns.ts";
+import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate/sdk";
+import { type BatchProblem, estimateCost, type JobClient, runBatch } from "@quorate/sdk/jobs";
+import {
+  changeRun,
+  getResultCache,
+  isComplete,
+  jobsOf,
+  readRun,
+  readWork,
+  saveProgress,
+  type TaskRun,
+} from "../../../data/taskRuns.ts";
 import { explain } from "../../../lib/explain.ts";
-import { run as runHere } from "../../../workers/run.ts";
 
 /** What a run is at. */
-export type RunStep = "paying" | "working" | "returning";
+export type RunStep = "paying" | "working" | "checking" | "returning";
 
 /** Gas of the transactions that a job needs of who asks, twice over. */
 const GAS_PER_JOB = 4_000_000n;
@@ -17,13 +24,15 @@ export type RunPorts = {
   /** Key of the run's network. */
   readonly network: string;
   /** Of the account that asks and pays. */
-  readonly requester: Requester;
+  readonly client: JobClient;
   /** That account, if it's one of the run's own. */
   readonly purse: MarketClient | undefined;
   /** The owner's wallet, which fills it. */
   readonly wallet: MarketClient;
   /** Somebody waits for a prompt: gas may cost more than when that account was filled. */
   readonly mayAsk: boolean;
+  /** The user asked to request jobs without results again, and saw what that can cost. */
+  readonly retry: boolean;
   readonly signal: AbortSignal;
   readonly formatAmount: (amount: bigint) => string;
   readonly onStep: (step: RunStep) => void;
@@ -39,53 +48,49 @@ export type RunPorts = {
  * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
  */
 export async function runTasks(id: string, ports: RunPorts): Promise<void> {
-  const { network, requester, purse, signal, onStep } = ports;
+  const { network, client, purse, signal, onStep, retry } = ports;
   const [run, work] = await Promise.all([readRun(network, id), readWork(id)]);
   if (run === undefined || work === undefined) return;
-  const jobs = jobsOf(run);
-  if (purse !== undefined && (run.purseState !== "full" || ports.mayAsk)) {
-    onStep("paying");
-    await fill(run, jobs.all - jobs.paid, purse, ports);
-    await changeRun(network, id, () => ({ purseState: "full" }));
-  }
-  onStep("working");
-  const { perJob, wishes, label } = run;
-  const parameters = {
-    ...work,
-    perJob,
-    wishes,
-    label: label.slice(0, 200),
-    jobs: new Map(Object.entries(run.jobs).map(([number, jobId]) => [Number(number), jobId])),
-    done: new Set(Object.keys(run.costs).map(Number)),
-    leaveOut: new Set(run.leftOut),
-  };
-  for await (const job of requester.map(parameters, {
-    signal,
-    onJob: (number, jobId) =>
-      changeRun(network, id, (now) => ({
-        jobs: { ...now.jobs, [number]: jobId },
-        requested: now.requested?.concat(jobId),
-      })),
-    onOpened: (number) => void changeRun(network, id, (now) => ({ opened: [...now.opened, number] })),
-  })) {
-    if (job.results !== undefined) {
-      await keepResults(network, id, job);
-      continue;
+  if (!isComplete(run)) {
+    if (purse !== undefined && (run.purseState !== "full" || ports.mayAsk)) {
+      onStep("paying");
+      await fill(run, purse, ports);
+      await changeRun(network, id, () => ({ purseState: "full" }));
     }
-    ports.onProblem(await reasonOf(job.error, (await readRun(network, id))?.jobs[job.number], ports));
-    if (!isOver(job.error)) continue;
-    // The job that takes its place goes without the tasks that ended it.
-    const stoppers = isQuorateError(job.error, "JOB_REPORTED")
-      ? await findStoppers(parameters, job.first, (pkg) => runHere(pkg, signal))
-      : new Map<number, string>();
-    signal.throwIfAborted();
-    await changeRun(network, id, (now) => ({
-      ...without(now, job.number),
-      leftOut: [...(now.leftOut ?? []), ...stoppers.keys()],
-    }));
+    onStep("working");
+    const { perJob, wishes: options, secondPanel = false, jobs, costs, leftOut = [], progress } = run;
+    const hasBegun = run.secondPanel === undefined || Object.keys(jobs).length > 0;
+    const earlier = {
+      jobs,
+      costs,
+      lost: progress?.lost ?? 0n,
+      leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
+    };
+    const { problems } = await runBatch(
+      client,
+      {
+        id,
+        fingerprint: id,
+        package: work,
+        tasks: work.tasks,
+        label: run.label,
+        perJob,
+        options,
+        secondPanel,
+        retry,
+        earlier: hasBegun ? earlier : undefined,
+      },
+      {
+        signal,
+        cache: getResultCache(id),
+        onProgress: (now) => saveProgress(network, id, now),
+        onEvent: ({ type }) => onStep(type === "localRun" ? "checking" : "working"),
+      },
+    );
+    for (const problem of problems) ports.onProblem(await explainProblem(problem, ports));
   }
   const ended = await readRun(network, id);
-  if (purse === undefined || ended === undefined || Object.keys(ended.costs).length < jobs.all) return;
+  if (purse === undefined || ended === undefined || !isComplete(ended)) return;
   onStep("returning");
   await emptyPurse(ended, purse, ports);
 }
@@ -102,27 +107,30 @@ export async function emptyPurse(
   await changeRun(network, run.id, () => ({ purseState: isEmpty ? "empty" : undefined }));
 }
 
-async function fill(run: TaskRun, jobs: number, purse: MarketClient, { wallet, signal }: RunPorts): Promise<void> {
+/** The most that a run's unpaid jobs can cost. */
+export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
+  const { all, paid } = jobsOf(run);
+  return estimateCost([], { options: run.wishes, secondPanel: run.secondPanel ?? false, jobs: all - paid });
+}
+
+/** A wallet that can't cover second panels too pays in what the first ones need. */
+async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPorts): Promise<void> {
+  const { token } = run.wishes;
+  const { jobs, maxCost, maxTotal } = estimateRest(run);
   const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
+  const funds = await getFunds(wallet, { token, account: run.owner });
   await fundAccount(wallet, {
     account: purse.wallet?.account?.address ?? run.owner,
-    token: run.wishes.token,
-    amount: getMaxJobCost(run.wishes) * BigInt(jobs),
+    token,
+    amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
     gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
     signal,
   });
 }
 
-/** Another job takes the place of one that is over. */
-function without({ jobs, opened }: TaskRun, number: number): Partial<TaskRun> {
-  const { [number]: _, ...others } = jobs;
-  return { jobs: others, opened: opened.filter((other) => other !== number) };
-}
-
-async function reasonOf(
-  error: unknown,
-  jobId: `0x${string}` | undefined,
-  { requester, signal, formatAmount }: RunPorts,
+async function explainProblem(
+  { error, jobId }: BatchProblem,
+  { client: { requester }, signal, formatAmount }: RunPorts,
 ): Promise<string> {
   const { message } = explain(error);
   if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;

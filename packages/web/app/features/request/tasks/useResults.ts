@@ -13,7 +13,7 @@ export function useResults(
   run: TaskRun,
 ): { readonly data: TaskResults | undefined; readonly error: unknown } {
   const { data, error } = useQuery<TaskResults | null>({
-    queryKey: ["tasks", run.id, Object.keys(run.costs).length],
+    queryKey: ["tasks", run.id, Object.keys(run.costs).map((number) => run.jobs[Number(number)] ?? number)],
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
     placeholderData: keepPreviousData,

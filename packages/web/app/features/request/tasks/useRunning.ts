@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
-import { purseOf, useRequester, useSession, useToken, useTrust } from "../../../connection/index.ts";
+import { purseOf, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
-import { jobsOf, type TaskRun } from "../../../data/taskRuns.ts";
+import { isComplete, jobsOf, type TaskRun } from "../../../data/taskRuns.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { emptyPurse, type RunPorts, type RunStep, runTasks } from "./runTasks.ts";
@@ -41,7 +41,7 @@ export function useRunning(run: TaskRun): Running {
   const { id, purse: key, owner, purseState, wishes } = run;
   const { jobs: wallet, networkKey: network, account } = useSession();
   const purse = useMemo(() => (key === undefined ? undefined : purseOf(wallet, key)), [wallet, key]);
-  const requester = useRequester({ hasRandomKeys: true, purse });
+  const client = useJobClient({ hasRandomKeys: true, purse });
   const { policy } = useTrust();
   const { isCurrent } = useMarket("isCurrent");
   const unit = useToken(wishes.token);
@@ -52,10 +52,10 @@ export function useRunning(run: TaskRun): Running {
   const isOwner = wallet.wallet !== undefined && account?.address.toLowerCase() === owner.toLowerCase();
   const isFull = purse !== undefined && purseState === "full";
   const canStart = isFull || isOwner;
-  const ports = useRef<Omit<RunPorts, "signal" | "mayAsk">>(undefined);
+  const ports = useRef<Omit<RunPorts, "signal" | "mayAsk" | "retry">>(undefined);
   ports.current = {
     network,
-    requester,
+    client,
     purse,
     wallet,
     onStep: setStep,
@@ -63,7 +63,7 @@ export function useRunning(run: TaskRun): Running {
     onProblem: (words) => setProblems((before) => [...new Set([...before, words])]),
   };
   const work = useCallback(
-    (task: (all: Omit<RunPorts, "mayAsk">) => Promise<void>, first: RunStep): void => {
+    (task: (all: Omit<RunPorts, "mayAsk" | "retry">) => Promise<void>, first: RunStep): void => {
       const controller = new AbortController();
       const { signal } = controller;
       stopper.current?.abort();
@@ -85,11 +85,11 @@ export function useRunning(run: TaskRun): Running {
   );
   const first = purse === undefined || isFull ? "working" : "paying";
   const start = useCallback(
-    (mayAsk: boolean) => work((all) => runTasks(id, { ...all, mayAsk }), first),
+    (mayAsk: boolean, retry: boolean) => work((all) => runTasks(id, { ...all, mayAsk, retry }), first),
     [work, id, first],
   );
   const { all, paid } = jobsOf(run);
-  const isOver = Object.keys(run.costs).length === all && (purse === undefined || purseState === "empty");
+  const isOver = isComplete(run) && (purse === undefined || purseState === "empty");
   // A wallet asks only whom it expects: somebody who pressed a button.
   const isSilent = isFull || account?.isBurner === true || paid === all;
   const canJudge = policy.accept !== "history" || isCurrent;
@@ -99,7 +99,7 @@ export function useRunning(run: TaskRun): Running {
     if (!mayStart || hasStarted.current) return;
     hasStarted.current = true;
     begun.delete(id);
-    start(false);
+    start(false, false);
   }, [mayStart, id, start]);
   useEffect(() => () => stopper.current?.abort(), []);
   return {
@@ -107,7 +107,7 @@ export function useRunning(run: TaskRun): Running {
     problems,
     error,
     canStart,
-    start: () => start(isOwner),
+    start: () => start(isOwner, true),
     takeBack: () => work(async (all) => purse && emptyPurse(run, purse, all), "returning"),
   };
 }
