@@ -89,6 +89,7 @@ export function RequestForm({
   const context = useTermsContext(
     (token ?? network.tokens[0])?.address as Address,
     step === "price" ? parts : undefined,
+    tasks === undefined ? draft.companies : undefined,
   );
   // A form may come from another network, whose amounts mean nothing here.
   const isForeign = token === undefined && draft.terms.token !== undefined;

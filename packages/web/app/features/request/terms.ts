@@ -23,7 +23,7 @@ export type TermsContext = {
   readonly plan: { readonly seats: number; readonly spares: number };
   /** What providers ask that could run the program, lowest first; base units. */
   readonly asking: readonly bigint[];
-  /** The same, of those on the trust list. */
+  /** The same, of those chosen for this job, or else on the trust list. */
   readonly trustedAsking: readonly bigint[];
   /** Companies that are online and not blocked, and what they'd have to run. */
   readonly supply: Supply;

@@ -1,19 +1,29 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { defaultWindowLimits, encryptedBytes, requirementsOf, type WindowLimits } from "@quorate/core";
-import { type KnownProvider, listProviders, trustedAmong } from "@quorate/sdk";
+import { type KnownProvider, listProviders, parseTrustPolicy, trustedAmong } from "@quorate/sdk";
 import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { type Address, isAddressEqual } from "viem";
-import { useRequester, useSession, useToken, useTrust } from "../../connection/index.ts";
+import { type ChosenCompany, useRequester, useSession, useToken, useTrust } from "../../connection/index.ts";
 import { companiesFor } from "./companies/supply.ts";
 import type { Parts } from "./publish.ts";
 import type { TermsContext } from "./terms.ts";
 
 const REFRESH_MS = 15_000;
 
-/** Everything that the terms follow. */
-export function useTermsContext(token: Address, parts: Parts | undefined): TermsContext | undefined {
+const DEFAULT_RULE = parseTrustPolicy({ version: 1 }).replication;
+
+/**
+ * Everything that the terms follow.
+ *
+ * @param chosen - For this job. Without it, the trust list counts.
+ */
+export function useTermsContext(
+  token: Address,
+  parts: Parts | undefined,
+  chosen: readonly ChosenCompany[] | undefined,
+): TermsContext | undefined {
   const { networkKey, publicClient, network, relays } = useSession();
   const { symbol, decimals } = useToken(token);
   const { policy } = useTrust();
@@ -42,6 +52,8 @@ export function useTermsContext(token: Address, parts: Parts | undefined): Terms
   return useMemo(() => {
     if (limits === undefined || !isFetched || parts === undefined) return undefined;
     const plan = requester.plan();
+    const hasOwnRule = JSON.stringify(policy.replication) !== JSON.stringify(DEFAULT_RULE);
+    const trust = chosen === undefined ? policy : ({ ...policy, accept: "allow-list", allow: chosen } as const);
     const providers = (known ?? []).filter(
       ({ isOnline, profile }) =>
         isOnline && !policy.deny.some(({ provider }) => isAddressEqual(provider, profile.provider)),
@@ -54,14 +66,14 @@ export function useTermsContext(token: Address, parts: Parts | undefined): Terms
       symbol,
       decimals,
       windows: limits,
-      // Without a history that counts, the plan only says that nothing is known.
-      plan: plan.belowTarget ? JOB_DEFAULTS : plan,
+      // Only a rule that the user set may cost more than the SDK's default. Without a history, the plan says nothing.
+      plan: hasOwnRule && !plan.belowTarget ? plan : JOB_DEFAULTS,
       supply,
       asking: listPrices(providers),
-      trustedAsking: listPrices(trustedAmong(providers, policy)),
+      trustedAsking: listPrices(trustedAmong(providers, trust)),
       wallTimeMs: parts.manifest.limits.wallTimeMs,
     };
-  }, [limits, isFetched, parts, requester, token, symbol, decimals, known, policy, packageBytes]);
+  }, [limits, isFetched, parts, requester, token, symbol, decimals, known, policy, chosen, packageBytes]);
 }
 
 function sizeOf(parts: Parts): number {
