@@ -28,7 +28,9 @@ export async function startRelayMarket(): Promise<RelayMarket> {
   const relays = createRelayClient({ urls: [relay.url], domain: chain.domain, waitMs: 1_000, signal: stop.signal });
   const providers: ScriptedProvider[] = [];
   for (const index of [2, 3, 4])
-    providers.push(await scriptedProvider(chain, relays, index, { deposit: 10_000n * PRICE }));
+    providers.push(
+      await scriptedProvider(chain, relays, index, { deposit: 10_000n * PRICE, maxBondPerSeat: 150n * PRICE }),
+    );
   const requester = chain.account(1);
   await chain.mint(requester.address, 10_000n * PRICE);
   const serving = serveSideBySide(chain, relays, providers, stop.signal);

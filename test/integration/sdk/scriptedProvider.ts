@@ -69,7 +69,7 @@ export async function scriptedProvider(
   chain: Chain,
   relays: RelayClient,
   index: number,
-  options: { account?: Address; deposit?: bigint } = {},
+  options: { account?: Address; deposit?: bigint; maxBondPerSeat?: bigint } = {},
 ): Promise<ScriptedProvider> {
   const client: MarketClient = chain.client(index);
   const owner = chain.account(index);
@@ -86,7 +86,7 @@ export async function scriptedProvider(
     await authorizeAgent(client, {
       agent: agent.address,
       token: chain.token,
-      maxBondPerSeat: 10_000_000n,
+      maxBondPerSeat: options.maxBondPerSeat ?? 10_000_000n,
       minCommitWindow: 60,
       validUntil: 4_000_000_000,
     });
