@@ -236,6 +236,9 @@ describe("runQuery", { timeout: 300_000 }, () => {
       "QUERY_MARKET_MISSING",
     );
     assert.deepEqual(await client.queryStore.list(), []);
-    assert.equal((await requestConsent(otherToken, { ...parameters, maxPrice: null })).offer.token, getAddress(chain.token));
+    assert.equal(
+      (await requestConsent(otherToken, { ...parameters, maxPrice: null })).offer.token,
+      getAddress(chain.token),
+    );
   });
 });
