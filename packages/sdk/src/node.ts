@@ -1,4 +1,5 @@
 export type { Amount, Token } from "./connect/amounts.ts";
+export type { BatchResult, TaskOutput } from "./connect/batch.ts";
 export * from "./connect/connect.ts";
 export type { ConnectOptions } from "./connect/context.ts";
 export type * from "./connect/jobRequest.ts";

@@ -91,6 +91,30 @@ describe("connect", () => {
     assert.doesNotMatch(text, /rehearsal|0{64}/);
   });
 
+  it("runs a batch once, and pays nothing for a broken program or files that share a name", async (t) => {
+    const quorate = await open(t, { onWarning: () => {} });
+    const money = await getMoney(quorate);
+    const files = { "main.js": 'if (quorate.args[0] === "bad") throw new Error("no"); print(quorate.args[0] * 2)' };
+    const batch = { ...job, files, tasks: ["1", "bad", "3"].map((arg) => ({ args: [arg] })), perJob: 2 };
+    for (const [changes, code] of [
+      [{ tasks: [{ args: ["bad"] }] }, "PREVIEW_FAILED"],
+      [{ tasks: [{ files: { "in.csv": "1" } }, { files: { "in.csv": "2" } }] }, "BATCH_INVALID"],
+      [{ tasks: [] }, "INVALID_OPTIONS"],
+      [{ maxTotal: "4" }, "BUDGET_TOO_LOW"],
+    ] as const)
+      await assert.rejects(quorate.runBatch({ ...batch, ...changes }), { code });
+    await assert.rejects(quorate.runBatch(batch, { confirm: () => false }), { code: "RUN_DECLINED" });
+    for (const _ of ["first", "again"]) {
+      const { results, cost, warnings } = await quorate.runBatch(batch);
+      assert.deepEqual(
+        results.map((result) => result?.text ?? result?.kind),
+        ["2\n", "failed", "6\n"],
+      );
+      assert.match(warnings.join(), /tasks\[1\] fails/);
+      assert.deepEqual([cost, money - (await getMoney(quorate))], [5_500_000n, 5_500_000n]);
+    }
+  });
+
   it("gives each type of amount one meaning, and refuses unknown options", async (t) => {
     const quorate = await open(t);
     for (const [maxPrice, units] of [

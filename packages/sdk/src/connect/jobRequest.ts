@@ -1,7 +1,9 @@
 import type { DrawOptions } from "../draws/drawOptions.ts";
+import type { BatchParameters } from "../jobs/batch/types.ts";
 import type { JobOptions } from "../jobs/options.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { ProgramSource } from "../load/types.ts";
+import type { MapTask } from "../tasks/packageOfTasks.ts";
 import type { Amount } from "./amounts.ts";
 
 /** A program, its inputs, and what you're willing to pay. */
@@ -27,6 +29,16 @@ export type JobRequest = ProgramSource &
 
 /** Without `maxPrice`, the estimate is for the suggested one. */
 export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice?: Amount | undefined };
+
+/** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
+export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "via" | "id" | "localRun"> &
+  Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
+    readonly tasks: readonly Partial<MapTask>[];
+    /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */
+    readonly perJob?: number | undefined;
+    /** Whether a few tasks run here first, so that a broken program costs nothing. Default true. */
+    readonly localRun?: boolean | undefined;
+  };
 
 /** What was also passed to `onWarning`, before anything was paid. */
 export type WithWarnings = { readonly warnings: readonly string[] };

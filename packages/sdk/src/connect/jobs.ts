@@ -3,6 +3,9 @@ import { FatalError, type Package, programHashOf } from "@quorate/core";
 import { numberFromElsewhere, programOfHash } from "@quorate/programs";
 import { drawSeed } from "../draws/drawSeed.ts";
 import { fixedDrawOf } from "../draws/fixedDrawOf.ts";
+import { requireDistinctFiles } from "../jobs/batch/files.ts";
+import { runBatch } from "../jobs/batch/runBatch.ts";
+import type { BatchOptions } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
 import { requireSuccess, runLocally } from "../jobs/localRun.ts";
@@ -15,10 +18,11 @@ import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
+import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { EstimateRequest, JobRequest, WithWarnings } from "./jobRequest.ts";
+import type { BatchRequest, EstimateRequest, JobRequest, WithWarnings } from "./jobRequest.ts";
 import { checkOptions } from "./options.ts";
-import { jobSchema, runOptionsSchema, TERM_NAMES } from "./requestSchema.ts";
+import { batchOptionsSchema, batchSchema, jobSchema, runOptionsSchema, TERM_NAMES } from "./requestSchema.ts";
 import { requireTrust } from "./trust.ts";
 
 /** The calls of a connection that take a program and its files. */
@@ -32,10 +36,17 @@ export type JobCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `loadProgram` and `runJob` throw.
    */
   runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings>;
+  /**
+   * Runs a program once for each task. The same call continues an interrupted batch, and pays for no job twice.
+   *
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and `runBatch` throw.
+   */
+  runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings>;
 };
 
 /** Binds the job workflows to a connection. */
 export function createJobCalls(context: ConnectionContext, client: JobClient): JobCalls {
+  const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
   return {
     async estimateJob(request, options) {
       checkOptions("estimateJob", jobSchema, request);
@@ -48,12 +59,30 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
     async runJob(request, options = {}) {
       checkOptions("runJob", jobSchema, request);
       checkOptions("runJob", runOptionsSchema, options);
-      const terms = parseTerms(context, request);
-      const parameters = { ...request, ...terms, options: { ...terms.options, ...parsePrice(context, request) } };
+      const parameters = { ...request, ...parsePricedTerms(context, request) };
       const { pkg, warnings } = await load(context, request);
       const seeded = await withSeed(context, client, pkg, request, options);
-      const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
       return { ...(await runJob(client, { ...parameters, package: seeded }, { diagnose, ...options })), warnings };
+    },
+    async runBatch(request, options = {}) {
+      checkOptions("runBatch", batchSchema, request);
+      checkOptions("runBatch", batchOptionsSchema, options);
+      const terms = parsePricedTerms(context, request);
+      const loaded = await load(context, request, { hasTasks: true });
+      const pkg = { manifest: loaded.pkg.manifest, files: loaded.pkg.files };
+      const tasks = request.tasks.map(({ args = [], ...task }) => ({ ...task, args }));
+      requireDistinctFiles(pkg, tasks);
+      const warnings = [...loaded.warnings];
+      const warn = (message: string): void => {
+        warnings.push(message);
+        context.warn(message);
+      };
+      const fitting =
+        request.localRun === false
+          ? undefined
+          : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
+      const parameters = { ...request, ...terms, package: pkg, tasks, perJob: request.perJob ?? fitting };
+      return { ...decodeResults(await runBatch(client, parameters, options)), warnings };
     },
   };
 }
@@ -69,6 +98,11 @@ function parseTerms(context: ConnectionContext, request: EstimateRequest): Terms
   const given = [...unchanged, ["bond", parse("bond")], ["carrierFee", parse("carrierFee")]];
   const options = Object.fromEntries(given.filter(([, value]) => value !== undefined));
   return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };
+}
+
+function parsePricedTerms(context: ConnectionContext, request: JobRequest): Terms & { readonly options: JobOptions } {
+  const terms = parseTerms(context, request);
+  return { ...terms, options: { ...terms.options, ...parsePrice(context, request) } };
 }
 
 function parsePrice(

@@ -11,6 +11,8 @@ const count = z.int().nonnegative().optional();
 const flag = z.boolean().optional();
 const texts = z.record(z.string(), z.string()).optional();
 const lines = z.array(z.int().positive()).optional();
+const files = z.record(text, z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes")).optional();
+const args = z.array(z.string()).optional();
 const callback = z.function().optional();
 /** Checked once the token is known. */
 const amount = z.unknown().optional();
@@ -18,9 +20,9 @@ const amount = z.unknown().optional();
 const SOURCE_SHAPE = {
   program: text,
   data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
-  files: z.record(text, z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes")).optional(),
+  files,
   stdin: text.optional(),
-  args: z.array(z.string()).optional(),
+  args,
   env: texts,
   runtime: text.optional(),
   limits: z.strictObject({ fuel: count, memoryBytes: count, outputBytes: count, wallTimeMs: count }).optional(),
@@ -73,18 +75,27 @@ const COMMON_SHAPE = {
   id: text.optional(),
   label: text.optional(),
   public: flag,
+  localRun: flag,
 };
 
 /** Of a `JobRequest`. */
 export const jobSchema: z.ZodType = z.strictObject({
   ...COMMON_SHAPE,
-  localRun: flag,
   preferred: z.array(addressSetting).optional(),
   via: z.enum(["relays", "chain", "both"]).optional(),
   draw: z
     .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
     .optional(),
 } satisfies Shape<JobRequest>);
+
+/** Of a `BatchRequest`. */
+export const batchSchema: z.ZodType = z.strictObject({
+  ...COMMON_SHAPE,
+  tasks: z.array(z.strictObject({ args, files, stdin: text.optional() })).min(1),
+  perJob: count,
+  sampleRate: z.number().optional(),
+  retry: flag,
+});
 
 const OPTIONS_SHAPE = {
   signal: z.instanceof(AbortSignal).optional(),
@@ -93,6 +104,14 @@ const OPTIONS_SHAPE = {
   offersTimeoutMs: count,
   deliveryTimeoutMs: count,
 };
+
+/** Of `BatchOptions`. */
+export const batchOptionsSchema: z.ZodType = z.strictObject({
+  ...OPTIONS_SHAPE,
+  onProgress: callback,
+  cache: z.object({ get: z.function(), put: z.function() }).optional(),
+  concurrency: count,
+});
 
 /** Of `RunOptions`. */
 export const runOptionsSchema: z.ZodType = z.strictObject({

@@ -4,6 +4,7 @@ import { filesOf } from "../../internal/filesOf.ts";
 import { MOST_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { agreeOnBatch } from "./agree.ts";
+import { requireDistinctFiles } from "./files.ts";
 import { BatchRunner } from "./runner.ts";
 import { DEFAULT_SAMPLE_RATE } from "./sample.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
@@ -37,6 +38,7 @@ export async function runBatch(
       `A batch needs a whole \`perJob\` from 1 to ${MAX_TASKS}, a \`sampleRate\` from 0 to 1, and a \`concurrency\` of at least 1. You haven't paid.`,
     );
   }
+  requireDistinctFiles(parameters.package, parameters.tasks);
   const fingerprint = parameters.fingerprint ?? hashWork(parameters);
   const { chainId, market } = client.client;
   const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };

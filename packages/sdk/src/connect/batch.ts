@@ -1,0 +1,56 @@
+import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
+import type { BatchOutput } from "../jobs/batch/types.ts";
+import type { JobClient } from "../jobs/client.ts";
+import { requireSuccess, runLocally } from "../jobs/localRun.ts";
+import type { MapTask } from "../tasks/packageOfTasks.ts";
+import { fitTasks, readTried, reasonIn, sampleOf, trialOf } from "../tasks/trial.ts";
+
+/** A task's result. `text` is its standard output, decoded as UTF-8. */
+export type TaskOutput =
+  | (Extract<TaskResult, { kind: "ok" }> & { readonly text: string })
+  | (Extract<TaskResult, { kind: "failed" }> & { readonly text?: undefined });
+
+/** The outcome of a connection's batch. */
+export type BatchResult = Omit<BatchOutput, "results"> & {
+  /** One for each task, in their order. Undefined for the tasks of a job in `problems`. */
+  readonly results: readonly (TaskOutput | undefined)[];
+};
+
+/** Adds the text to each result. */
+export function decodeResults(batch: BatchOutput): BatchResult {
+  const decode = (result: TaskResult | undefined): TaskOutput | undefined =>
+    result?.kind === "ok"
+      ? { ...result, text: new TextDecoder().decode(readProgramResult(result.output).output) }
+      : result;
+  return { ...batch, results: batch.results.map(decode) };
+}
+
+/**
+ * Runs a few tasks on this machine, and returns how many fit into one job.
+ *
+ * @throws FatalError `PREVIEW_FAILED` if none of them gives a result.
+ */
+export async function previewTasks(
+  client: JobClient,
+  work: Package & { readonly tasks: readonly MapTask[] },
+  { warn, signal }: { readonly warn: (message: string) => void; readonly signal: AbortSignal | undefined },
+): Promise<number> {
+  const numbers = sampleOf(work.tasks);
+  const sample = numbers.map((number) => work.tasks[number] as MapTask);
+  const result = await runLocally(client, trialOf(work, sample), signal);
+  requireSuccess(result);
+  if (result.kind !== "ok") throw previewFailed(result.kind === "report" ? result.detail : "");
+  const failures = readTried(result, numbers).flatMap(({ number, result: task, said }) =>
+    task.kind === "failed" ? `tasks[${number}] fails on this machine: ${reasonIn(said) || task.cause}` : [],
+  );
+  if (failures.length === numbers.length) throw previewFailed(failures.join("\n"));
+  for (const failure of failures) warn(failure);
+  return fitTasks(work, { tried: numbers.length, usage: result.usage }).perJob;
+}
+
+function previewFailed(reason: string): FatalError {
+  return new FatalError(
+    "PREVIEW_FAILED",
+    `None of the tasks that ran on this machine gave a result. This call paid nothing. Fix the program, raise its limits, or pass localRun: false.\n${reason}`,
+  );
+}
