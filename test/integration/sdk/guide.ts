@@ -7,19 +7,21 @@ import { promisify } from "node:util";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { startRelayMarket } from "./relayMarket.ts";
 
-const guide = new URL("../../../docs/guides/sdk.md", import.meta.url);
+const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/guides/${name}`, import.meta.url));
 
 /** What each example of the guide prints. Three providers ask 0.9 each, and the settlement fee is 5% of 150. */
 export const EXAMPLES = {
   "first-job.mjs": /^42, for 10\.2 \w+$/m,
   "ethers.mjs": /Ada[\s\S]*13\.75/,
   "confirm.mjs": /^at most [\d.]+ \w+, or 1000 \w+ with a second panel$[\s\S]*^opened$[\s\S]*^42, verified: true$/m,
+  "batch.mjs": /^\[ '4', '9', '16' \] \[\]$/m,
   "steps.mjs": /^accepted\n42$/m,
 } as const;
 
 /** The files of the guide: the code blocks that follow `<!-- example: NAME -->`. */
 export async function readExamples(): Promise<ReadonlyMap<string, string>> {
-  const blocks = (await readFile(guide, "utf8")).matchAll(/^<!-- example: (\S+) -->\n```\w+\n([\s\S]*?\n)```$/gm);
+  const texts = await Promise.all(guides.map((guide) => readFile(guide, "utf8")));
+  const blocks = texts.join("\n").matchAll(/^<!-- example: (\S+) -->\n```\w+\n([\s\S]*?\n)```$/gm);
   return new Map(Array.from(blocks, ([, name = "", code = ""]) => [name, code]));
 }
 
