@@ -4,8 +4,10 @@ export type * from "./batch/types.ts";
 export * from "./browserRunStore.ts";
 export * from "./budget.ts";
 export * from "./client.ts";
+export * from "./collectResult.ts";
 export * from "./endings.ts";
 export * from "./estimate.ts";
+export { isUnpaid } from "./finishRun.ts";
 export {
   type GatheredOffers,
   type GatherOffersOptions,
@@ -19,10 +21,11 @@ export { openRequestedJob } from "./openRequestedJob.ts";
 export * from "./options.ts";
 export * from "./packageScript.ts";
 export * from "./prices.ts";
+export * from "./readJobCosts.ts";
 export * from "./runJob.ts";
 export { findRun, getRunCost, listRuns } from "./runRecord.ts";
 export { memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
-export { planSecondPanel, type SecondPanelParameters, type SecondPanelPlan } from "./secondPanel.ts";
+export { needsSecondPanel, planSecondPanel, type SecondPanelParameters, type SecondPanelPlan } from "./secondPanel.ts";
 export * from "./status.ts";
 export type * from "./types.ts";
-export { type LocalState, type VerifyJobOptions, verifyJob } from "./verifyJob.ts";
+export { judgeJob, type LocalState, type VerifyJobOptions, verifyJob } from "./verifyJob.ts";
