@@ -21,6 +21,8 @@ export type GlobalOptions = {
   readonly account?: string;
   readonly passphraseFile?: string;
   readonly json: boolean;
+  /** Only commands that follow a job have it. */
+  readonly verbose?: boolean;
 };
 
 /** Signs with a key file, and notes in the state folder what its account has under way. */

@@ -24,7 +24,9 @@ const noResult: ReadonlySet<string> = new Set([
   "JOB_INCONCLUSIVE",
   "JOB_FAILED",
   "JOB_REPORTED",
+  "PREVIEW_FAILED",
   "RESULT_EMPTY",
+  "RESULT_WRONG",
   "RESULT_NOT_DELIVERED",
   "RESULT_MISMATCH",
   "RESULT_UNEXPECTED",
@@ -35,6 +37,7 @@ const noResult: ReadonlySet<string> = new Set([
 const usage: ReadonlySet<string> = new Set([
   "AGENT_CONFIG",
   "BACKUP_INVALID",
+  "BUDGET_TOO_LOW",
   "BUILD_FAILED",
   "CERTIFICATE_INVALID",
   "CERTIFICATE_TITLE_INVALID",

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core";
 import { parseTrustPolicy, type TrustPolicy } from "@quorate/sdk";
 import { withCode } from "./exit-codes.ts";
 import { parseFile } from "./json-file.ts";
@@ -46,4 +46,13 @@ export function writeTrust(home: string, policy: TrustPolicy): void {
     2,
   );
   writeWhole(trustFile(home), `${text}\n`);
+}
+
+/** A policy that has a provider on neither list. */
+export function without(policy: TrustPolicy, address: Address): TrustPolicy {
+  return {
+    ...policy,
+    allow: policy.allow.filter(({ provider }) => provider.toLowerCase() !== address.toLowerCase()),
+    deny: policy.deny.filter(({ provider }) => provider.toLowerCase() !== address.toLowerCase()),
+  };
 }

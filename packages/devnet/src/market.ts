@@ -45,6 +45,8 @@ export type LocalMarketOptions = {
   readonly blockTimeMs: number;
   /** Puts no wrapper around any sandbox: for fault injection of other kinds. Default false. */
   readonly isEverybodyHonest?: boolean;
+  /** How many answers to spoil, by an organization's slug, instead of its default. Spoiled answers match each other. */
+  readonly corruptRuns?: Readonly<Record<string, number>>;
   /** Other parts instead of the shipped ones. Default: none. */
   readonly rig?: MarketRig;
   /** Ends the start between its steps; what was started is stopped. */
@@ -233,7 +235,8 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     const providers = keys.map(({ organization, home, provider, agent }, index): Provider => {
       const config = join(home, "agent.json");
       writeJson(config, configs[index]);
-      const args = [config, String(options.isEverybodyHonest === true ? 0 : organization.corruptRuns), trial];
+      const corruptRuns = options.corruptRuns?.[organization.slug] ?? organization.corruptRuns;
+      const args = [config, String(options.isEverybodyHonest === true ? 0 : corruptRuns), trial];
       return {
         ...organization,
         ...restartable(organization.slug, organization.name, "agent-process", args, "ready", rig?.agentPreload),

@@ -426,6 +426,8 @@ test("a job is requested, opened and watched by separate commands, each of them 
     assert.equal((view.panel as unknown[]).length, 4);
     assert.equal((view.money as { escrow: string }).escrow, escrow);
     assert.deepEqual(await ok(["job", "settle", jobId], user), { jobId, status: "accepted" });
+    const [{ cost } = {}] = (await ok(["job", "list"], user)).jobs as { cost?: string }[];
+    assert.equal(cost, String(BigInt(escrow) - BigInt((view.money as { refunded: string }).refunded)));
   });
 });
 
@@ -823,6 +825,7 @@ test("a backup brings everything back in another folder, and is refused when it 
   const copy = join(folder, "copy of the user");
   const saved = await ok(["backup", copy], user);
   assert.ok(Object.keys(saved.files as object).includes(`jobs/${jobId}.json`));
+  assert.equal(Object.keys(saved.files as object).filter((file) => file.startsWith("workflows/")).length, 1);
   await fails(["backup", copy], { code: "FILE_EXISTS", exit: 2 }, user);
   const restored = { ...user, home: join(folder, "restored user") };
   assert.equal((await ok(["restore", copy], restored)).home, restored.home);

@@ -102,14 +102,19 @@ export function inShell(line: string, args: readonly string[], { home = "", ...o
   return quorate(["-c", line, "sh", process.execPath, binary, "--home", home, ...args], { ...options, program: "sh" });
 }
 
-/** Runs a command in this process, which has loaded its code already. */
-async function runHere(args: readonly string[], home: string, passphrase: string): Promise<Ended> {
+/** Runs a command in this process, which has loaded its code already. With `isTTY`, it takes its output for a terminal. */
+export async function runHere(
+  args: readonly string[],
+  home: string,
+  passphrase: string,
+  isTTY = false,
+): Promise<Ended> {
   const file = `${home}.${randomUUID()}`;
   writeFileSync(file, `${passphrase}\n`, { mode: 0o600 });
   const printed = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
-  const into = (chunks: Buffer[]) => ({ write: (text: string | Uint8Array) => chunks.push(Buffer.from(text)) });
+  const into = (chunks: Buffer[]) => ({ isTTY, write: (text: string | Uint8Array) => chunks.push(Buffer.from(text)) });
   const code = await run(["--home", home, "--passphrase-file", file, ...args], (json) =>
-    createOutput({ json, stdout: into(printed.stdout), stderr: into(printed.stderr) }),
+    createOutput({ json, stdout: into(printed.stdout), stderr: into(printed.stderr), colours: false }),
   ).finally(() => rmSync(file));
   return { code, stdout: Buffer.concat(printed.stdout), stderr: Buffer.concat(printed.stderr).toString("utf8") };
 }

@@ -1,11 +1,13 @@
 import type { Command } from "commander";
-import { action, lazyAction } from "../action.ts";
+import { lazyAction } from "../action.ts";
 import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
 import { withOut } from "../job/save-result.ts";
 import { withSecondPanelOptions } from "../job/second-panel.ts";
-import { keptJobs } from "../kept-jobs.ts";
 
 const steps = () => import("../job/actions.ts");
+const runs = () => import("../job/run.ts");
+
+const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;
 
 /** `quorate job`: from a program to a checked result. */
 export function jobCommand(command: Command): void {
@@ -15,44 +17,31 @@ export function jobCommand(command: Command): void {
 
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>"))))
     .description("encrypt program and data, and ask providers for offers")
-    .action(lazyAction(async () => (await steps()).requestJob));
+    .option(...VERBOSE)
+    .action(lazyAction(async () => (await runs()).requestJob));
 
-  withOut(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>")))))
+  withSecondPanelOptions(
+    withOut(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
+  )
     .description("do it all in one go: try, request, pay, wait, get the result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
-    .option("--no-preview", "skip the free try")
+    .option("--no-preview", "skip the free try, and the check of the result against it")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
-    .action(lazyAction(async () => (await steps()).runJob));
+    .option(...VERBOSE)
+    .action(lazyAction(async () => (await runs()).runProgram));
+
+  withOut(command.command("resume <job>"))
+    .description("continue a stopped job run, up to its result")
+    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option("-y, --yes", "pay without asking first")
+    .option(...VERBOSE)
+    .action(lazyAction(async () => (await runs()).resumeJob));
 
   command
     .command("list")
-    .description("list your jobs, also without a network")
-    .action(
-      action(async (context) => {
-        const { jobs: kept, damaged } = await keptJobs(context.home);
-        for (const { jobId, reason } of damaged) context.output.warn(`job ${jobId} cannot be read: ${reason}`);
-        const sent = kept.filter(({ isSent }) => isSent).map(({ jobId }) => jobId);
-        const stages =
-          sent.length === 0 ? undefined : await (await import("../job/stages.ts")).stagesOnChain(context, sent);
-        const jobs = kept.map(({ jobId, label, createdAt, publishedAt, isSent }) => ({
-          jobId,
-          label,
-          createdAt: new Date(createdAt).toISOString(),
-          stage: isSent ? "opened" : publishedAt === undefined ? "drafted" : "requested",
-          ...stages?.get(jobId),
-        }));
-        context.output.result(
-          { jobs, damaged },
-          jobs.length + damaged.length === 0
-            ? ["No job was requested from this state folder."]
-            : jobs.map(({ jobId, label, createdAt, stage, hasResult }) => {
-                const word = hasResult === false ? "no result" : stage;
-                return `${jobId.slice(0, 10)}  ${createdAt.slice(0, 16).replace("T", " ")} UTC  ${word.padEnd(9)}  ${label ?? ""}`;
-              }),
-        );
-      }),
-    );
+    .description("list your jobs with their stage and cost, also without a network")
+    .action(lazyAction(async () => (await import("../job/list.ts")).listJobs));
 
   command
     .command("offers <job>")
@@ -66,17 +55,23 @@ export function jobCommand(command: Command): void {
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
-    .action(lazyAction(async () => (await steps()).openJob));
+    .option(...VERBOSE)
+    .action(lazyAction(async () => (await runs()).openJob));
 
   command
     .command("watch <job>")
     .description("follow a job until it's finished")
+    .option(...VERBOSE)
     .action(lazyAction(async () => (await steps()).watchJob));
 
   withOut(command.command("result <job>"))
     .description("get the result and check it against the chain")
-    .option("--wait <duration>", "how long to wait for the result", "2m")
-    .action(lazyAction(async () => (await steps()).fetchResult));
+    .option(
+      "--wait <duration>",
+      "how long to wait for the result before computing it here (default: 1m, or 15s after a local run)",
+    )
+    .option(...VERBOSE)
+    .action(lazyAction(async () => (await runs()).fetchResult));
 
   command
     .command("certify <job>")
@@ -84,7 +79,7 @@ export function jobCommand(command: Command): void {
     .option("--show <what>", "what others see: result, program or everything (default: result; a terminal asks)")
     .option("--title <text>", "what the result is about. Checkers show it as your own, unchecked text")
     .option("--out <file>", "write it to a file")
-    .action(lazyAction(async () => (await steps()).certifyJob));
+    .action(lazyAction(async () => (await runs()).certifyJob));
 
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("repeat <program>"))))
     .description("run a program for each month, week or day, and publish the results")
@@ -107,7 +102,6 @@ export function jobCommand(command: Command): void {
     .requiredOption("--out <folder>", "folder for the results. Run the same command again to continue")
     .option("--resume", "continue the last run, as it was started")
     .option("--retry", "keep the results in --out, and run only the tasks that failed")
-    .option("--no-set-votes", "let each provider sign its own answer, which takes more gas")
     .option(
       "--each <table>",
       "table whose lines are the tasks, or a folder or pattern for files, such as 'scans/*.txt'",

@@ -1,8 +1,7 @@
-import { type Address, FatalError } from "@quorate/core";
-import type { TrustPolicy } from "@quorate/sdk";
+import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
-import { readTrust, trustFile, writeTrust } from "../trust-file.ts";
+import { readTrust, trustFile, without, writeTrust } from "../trust-file.ts";
 import { parseAddress } from "../units.ts";
 
 /** `quorate trust`: who may see packages and vote on results. */
@@ -92,14 +91,6 @@ function checkText(text: string | undefined, what: string): void {
   if (text !== undefined && (text.length === 0 || text.length > 120)) {
     throw new FatalError("USAGE_TEXT", `${what} has ${text.length} characters. Write 1 to 120.`);
   }
-}
-
-function without(policy: TrustPolicy, address: Address): TrustPolicy {
-  return {
-    ...policy,
-    allow: policy.allow.filter(({ provider }) => provider !== address),
-    deny: policy.deny.filter(({ provider }) => provider !== address),
-  };
 }
 
 function suffix(...parts: (string | undefined)[]): string {

@@ -7,7 +7,8 @@ import { Outcome } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../context.ts";
-import { endOf, watch } from "./follow.ts";
+import { watch } from "./follow.ts";
+import { endOf } from "./progress.ts";
 
 test("a job that isn't open is told apart: never sent, sent and not on the chain, unknown", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

@@ -1,12 +1,15 @@
 import { sleep } from "@quorate/chain";
-import { FatalError, type Hex, Outcome, RetryableError } from "@quorate/core";
+import { FatalError, type Hex, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
+import { judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { keptJob } from "../kept-jobs.ts";
+import { formatTable } from "../output.ts";
 import { requesterOf } from "../requester.ts";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
 import { wordOf } from "../verdict.ts";
+import { describeMoney, endOf, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
 /**
  * Follows a job until it is settled, and tells each change.
@@ -17,51 +20,19 @@ import { wordOf } from "../verdict.ts";
  * @throws FatalError `JOB_NOT_OPEN`, `JOB_UNKNOWN`; RetryableError `JOB_UNSEEN`
  */
 export async function watch(context: Context, requester: Requester, jobId: Hex): Promise<JobView> {
-  const { output, signal } = context;
+  const { signal } = context;
   let last: JobView | undefined;
-  const seen = new Map<number, string>();
+  const showView = showViews(context);
   for await (const view of requester.watchJob(jobId, { signal })) {
     if (view.statusName === "none" && last === undefined) await requireOpen(context, jobId);
-    if (view.openingIsGone === true && last?.openingIsGone !== true) {
-      output.warn(
-        `The chain undid the start of this job, and your payment with it. If the job doesn't come back by itself, run ${context.next(`job open ${jobId.slice(0, 10)}`)}. You only pay once.`,
-      );
-    }
-    for (const { place, provider, role, state } of view.panel) {
-      if (seen.get(place) !== state && state !== "waiting" && state !== "standby")
-        output.step(`${role} ${provider}: ${state}`);
-      seen.set(place, state);
-    }
-    output.progress(`${endOf(view)}${timeLeft(view)}`);
+    showView(view);
     last = view;
   }
   signal.throwIfAborted();
   if (last === undefined) {
     throw new RetryableError("JOB_UNSEEN", `Watching job ${jobId} stopped before the chain was read. Watch it again.`);
   }
-  output.step(`settled: ${endOf(last)}`);
   return last;
-}
-
-/**
- * A job's status in words. The contract also accepts a failure that providers agree on, and nobody should take that for a result.
- *
- * @param view - The job.
- */
-export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
-  const outcome = statusName === "accepted" ? tally[0]?.outcome : undefined;
-  if (outcome === Outcome.Failed) return "the program failed";
-  return outcome === Outcome.Report ? "the providers couldn't run the program" : statusName;
-}
-
-/** How long the present part of a job can take, in words. */
-function timeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView): string {
-  const until = statusName === "committing" ? revealAt : revealDeadline;
-  if (until === undefined || statusName === "accepted" || statusName === "inconclusive") return "";
-  const left = `, at most ${formatDuration(until - head.timestamp)} left`;
-  const due = Math.max(...panel.map(({ deadline = 0 }) => deadline));
-  if (statusName !== "committing" || due <= head.timestamp || due >= until) return left;
-  return `, at most ${formatDuration(due - head.timestamp)} left, or ${formatDuration(until - head.timestamp)} if a spare steps in`;
 }
 
 /** Looks at the chain before an opening that this folder sent counts as missing: the node may be some blocks behind. */
@@ -89,40 +60,53 @@ function unknownJob(jobId: Hex): FatalError {
 }
 
 /**
- * How a job ended, and where the money went.
+ * How a job ended, where the money went, and what to do next.
  *
- * @param context - Of the command.
- * @param view - The settled job.
- * @param token - Of its amounts.
  * @param isOurs - Whether this state folder can open the result.
  */
-export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean): string[] {
+export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean, run?: Run): string[] {
   const { jobId, panel, statusName } = view;
-  const next = context.next(`job result ${jobId.slice(0, 10)}`);
+  const next = context.next(`job result ${shortId(jobId)}`);
   const ending = (): string => {
     if (statusName !== "accepted") return "Too few providers agreed, so there's no result.";
+    if (run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.outcome === "wrong")
+      return "Your own run contradicts this result, so it isn't used.";
     if (endOf(view) !== statusName) return `There's no result: ${endOf(view)}.${isOurs ? ` See why with ${next}` : ""}`;
     return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
   };
-  return [
-    ...panel.map(
-      ({ provider, role, state, verdict, paid: share = 0n }) =>
-        `${role.padEnd(7)} ${provider}  ${(verdict === undefined ? state : wordOf(verdict)).padEnd(10)} ${token.format(share)}`,
-    ),
-    describeMoney(view, token),
-    ending(),
-  ];
+  const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
+    role,
+    provider,
+    word: verdict === undefined ? state : wordOf(verdict),
+    paid: token.format(paid),
+  }));
+  const lines =
+    isQuiet(context) && context.output.isTerminal
+      ? formatTable(
+          rows.map(({ role, provider, word, paid }) => [role, nameProviders(context, [provider]), word, paid]),
+        )
+      : rows.map(({ role, provider, word, paid }) => `${role.padEnd(7)} ${provider}  ${word.padEnd(10)} ${paid}`);
+  const { outcome } = run?.attempts[0]?.end ?? judgeJob(view, undefined);
+  const way = needsSecondPanel(outcome) ? findWayOn(context, run, jobId, "result") : undefined;
+  return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
 }
 
-/**
- * Where the money of a settled job went.
- *
- * @param view - The job.
- * @param token - Of its amounts.
- */
-export function describeMoney({ money }: JobView, token: Token): string {
-  const { escrow, paid = 0n, refunded = 0n } = money;
-  return `You paid ${token.format(escrow - refunded)}: ${token.format(paid)} to providers and ${token.format(escrow - paid - refunded)} settlement fee. ${token.format(refunded)} came back.`;
+/** Where a run goes on after its job `jobId` had no right result: at its second panel, which may not have been asked yet. */
+export function findWayOn(
+  context: Context,
+  run: Run | undefined,
+  jobId: Hex,
+  command: "result" | "certify",
+): { readonly text: string; readonly next: string } | undefined {
+  const [first, second] = run?.attempts ?? [];
+  if (run === undefined || first?.jobId !== jobId) return undefined;
+  if (second?.end !== undefined) {
+    const next = context.next(`job ${command} ${shortId(second.jobId)}`);
+    return { text: `A second panel ran it again: ${next}`, next };
+  }
+  if (!run.secondPanel || run.finishedAt !== undefined) return undefined;
+  const next = context.next(`job resume ${shortId(jobId)}`);
+  return { text: `Its run may go to a second panel. Continue it with ${next}`, next };
 }
 
 /**

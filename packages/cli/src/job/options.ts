@@ -1,7 +1,8 @@
-import { DEFAULT_STANDBY_BPS } from "@quorate/core";
+import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { type Command, Option } from "commander";
 import { runtimeNames } from "../runtime-names.ts";
 import { withTableOptions } from "../table-options.ts";
+import { typedDuration } from "../units.ts";
 
 /** Adds the options that say what is run, and on what. */
 export function withPackageOptions(command: Command): Command {
@@ -31,23 +32,28 @@ export function withRequestOptions(command: Command): Command {
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--bond <amount>", "money each provider can lose (default: the price)")
     .option("--carrier-fee <amount>", "settlement fee, for whoever submits the last step (default: 5% of the price)")
-    .option("--seats <n>", "providers whose answers are compared", "3")
+    .option("--seats <n>", "providers whose answers are compared", String(JOB_DEFAULTS.seats))
     .option("--quorum <q>", "how many answers must match (default: more than half)")
-    .option("--spares <n>", "spare providers, in case one is late", "1")
-    .option("--shadows <n>", "providers that run it without a vote", "0")
-    .option("--callout <percent>", "share of the price a provider gets if there's no result", "10")
+    .option("--spares <n>", "spare providers, in case one is late", String(JOB_DEFAULTS.spares))
+    .option("--shadows <n>", "providers that run it without a vote", String(JOB_DEFAULTS.shadows))
+    .option(
+      "--callout <percent>",
+      "share of the price a provider gets if there's no result",
+      String(JOB_DEFAULTS.calloutBps / 100),
+    )
     .option(
       "--standby <percent>",
       "share of the price for a spare that wasn't needed",
-      String(DEFAULT_STANDBY_BPS / 100),
+      String(JOB_DEFAULTS.standbyBps / 100),
     )
-    .option("--commit-window <duration>", "time to run the program", "1h")
-    .option("--reveal-window <duration>", "time to reveal the answers", "1h")
-    .option("--offer-window <duration>", "time to wait for offers and pay", "1h")
+    .option("--commit-window <duration>", "time to run the program", typedDuration(JOB_DEFAULTS.commitWindow))
+    .option("--reveal-window <duration>", "time to reveal the answers", typedDuration(JOB_DEFAULTS.revealWindow))
+    .option("--offer-window <duration>", "time to wait for offers and pay", typedDuration(JOB_DEFAULTS.offerWindow))
     .option("--accept-probation", "let providers vote after a recent wrong answer")
-    .option("--set-votes", "let providers sign all answers together, which saves transactions")
+    .option("--set-votes", "let providers sign all answers together, which saves gas (default: where it's safe)")
+    .option("--no-set-votes", "let each provider sign their own answer")
     .option("--callback <address>", "contract to call when the job is finished")
-    .option("--callback-gas <units>", "gas for that call (default: 200000)")
+    .option("--callback-gas <units>", `gas for that call (default: ${JOB_DEFAULTS.callbackGas})`)
     .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
     .option("--label <text>", "your name for the job, only you see it (default: the program's name)")
     .option("--public", "let everyone read the program, data and result");

@@ -8,6 +8,7 @@ import {
   type Package,
   RetryableError,
 } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
 import {
   checkSeed,
   escrowBoundOf,
@@ -19,9 +20,11 @@ import {
   type Requester,
 } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
+import { JOB_LIMITS } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
+import { oneLine } from "../output.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
 import { requesterOf } from "../requester.ts";
@@ -72,6 +75,8 @@ export type Draft = {
   readonly wishes: JobWishes;
   readonly token: Token;
   readonly label: string;
+  /** The result of exactly this package, if it ran here. */
+  readonly localRun: RunResult | undefined;
 };
 
 /** A job that is published, with the most that opening it can take. */
@@ -125,8 +130,9 @@ export async function draftJob(
   // `job request` knows no preview: its job is opened some time later.
   for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
     if (price !== undefined && options.preview === undefined)
-      output.step(`${provider.profile.body.name} would ask ${token.format(price)}`);
-  if (runsHere) requireRoom(options, (await requireResult(pkg, context, seen)).output);
+      output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
+  const tried = runsHere ? await requireResult(pkg, context, seen) : undefined;
+  if (tried !== undefined) requireRoom(options, tried.output);
   const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
   if (locked !== undefined) {
     output.step(`this list was locked for ${locked}, so that version draws`);
@@ -135,7 +141,14 @@ export async function draftJob(
   if (pkg.isRehearsal) await confirmLock();
   const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await laterNumber(context, pkg, options)) : pkg;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
-  return { pkg: { manifest, files }, wishes, token, label: options.label ?? basename(program).slice(0, MAX_LABEL) };
+  // `job request` makes no preview, but a short program has finished in the first look.
+  const localRun = pkg.isRehearsal ? undefined : options.preview === undefined && seen?.kind === "ok" ? seen : tried;
+  return { pkg: { manifest, files }, wishes, token, label: getLabel(program, options), localRun };
+}
+
+/** A job's label: as typed, or else the program's name. */
+export function getLabel(program: string, { label }: Pick<RequestOptions, "label">): string {
+  return label ?? basename(program).slice(0, MAX_LABEL);
 }
 
 /**
@@ -176,7 +189,8 @@ export async function request(
   return { jobId: requested.jobId, token, bound: escrowBoundOf(requested.request) };
 }
 
-function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
+/** Where the request is published. */
+export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
   if (via === "relays" || via === "chain" || via === "both") return via;
   throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
@@ -188,22 +202,24 @@ function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
  * @param token - Of the amounts.
  */
 export function wishesOf(options: RequestOptions, token: Token): JobWishes {
+  const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
+    parseWhole(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
     token: token.address,
     priceCeiling: token.parse(options.price, "--price"),
     ...(options.bond === undefined ? {} : { bond: token.parse(options.bond, "--bond") }),
     ...(options.carrierFee === undefined ? {} : { carrierFee: token.parse(options.carrierFee, "--carrier-fee") }),
-    seats: parseWhole(options.seats, "--seats", 2, 16),
-    ...(options.quorum === undefined ? {} : { quorum: parseWhole(options.quorum, "--quorum", 2, 16) }),
-    spares: parseWhole(options.spares, "--spares", 0, 14),
-    shadows: parseWhole(options.shadows, "--shadows", 0, 14),
-    calloutBps: parsePercent(options.callout, "--callout", 50),
-    standbyBps: parsePercent(options.standby, "--standby", 100),
+    seats: count("seats", options.seats),
+    ...(options.quorum === undefined ? {} : { quorum: count("quorum", options.quorum) }),
+    spares: count("spares", options.spares),
+    shadows: count("shadows", options.shadows),
+    calloutBps: parsePercent(options.callout, "--callout", JOB_LIMITS.calloutBps.max / 100),
+    standbyBps: parsePercent(options.standby, "--standby", JOB_LIMITS.standbyBps.max / 100),
     commitWindow: parseDuration(options.commitWindow, "--commit-window"),
     revealWindow: parseDuration(options.revealWindow, "--reveal-window"),
     offerWindow: parseDuration(options.offerWindow, "--offer-window"),
     acceptProbation: options.acceptProbation === true,
-    setVotes: options.setVotes === true,
+    ...(options.setVotes === undefined ? {} : { setVotes: options.setVotes }),
     ...callbackOf(options),
   };
 }

@@ -1,20 +1,27 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, readProgramResult, readTaskResults, shellWord, utf8 } from "@quorate/core";
-import { type CertificateShows, encodeCertificate, parseCertificateTitle, type Requester } from "@quorate/sdk";
+import { FatalError, type Hex, type Package, readProgramResult, readTaskResults, shellWord, utf8 } from "@quorate/core";
+import { summarizeResult } from "@quorate/programs";
+import {
+  type CertificateShows,
+  encodeCertificate,
+  identifyProgram,
+  parseCertificateTitle,
+  type Requester,
+} from "@quorate/sdk";
+import type { RunOutput } from "@quorate/sdk/jobs";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
+import { formatTable, oneLine } from "../output.ts";
 import { EMPTY_RESULT, tryProgram } from "../preview.ts";
 import { type ProgramOptions, packageOf } from "../ready-program.ts";
 import { createAsk, tellTables } from "../table-doubts.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
+import { typedSeedWarnings } from "./later-number.ts";
+import { detail, shortId } from "./progress.ts";
 import { proposeShows } from "./propose-shows.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
 import { costLine } from "./terms.ts";
-
-export type ResultOptions = OutOptions & { readonly wait: string };
-
-import { typedSeedWarnings } from "./later-number.ts";
 
 /** `quorate job preview`: the result, which is returned too, goes where that of a job would go. */
 export async function previewJob(
@@ -52,8 +59,30 @@ export async function previewJob(
   if (out.json)
     out.result({ ...result, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
   // What a program prints beside its files is for the terminal, as at home.
-  else if (options.out === undefined || files.size > 0) out.raw(output);
+  else if (options.out === undefined || files.size > 0) await print(context, output, async () => pkg);
   return bytes;
+}
+
+/** Gets the package that a result came from, or undefined if it can't be had. */
+export type PackageSource = () => Promise<Package | undefined>;
+
+/** Prints a result: its exact bytes to a pipe, and in a terminal for people if its program is known. */
+async function print({ output }: Context, bytes: Uint8Array, getPackage: PackageSource): Promise<void> {
+  const lines = output.isTerminal
+    ? (describeTasks(bytes) ?? describeReadyResult(await getPackage(), bytes))
+    : undefined;
+  if (lines === undefined) output.raw(bytes);
+  else output.result({}, lines);
+}
+
+/** The headline and table of a result, if its package is exactly a ready program. */
+export function describeReadyResult(pkg: Package | undefined, bytes: Uint8Array): readonly string[] | undefined {
+  const program = pkg && identifyProgram(pkg);
+  const summary = program?.kind === "ready" ? summarizeResult(program.sha256, bytes) : undefined;
+  if (summary === undefined) return undefined;
+  const { headline, table } = summary;
+  const rows = table === undefined || table.rows.length === 0 ? [] : formatTable([table.columns, ...table.rows]);
+  return [oneLine(headline), ...rows.map((row) => `  ${row}`)];
 }
 
 /** Files as a person knows them. */
@@ -80,38 +109,36 @@ export function describeTasks(result: Uint8Array): readonly string[] | undefined
 const MOST_NAMED = 10;
 
 /**
- * Fetches the result of a settled job and writes it.
+ * Prints a job's result, or saves it.
  *
- * @param context - Of the command.
- * @param requester - Opens it.
- * @param jobId - Job.
- * @param options - Where it goes; standard output unless told.
- * @param waitSeconds - How long to wait for a delivery.
+ * @param members - Further members of the JSON line.
  */
-export async function deliver(
+export async function showResult(
   context: Context,
-  requester: Requester,
-  jobId: Hex,
-  { out: path, overwrite, resumed }: OutOptions & { readonly resumed?: boolean },
-  waitSeconds: number,
+  result: Pick<RunOutput, "jobId" | "bytes" | "from" | "resultHash" | "verified" | "recomputed"> & {
+    readonly confirmed?: boolean;
+  },
+  { out: path, overwrite }: OutOptions,
+  getPackage: PackageSource,
+  members: object = {},
 ): Promise<void> {
-  const { output, signal } = context;
-  output.progress("fetching the result");
-  const result = await requester.fetchResult(jobId, { signal, timeoutMs: waitSeconds * 1_000 });
-  const { from, resultHash, bytes, confirmed } = result;
+  const { output } = context;
+  const { jobId, from, resultHash, bytes, confirmed, verified, recomputed } = result;
+  if (recomputed)
+    output.warn(
+      "No provider delivered the result. This one was computed here, and matches the hash that they agreed on.",
+    );
   if (confirmed === false) {
     output.step(
       "Only one node says that the providers agreed on this result. To be sure, name a second one: quorate network add NAME --rpc URL URL",
     );
   }
   const { output: printed, files } = readProgramResult(bytes);
-  const known = { jobId, from, resultHash, confirmed, ...(resumed === true ? { resumed } : {}) };
+  const known = { jobId, from, resultHash, confirmed, verified, recomputed, ...members };
   if (path !== undefined) saveResult(path, bytes, overwrite);
   if (files.size > 0) {
     const where =
-      path === undefined
-        ? `: ${context.next(`job result ${jobId.slice(0, 10)} --out FOLDER`)}`
-        : ` and saved in ${path}`;
+      path === undefined ? `: ${context.next(`job result ${shortId(jobId)} --out FOLDER`)}` : ` and saved in ${path}`;
     output.step(`${describeFiles(files)}, checked against the chain${where}`);
     if (output.json)
       output.result({ ...known, ...(path === undefined ? { bytes } : { folder: path }), files: [...files.keys()] }, []);
@@ -123,10 +150,8 @@ export async function deliver(
   } else if (output.json) {
     output.result({ ...known, bytes }, []);
   } else {
-    output.step(`the result came from ${from} and matches the chain`);
-    const tasks = output.isTerminal ? describeTasks(bytes) : undefined;
-    if (tasks === undefined) output.raw(bytes);
-    else output.result({}, tasks);
+    if (!recomputed) detail(context, `the result came from ${from} and matches the chain`);
+    await print(context, bytes, getPackage);
   }
 }
 
@@ -139,19 +164,22 @@ export type CertifyOptions = Pick<OutOptions, "out"> & { readonly show?: string;
  * @param requester - Opens it.
  * @param jobId - Job.
  * @param options - What it shows, and where it goes.
+ * @param requireResult - Called once the options are checked. It throws if the job has no right result.
  */
 export async function certify(
   context: Context,
   requester: Requester,
   jobId: Hex,
   { show, title, out }: CertifyOptions,
+  requireResult: () => Promise<unknown>,
 ): Promise<void> {
   const { output, signal } = context;
   if (out !== undefined) requirePlace(out);
   if (title !== undefined) parseCertificateTitle(title);
   const isAsking = show === undefined && process.stdin.isTTY && process.stderr.isTTY && !output.json;
-  const shows = isAsking ? await proposeShows(context, requester, jobId) : parseShows(show);
-  output.progress("fetching the result");
+  const typed = parseShows(show);
+  await requireResult();
+  const shows = isAsking ? await proposeShows(context, requester, jobId) : typed;
   const certificate = await requester.certify(jobId, { shows, title, signal });
   const text = encodeCertificate(certificate);
   const { network } = context.network();

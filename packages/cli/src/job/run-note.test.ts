@@ -1,67 +1,100 @@
 import assert from "node:assert/strict";
-import { globSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { utf8 } from "@quorate/core";
-import { buildManifest, testHash } from "@quorate/testkit";
+import type { Hex } from "@quorate/core";
+import { testAddress, testHash } from "@quorate/testkit";
+import { packageOf } from "../ready-program.ts";
+import type { Token } from "../token.ts";
+import { type RequestOptions, wishesOf } from "./request.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 
 const jobId = testHash(1);
-const packageOf = (data: string) => ({
-  manifest: buildManifest(),
-  files: new Map([[buildManifest().program, utf8(data)]]),
-});
+const FILES = { "sum.js": "print(42)", "list.csv": "name\nAda\nBela\n", "hours.csv": "group,amount\nAda,7\nBela,8\n" };
+const FLAGS = { price: "150", seats: "3", spares: "1", shadows: "0", callout: "10", standby: "5", via: "relays" };
+const WINDOWS = { commitWindow: "1h", revealWindow: "1h", offerWindow: "1h" };
 
-/** A state folder in which a command noted its job, and was stopped. */
-function stopped(t: TestContext) {
+/** Commands, with the names that release 01d8f3d9 gave their notes. */
+const RELEASED: readonly (readonly [name: string, program: string, options: Partial<RequestOptions>])[] = [
+  ["bfece8c7fa0ff154ee1cf9eac92f893e", "sum.js", {}],
+  [
+    "184912eabec5878a1afbc9d80213e621",
+    "sum.js",
+    {
+      bond: "9",
+      carrierFee: "2",
+      quorum: "3",
+      setVotes: true,
+      callback: testAddress(4),
+      callbackGas: "5",
+      public: true,
+    },
+  ],
+  ["16dab21c1ba7dfcced6670e9bc7568b5", "totals", { data: ["hours.csv"] }],
+  ["6bfec42999e1ac444cd981d4653850e5", "draw", { data: ["list.csv"], set: [`seed=${"7".repeat(64)}`, "from=me"] }],
+];
+
+/** A state folder in which the release was stopped in a command. */
+function stopped(t: TestContext, [name, program, typed] = RELEASED[0] as (typeof RELEASED)[number]) {
   const home = mkdtempSync(join(tmpdir(), "quorate-runs-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
-  const note = takeRunNote(home, packageOf("1"), [5n]);
-  note.write(jobId);
-  note.close();
-  const found = (data = "1", price = 5n) => {
-    const again = takeRunNote(home, packageOf(data), [price]);
-    again.close();
-    return again.earlier;
+  for (const [file, text] of Object.entries(FILES)) writeFileSync(join(home, file), text);
+  mkdirSync(join(home, "runs"));
+  const note = (number: number, value: object): void =>
+    writeFileSync(join(home, "runs", `${name}-${number}.json`), JSON.stringify({ at: Date.now(), ...value }));
+  note(0, { jobId });
+  const take = async (changes: Partial<RequestOptions> = {}, isPaid = async (_: Hex) => true) => {
+    const options = {
+      ...FLAGS,
+      ...WINDOWS,
+      ...typed,
+      data: typed.data?.map((file) => join(home, file)) ?? [],
+      ...changes,
+    };
+    const pkg = await packageOf(program in FILES ? join(home, program) : program, options, home);
+    const wishes = wishesOf(options, { address: testAddress(3), parse: BigInt } as unknown as Token);
+    const scope = { chainId: 31337, market: testAddress(1), requester: testAddress(2) };
+    const taken = await takeRunNote(
+      home,
+      { ...scope, pkg, options: wishes, label: program, public: options.public },
+      isPaid,
+    );
+    t.after(() => taken?.unlock());
+    return taken;
   };
-  return { home, found, file: globSync(join(home, "runs", "*.json"))[0] ?? "" };
+  return { home, note, take };
 }
 
-test("the same command finds the job of one that was stopped, and other data or terms don't", (t) => {
-  const { found } = stopped(t);
-  assert.deepEqual([found("2"), found("1", 6n), found(), found()], [undefined, undefined, jobId, jobId]);
+for (const command of RELEASED) {
+  test(`finds the job of an interrupted release: ${command[1]} ${Object.keys(command[2]).join(" ")}`, async (t) => {
+    const { take } = stopped(t, command);
+    assert.equal(await take({ price: "151" }), undefined);
+    assert.equal((await take())?.jobId, jobId);
+  });
+}
+
+test("commands at the same time get a noted job each, and none that wasn't paid", async (t) => {
+  const { note, take } = stopped(t);
+  note(1, { jobId: testHash(2) });
+  note(2, { jobId: testHash(3) });
+  const next = async () => (await take({}, async (job) => job !== testHash(2)))?.jobId;
+  assert.deepEqual([await next(), await next(), await next()], [jobId, testHash(3), undefined]);
 });
 
-test("a job whose result was seen leaves nothing behind", (t) => {
-  const { home, found } = stopped(t);
+test("a job whose result was seen leaves nothing behind", async (t) => {
+  const { home, take } = stopped(t);
   forgetRun(home, testHash(2));
-  assert.equal(found(), jobId);
+  const taken = await take();
+  assert.equal(taken?.jobId, jobId);
   forgetRun(home, jobId);
-  assert.equal(found(), undefined);
+  await taken?.unlock();
   assert.deepEqual(readdirSync(join(home, "runs")), []);
 });
 
-test("commands at the same time have a job each, and each is found again, whichever ends first", (t) => {
-  const { home, found } = stopped(t);
-  const take = () => takeRunNote(home, packageOf("1"), [5n]);
-  const [first, second] = [take(), take()];
-  assert.deepEqual([first.earlier, second.earlier], [jobId, undefined]);
-  second.write(testHash(2));
-  second.close();
-  assert.equal(found(), testHash(2));
-  forgetRun(home, jobId);
-  first.close();
-  assert.equal(found(), testHash(2));
-});
-
-test("yesterday's note, and a damaged one, name no job", (t) => {
-  const { home, found, file } = stopped(t);
-  const tomorrow = takeRunNote(home, packageOf("1"), [5n], Date.now() + 23 * 3_600_000);
-  tomorrow.close();
-  assert.equal(tomorrow.earlier, undefined);
-  for (const text of ["{", JSON.stringify({ jobId: "../keys/user", at: Date.now() })]) {
-    writeFileSync(file, text);
-    assert.equal(found(), undefined);
-  }
+test("yesterday's note, and a damaged one, name no job", async (t) => {
+  const { note, take } = stopped(t);
+  note(0, { jobId, at: Date.now() - 23 * 3_600_000 });
+  note(1, { jobId: "../keys/user" });
+  assert.equal(await take(), undefined);
 });

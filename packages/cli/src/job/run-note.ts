@@ -1,12 +1,14 @@
-// `job run` notes its job before it pays, so that the same command finds it again after a stop.
+// Earlier releases noted the job of an unfinished `job run` in `runs/`. The same command still finds it there.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { encodePackage, type Hex, isQuorateError, type Package } from "@quorate/core";
-import { type FileLock, lockFile } from "@quorate/service";
+import { type Address, encodePackage, type Hex, type Package, utf8 } from "@quorate/core";
+import { findProgram, TYPED_SEED } from "@quorate/programs";
+import { identifyProgram } from "@quorate/sdk";
+import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
 import * as z from "zod";
 import { toJson } from "../output.ts";
-import { writeWhole } from "../write-whole.ts";
+import { tryLock } from "../run-store.ts";
 import { asReleased } from "./as-released.ts";
 
 /** Later, the same command means a new job: a daily script mustn't get yesterday's. */
@@ -14,76 +16,91 @@ const KEPT_MS = 12 * 3_600_000;
 
 const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/^[0-9a-f]{64}$/)]), at: z.number() });
 
-/** The note of one command, held until it ends. */
-export type RunNote = {
-  /** The job of the same command, if that ended before it had the result. */
-  readonly earlier: Hex | undefined;
-  write(jobId: Hex): void;
-  /** Lets the next command take over whatever is still noted. */
-  close(): void;
+/** What tells one `job run` from another. */
+export type NotedCommand = {
+  readonly chainId: number;
+  readonly market: Address;
+  readonly requester: Address;
+  readonly pkg: Package;
+  /** Without the defaults that aren't those of flags. */
+  readonly options: JobOptions;
+  readonly label: string;
+  readonly public: boolean | undefined;
 };
 
 /**
- * Takes the note of a command. The same command may run several times at once, for a job each, so notes are numbered.
+ * Finds and locks the note of the same command, if an earlier release was stopped in it.
  *
- * @param home - State folder.
- * @param pkg - Program and data.
- * @param terms - All else that tells this job from others.
+ * @param isPaid - Whether a job's payment was sent. Other notes are passed over.
  * @param now - Unix ms.
  */
-export function takeRunNote(home: string, pkg: Package, terms: unknown, now: number = Date.now()): RunNote {
-  const folder = join(home, "runs");
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const hash = createHash("sha256").update(toJson(terms));
-  const command = hash
+export async function takeRunNote(
+  home: string,
+  command: NotedCommand,
+  isPaid: (jobId: Hex) => Promise<boolean>,
+  now: number = Date.now(),
+): Promise<{ readonly jobId: Hex; readonly unlock: Unlock } | undefined> {
+  const notes = readNotes(home).filter(({ at }) => now - at < KEPT_MS);
+  if (notes.length === 0) return undefined;
+  const packages = [command.pkg, ...(await withFirstVersion(command.pkg))];
+  const names = packages.map((pkg) => join(home, "runs", hashCommand({ ...command, pkg })));
+  for (const { file, jobId } of notes) {
+    const unlock = names.some((name) => file.startsWith(name)) && (await isPaid(jobId)) ? tryLock(file) : undefined;
+    if (unlock === undefined) continue;
+    // Its holder may have finished just now.
+    if (existsSync(file)) return { jobId, unlock };
+    await unlock();
+  }
+  return undefined;
+}
+
+/** Forgets a job whose end was seen, by whichever command. */
+export function forgetRun(home: string, jobId: Hex): void {
+  for (const note of readNotes(home)) if (note.jobId === jobId) rmSync(note.file, { force: true });
+}
+
+/** The members and their order are those of the releases. */
+function hashCommand({ chainId, market, requester, pkg, options, label, public: isPublic }: NotedCommand): string {
+  const first =
+    "token priceCeiling bond carrierFee seats quorum spares shadows calloutBps standbyBps commitWindow revealWindow offerWindow";
+  const wishes = {
+    ...Object.fromEntries(first.split(" ").map((name) => [name, options[name as keyof JobOptions]])),
+    acceptProbation: options.acceptProbation === true,
+    setVotes: options.setVotes === true,
+    callback: options.callback,
+    callbackGas: options.callbackGas,
+  };
+  const hash = createHash("sha256").update(toJson([chainId, market, requester, wishes, label, isPublic]));
+  return hash
     .update(encodePackage(asReleased(pkg)))
     .digest("hex")
     .slice(0, 32);
-  const noted = notesIn(folder).filter((name) => name.startsWith(command));
-  for (let number = 0; ; ) {
-    const file = join(folder, noted.shift() ?? `${command}-${number++}.json`);
-    const lock = lockIfFree(file);
-    if (lock === undefined) continue;
-    const note = readNote(file);
-    return {
-      earlier: note !== undefined && now - note.at < KEPT_MS ? note.jobId : undefined,
-      write: (jobId) => writeWhole(file, JSON.stringify({ jobId, at: now })),
-      close: () => lock.close({ remove: !existsSync(file) }),
-    };
-  }
 }
 
-/**
- * Forgets a job whose end was seen, by whichever command.
- *
- * @param home - State folder.
- * @param jobId - Job.
- */
-export function forgetRun(home: string, jobId: Hex): void {
+/** The package that a ready program's bare name made while it meant version 1.0. */
+async function withFirstVersion(pkg: Package): Promise<readonly Package[]> {
+  const program = identifyProgram(pkg);
+  const first = program.kind === "ready" ? findProgram(`${program.name}@1.0`) : undefined;
+  if (first === undefined) return [];
+  const { manifest, files } = pkg;
+  const args = manifest.args.map((arg) => arg.replace(`from=${TYPED_SEED}`, "from="));
+  return [
+    { manifest: { ...manifest, args }, files: new Map([...files, [manifest.program, utf8(await first.source())]]) },
+  ];
+}
+
+/** Leaves out notes that are gone or damaged. */
+function readNotes(home: string): readonly (z.infer<typeof noteSchema> & { readonly file: string })[] {
   const folder = join(home, "runs");
-  for (const name of notesIn(folder))
-    if (readNote(join(folder, name))?.jobId === jobId) rmSync(join(folder, name), { force: true });
-}
-
-function lockIfFree(file: string): FileLock | undefined {
-  try {
-    return lockFile(file);
-  } catch (error) {
-    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
-    throw error;
-  }
-}
-
-function notesIn(folder: string): string[] {
-  return existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".json")) : [];
-}
-
-/** Undefined for one that's gone or damaged. */
-function readNote(file: string): z.infer<typeof noteSchema> | undefined {
-  try {
-    return noteSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
-  } catch (error) {
-    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".json")) : [];
+  return names.flatMap((name) => {
+    const file = join(folder, name);
+    try {
+      const note = noteSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
+      return note === undefined ? [] : { ...note, file };
+    } catch (error) {
+      if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === "ENOENT") return [];
+      throw error;
+    }
+  });
 }

@@ -1,8 +1,12 @@
 import { nodeTransport } from "@quorate/chain";
-import { type Hex, Outcome } from "@quorate/core";
-import { type GetJobReturnType, getJob } from "@quorate/sdk";
+import { type Address, type Hex, Outcome } from "@quorate/core";
+import { type GetJobReturnType, getJob, type MarketClient } from "@quorate/sdk";
+import { readJobCosts } from "@quorate/sdk/jobs";
+import type { JobSummary } from "@quorate/sdk/node";
 import { createPublicClient } from "viem";
+import { isLocal } from "../config.ts";
 import type { Context } from "../context.ts";
+import { readToken, type Token } from "../token.ts";
 
 /** How long a list waits for the chain, milliseconds. */
 const LIST_PATIENCE_MS = 3_000;
@@ -12,26 +16,55 @@ type StageOnChain = {
   readonly stage: "opening" | "opened" | "settled";
   /** Of a settled job: false if too few providers agreed, or they agreed on a failure. */
   readonly hasResult?: boolean;
+  /** Of a settled job, if the endpoint still has its logs. Base units. */
+  readonly cost?: bigint | undefined;
 };
 
 /**
  * What the chain says of jobs whose opening was signed; nothing while no node answers, or no network is chosen.
  *
- * @param context - Of the command.
- * @param jobIds - Jobs.
+ * @param jobs - Oldest first.
  */
-export async function stagesOnChain(context: Context, jobIds: readonly Hex[]): Promise<ReadonlyMap<Hex, StageOnChain>> {
+export async function stagesOnChain(
+  context: Context,
+  jobs: readonly JobSummary[],
+): Promise<ReadonlyMap<Hex, StageOnChain>> {
+  const jobIds = jobs.map(({ jobId }) => jobId);
   const stages = new Map<Hex, StageOnChain>();
   try {
-    const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
-    const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
-    const client = { public: createPublicClient({ transport }), chainId, market };
-    const found = await Promise.all(jobIds.map((jobId) => getJob(client, { jobId })));
-    for (const [index, job] of found.entries()) stages.set(jobIds[index] as Hex, stageOf(job));
+    const client = createListClient(context);
+    const [found, costs] = await Promise.all([
+      Promise.all(jobIds.map((jobId) => getJob(client, { jobId }))),
+      readJobCosts(client, jobIds, jobs[0]?.createdAtBlock ?? 0).catch(() => undefined),
+    ]);
+    for (const [index, jobId] of jobIds.entries())
+      stages.set(jobId, { ...stageOf(found[index] as GetJobReturnType), cost: costs?.get(jobId) });
   } catch {
     // The list is there without a network, too.
   }
   return stages;
+}
+
+/** The tokens of jobs, as far as they're known. */
+export async function readTokens(context: Context, jobs: readonly JobSummary[]): Promise<ReadonlyMap<Address, Token>> {
+  // Elsewhere the state folder has saved them, and one unchecked endpoint mustn't add to that.
+  const reader = async (): Promise<MarketClient> =>
+    isLocal(context.network().network) ? createListClient(context) : Promise.reject(new Error("Not saved."));
+  const tokens = await Promise.all(
+    [...new Set(jobs.map(({ token }) => token))].map((address) =>
+      readToken({ ...context, reader }, address).then(
+        (token) => [[address, token] as const],
+        () => [],
+      ),
+    ),
+  );
+  return new Map(tokens.flat());
+}
+
+function createListClient(context: Context): MarketClient {
+  const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
+  const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
+  return { public: createPublicClient({ transport }), chainId, market };
 }
 
 function stageOf({ phase, outcome }: GetJobReturnType): StageOnChain {

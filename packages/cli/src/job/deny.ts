@@ -1,0 +1,39 @@
+import type { Address, Hex } from "@quorate/core";
+import type { Context } from "../context.ts";
+import { askTerminal } from "../passphrase.ts";
+import { readTrust, without, writeTrust } from "../trust-file.ts";
+import { nameProviders, shortId } from "./progress.ts";
+
+/**
+ * Says which providers revealed a wrong result, and offers to deny them.
+ *
+ * @param terminal - Where to ask. Without one, the commands are printed.
+ */
+export async function offerToDeny(
+  context: Pick<Context, "home" | "output" | "signal" | "next">,
+  jobId: Hex,
+  providers: readonly Address[],
+  terminal: Parameters<typeof askTerminal>[0] | undefined,
+): Promise<void> {
+  const { home, output, signal } = context;
+  const denied = readTrust(home).deny.map(({ provider }) => provider.toLowerCase());
+  const dishonest = providers.filter((provider) => !denied.includes(provider.toLowerCase()));
+  if (dishonest.length === 0) return;
+  const names = nameProviders(context, dishonest);
+  output.warn(`${names} gave a wrong result in job ${shortId(jobId)}: the program gives another one on this computer.`);
+  // Whatever ends the question, the command's own outcome stands.
+  const answer =
+    terminal &&
+    (await askTerminal(terminal, "Deny them, so that they're never chosen again? [y/N] ", signal).catch(() => ""));
+  if (!/^y(es)?$/i.test(answer?.trim() ?? "")) {
+    for (const provider of dishonest)
+      output.step(
+        `to never use ${nameProviders(context, [provider])} again: ${context.next(`trust deny ${provider}`)}`,
+      );
+    return;
+  }
+  const policy = dishonest.reduce(without, readTrust(home));
+  const entries = dishonest.map((provider) => ({ provider, reason: `gave a wrong result in job ${shortId(jobId)}` }));
+  writeTrust(home, { ...policy, deny: [...policy.deny, ...entries] });
+  output.step(`Denied ${names}.`);
+}

@@ -1,0 +1,86 @@
+import type { Address, Hex } from "@quorate/core";
+import { type AttemptOutcome, listRuns } from "@quorate/sdk/jobs";
+import type { Context } from "../context.ts";
+import { keptJobs } from "../kept-jobs.ts";
+import { formatTable } from "../output.ts";
+import { getRunStore } from "../run-store.ts";
+import type { Token } from "../token.ts";
+
+/** A job as `job list --json` has it. */
+export type ListedJob = {
+  readonly jobId: Hex;
+  readonly label: string | undefined;
+  readonly createdAt: string;
+  readonly token: Address;
+  readonly stage: string;
+  readonly hasResult?: boolean | undefined;
+  readonly outcome?: AttemptOutcome | undefined;
+  /** Base units, once it's settled. */
+  readonly cost?: bigint | undefined;
+  /** The first job of its run, if this is the second panel. */
+  readonly secondPanelOf?: Hex | undefined;
+};
+
+/** `job list` */
+export async function listJobs(context: Context): Promise<void> {
+  const { home, output } = context;
+  const { jobs: kept, damaged } = await keptJobs(home);
+  for (const { jobId, reason } of damaged) output.warn(`job ${jobId} cannot be read: ${reason}`);
+  const runs = await listRuns(getRunStore(home));
+  const attempts = new Map(
+    runs.flatMap((run) =>
+      run.attempts.map(({ jobId, end }, index) => [
+        jobId,
+        { end, first: index > 0 ? run.attempts[0]?.jobId : undefined },
+      ]),
+    ),
+  );
+  const sent = kept.filter(({ isSent }) => isSent);
+  // Listing no paid job loads nothing that reads a chain.
+  const chain = sent.length === 0 ? undefined : await import("./stages.ts");
+  const unknown = sent.filter(({ jobId }) => attempts.get(jobId)?.end === undefined);
+  const [stages, tokens] = await Promise.all([
+    chain?.stagesOnChain(context, unknown),
+    chain?.readTokens(context, sent),
+  ]);
+  const jobs = kept.map(({ jobId, label, createdAt, publishedAt, isSent, token }): ListedJob => {
+    const { end, first } = attempts.get(jobId) ?? {};
+    return {
+      jobId,
+      label,
+      createdAt: new Date(createdAt).toISOString(),
+      token,
+      stage: isSent ? "opened" : publishedAt === undefined ? "drafted" : "requested",
+      ...stages?.get(jobId),
+      ...(end && { stage: "settled", hasResult: end.outcome === "result", outcome: end.outcome, cost: end.cost }),
+      secondPanelOf: first,
+    };
+  });
+  const isEmpty = jobs.length + damaged.length === 0;
+  output.result(
+    { jobs, damaged },
+    isEmpty ? ["No job was requested from this state folder."] : formatJobs(jobs, tokens),
+  );
+}
+
+/** The table of jobs, oldest first, with each second panel below the job that it repeats. */
+export function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Address, Pick<Token, "format">>): string[] {
+  const ids = new Set(jobs.map(({ jobId }) => jobId));
+  const repeats = new Map(
+    jobs.flatMap((job) => (job.secondPanelOf && ids.has(job.secondPanelOf) ? [[job.secondPanelOf, job]] : [])),
+  );
+  const toRow = ({ jobId, createdAt, stage, hasResult, outcome, cost, token }: ListedJob, label: string): string[] => [
+    jobId.slice(0, 10),
+    `${createdAt.slice(0, 16).replace("T", " ")} UTC`,
+    outcome === "wrong" ? "wrong result" : hasResult === false ? "no result" : stage,
+    cost === undefined ? "" : (tokens?.get(token)?.format(cost) ?? `${cost} units`),
+    label,
+  ];
+  const seconds = new Set(repeats.values());
+  const rows = jobs.flatMap((job) => {
+    const second = repeats.get(job.jobId);
+    if (seconds.has(job)) return [];
+    return [toRow(job, job.label ?? ""), ...(second === undefined ? [] : [toRow(second, "└ second panel")])];
+  });
+  return formatTable(rows);
+}

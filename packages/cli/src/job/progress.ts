@@ -1,0 +1,214 @@
+// How the events of a run are shown: a few live lines with names in a terminal, and every step with --verbose or in a log.
+import { type Address, type Hex, Outcome } from "@quorate/core";
+import type { JobView, ReceivedOffer, Selection } from "@quorate/sdk";
+import { type AttemptOutcome, getPanelCost, type RunEvent, type RunProposal } from "@quorate/sdk/jobs";
+import type { Context } from "../context.ts";
+import { oneLine } from "../output.ts";
+import type { Token } from "../token.ts";
+import { readTrust } from "../trust-file.ts";
+import { formatDuration } from "../units.ts";
+
+/** Whether details are left out. */
+export function isQuiet({ output, options }: Context): boolean {
+  return output.isLive && options.verbose !== true;
+}
+
+/** A step that a terminal shows only with `--verbose`. */
+export function detail(context: Context, text: string): void {
+  if (!isQuiet(context)) context.output.step(text);
+}
+
+/** Enough of a job's ID to name it in a command. */
+export function shortId(jobId: Hex): string {
+  return jobId.slice(0, 10);
+}
+
+/** Providers as a list in words, by their names in the trust list. Names that they give themselves aren't used. */
+export function nameProviders({ home }: Pick<Context, "home">, providers: readonly Address[]): string {
+  const { allow } = readTrust(home);
+  const names = providers.map((address) => {
+    const name = allow.find(({ provider }) => provider.toLowerCase() === address.toLowerCase())?.organization;
+    return name === undefined ? `${address.slice(0, 8)}…${address.slice(-4)}` : oneLine(name);
+  });
+  return new Intl.ListFormat("en-US").format(names);
+}
+
+const LOCAL_RUNS = {
+  preview: "running the program here first",
+  verify: "an answer differs, so running the program again on the providers' exact engine",
+  recover: "no provider delivered the result, so computing it here",
+} as const;
+
+const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
+  result: "The providers agreed",
+  failed: "The program failed",
+  reported: "The providers couldn't run the program",
+  inconclusive: "Too few providers agreed",
+  wrong: "The providers agreed on a result that your own run contradicts",
+};
+
+/** Makes the listener for the events of one run. */
+export function showEvents(context: Context, token: Token): (event: RunEvent) => void {
+  const { output } = context;
+  let showView = showViews(context);
+  return (event) => {
+    switch (event.type) {
+      case "localRun":
+        return showLocalRun(context, event.purpose);
+      case "resumed":
+        return showResumed(context, event.jobId);
+      case "requested":
+        detail(context, `requested job ${event.jobId}`);
+        if (event.missingRelays.length > 0)
+          output.warn(
+            `Not every relay has the job: ${event.missingRelays.join(", ")} can't be used now. Providers that listen elsewhere find it.`,
+          );
+        return;
+      case "offer":
+        return showOffer(context, event.offer, event.selection, token);
+      case "selected":
+        for (const line of describeSelection(event.selection, token)) detail(context, line);
+        return output.step(describePanel(context, event.selection));
+      case "opened": {
+        const { hash, escrow, resumed } = event.opened;
+        const started = `started. The contract holds ${token.format(escrow)}${hash === undefined ? "" : `, transaction ${hash}`}`;
+        showView = showViews(context);
+        return detail(context, resumed ? "this job is already running, and you paid only once" : started);
+      }
+      case "status":
+        if (event.view.money.refunded === undefined) return showView(event.view);
+        showView(event.view);
+        return detail(context, describeMoney(event.view, token));
+      case "settled":
+        return event.end.outcome === "result" ? output.progress("fetching the result") : undefined;
+      case "secondPanel":
+        return output.warn(
+          `${OUTCOMES[event.reason]} in job ${shortId(event.jobId)}. Asking a second panel of ${event.seats} providers.`,
+        );
+    }
+  };
+}
+
+/** Says why the program runs on this computer. */
+export function showLocalRun({ output }: Context, purpose: keyof typeof LOCAL_RUNS): void {
+  output.progress(LOCAL_RUNS[purpose]);
+}
+
+/** Says that an earlier command began this run. */
+export function showResumed(context: Context, jobId: Hex): void {
+  context.output.step(
+    `continuing with job ${isQuiet(context) ? shortId(jobId) : jobId}, which an earlier command began`,
+  );
+}
+
+/** Shows an offer as it arrives. */
+export function showOffer(context: Context, received: ReceivedOffer, { missing }: Selection, token: Token): void {
+  if (received.kind === "offer") {
+    const { offer, judgement } = received;
+    const verdict = `${judgement.accepted ? "usable" : "refused"}: ${judgement.reasons.join("; ")}`;
+    detail(context, `offer from ${offer.provider}: ${token.format(offer.price)}, ${verdict}`);
+  } else detail(context, `unusable offer from ${received.sender}: ${received.reason}`);
+  context.output.progress(missing.length === 0 ? "enough offers, waiting for cheaper ones" : missing.join(", "));
+}
+
+/** A line for each provider that was chosen or refused, and for what is missing. */
+export function describeSelection({ chosen, refused, missing }: Selection, token: Token): string[] {
+  return [
+    ...[...chosen, ...refused.map((offer) => ({ ...offer, role: "unused" }))].map(
+      ({ offer, role, reasons }) =>
+        `${role.padEnd(7)} ${offer.provider}  ${token.format(offer.price)}  ${reasons.join("; ")}`,
+    ),
+    ...missing,
+  ];
+}
+
+function describePanel(context: Context, { chosen }: Selection): string {
+  const groups = Object.entries({ seat: "Providers", spare: "On standby", shadow: "Without a vote" }).flatMap(
+    ([role, title]) => {
+      const providers = chosen.flatMap((place) => (place.role === role ? place.offer.provider : []));
+      return providers.length === 0 ? [] : `${title}: ${nameProviders(context, providers)}.`;
+    },
+  );
+  return groups.join(" ");
+}
+
+/** What a requester should know before paying. */
+export function describeProposal(
+  { request, selection, escrow, secondPanel, maxTotal }: RunProposal,
+  token: Token,
+  isPublic: boolean,
+): string {
+  const prices = selection.chosen.map(({ offer }) => offer.price);
+  const { total } = getPanelCost(prices, { ...request, spares: selection.spares });
+  const most = secondPanel
+    ? `. If it takes a second panel, at most ${token.format(maxTotal)} in all`
+    : `, and at most ${token.format(escrow)}`;
+  const readers = isPublic ? "Everyone can read the program, data and result" : "They can read the program and data";
+  return `${readers}. You'll likely pay ${token.format(total)} plus gas${most}.`;
+}
+
+/** Makes the listener for the views of one job. */
+export function showViews(context: Context): (view: JobView) => void {
+  const states = new Map<number, string>();
+  let wasGone = false;
+  return (view) => {
+    const { output } = context;
+    const { jobId, panel, openingIsGone = false } = view;
+    if (openingIsGone && !wasGone) {
+      output.warn(
+        `The chain undid the start of this job, and your payment with it. If the job doesn't come back by itself, run ${context.next(`job open ${shortId(jobId)}`)}. You only pay once.`,
+      );
+    }
+    wasGone = openingIsGone;
+    for (const { place, provider, role, state } of panel) {
+      if (states.get(place) !== state && state !== "waiting" && state !== "standby")
+        detail(context, `${role} ${provider}: ${state}`);
+      states.set(place, state);
+    }
+    if (view.money.refunded !== undefined) detail(context, `settled: ${endOf(view)}`);
+    else if (isQuiet(context))
+      output.progress(`job ${shortId(jobId)}: ${describeWait(context, view)}${timeLeft(view)}`);
+    else output.progress(`${endOf(view)}${timeLeft(view)}`);
+  };
+}
+
+function describeWait(context: Context, { statusName, panel, messages }: JobView): string {
+  if (statusName === "none") return "waiting for the chain";
+  const running = panel.flatMap(({ state, place, provider }) =>
+    state === "waiting" && !messages.commitments.includes(place) ? provider : [],
+  );
+  if (statusName === "committing" && running.length > 0) return `running at ${nameProviders(context, running)}`;
+  return statusName === "settleable" ? "settling" : "comparing the answers";
+}
+
+/**
+ * A job's status in words. The contract also accepts a failure that providers agree on, and nobody should take that for a result.
+ *
+ * @param view - The job.
+ */
+export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
+  const outcome = statusName === "accepted" ? tally[0]?.outcome : undefined;
+  if (outcome === Outcome.Failed) return "the program failed";
+  return outcome === Outcome.Report ? "the providers couldn't run the program" : statusName;
+}
+
+/** How long the present part of a job can take, in words. */
+function timeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView): string {
+  const until = statusName === "committing" ? revealAt : revealDeadline;
+  if (until === undefined || statusName === "accepted" || statusName === "inconclusive") return "";
+  const left = `, at most ${formatDuration(until - head.timestamp)} left`;
+  const due = Math.max(...panel.map(({ deadline = 0 }) => deadline));
+  if (statusName !== "committing" || due <= head.timestamp || due >= until) return left;
+  return `, at most ${formatDuration(due - head.timestamp)} left, or ${formatDuration(until - head.timestamp)} if a spare steps in`;
+}
+
+/**
+ * Where the money of a settled job went.
+ *
+ * @param view - The job.
+ * @param token - Of its amounts.
+ */
+export function describeMoney({ money }: JobView, token: Token): string {
+  const { escrow, paid = 0n, refunded = 0n } = money;
+  return `You paid ${token.format(escrow - refunded)}: ${token.format(paid)} to providers and ${token.format(escrow - paid - refunded)} settlement fee. ${token.format(refunded)} came back.`;
+}

@@ -1,0 +1,29 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Package, utf8 } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import { newestEngine } from "@quorate/sandbox";
+import { buildManifest } from "@quorate/testkit";
+import { describeReadyResult } from "./result.ts";
+
+const source = (await findProgram("draw")?.source()) ?? "";
+const build = (program: string, env: Record<string, string> = {}): Package => ({
+  manifest: buildManifest({ engine: newestEngine("quickjs"), program: "draw.js", args: [], env }),
+  files: new Map([["draw.js", utf8(program)]]),
+});
+const result = utf8(
+  JSON.stringify({ names: 2, seedFrom: "me", winners: [{ place: 1, name: "Ada\n2  Eve\u001b[2J" }] }),
+);
+
+test("a name in a ready program's result stays text on its line", () => {
+  assert.deepEqual(describeReadyResult(build(source), result), [
+    "Ada\\n2  Eve\\u001b[2J won, out of 2 names. Stated source of the seed: me",
+    "  Place  Name",
+    "      1  Ada\\n2  Eve\\u001b[2J",
+  ]);
+});
+
+test("a program that only looks like a ready one gets no summary", () => {
+  for (const pkg of [build(`${source} `), build(source, { A: "1" }), undefined])
+    assert.equal(describeReadyResult(pkg, result), undefined);
+});

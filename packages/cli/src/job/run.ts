@@ -1,0 +1,429 @@
+// The commands that call the SDK's workflows for one job. They collect input and show what happens.
+import { randomUUID } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
+import {
+  type Address,
+  FatalError,
+  type Hex,
+  isQuorateError,
+  type QuorateError,
+  RetryableError,
+  shellWord,
+} from "@quorate/core";
+import type { PackageRunner } from "@quorate/sdk";
+import {
+  type CollectResultOptions,
+  collectResult,
+  findRun,
+  getMaxJobCost,
+  getRunCost,
+  isUnpaid,
+  type JobClient,
+  openRequestedJob,
+  type Run,
+  type RunEvent,
+  type RunOptions,
+  type RunOutput,
+  type RunParameters,
+  resumeRun,
+  runJob,
+  startRun,
+} from "@quorate/sdk/jobs";
+import type { Context } from "../context.ts";
+import { ExitCode, exitCodeOf, Interrupted, withCode } from "../exit-codes.ts";
+import { findJobId, keptJob } from "../kept-jobs.ts";
+import { getJobClient } from "../requester.ts";
+import { chooseToken, readToken, type Token } from "../token.ts";
+import { parseDuration, parseWhole } from "../units.ts";
+import { offerToDeny } from "./deny.ts";
+import { findWayOn } from "./follow.ts";
+import { confirm, type OpenOptions, requireTrust, requireYes } from "./panel.ts";
+import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
+import { type Draft, draftJob, getLabel, type RequestOptions, viaOf } from "./request.ts";
+import { type CertifyOptions, certify, type PackageSource, showResult } from "./result.ts";
+import { forgetRun, takeRunNote } from "./run-note.ts";
+import { type OutOptions, requireRoom } from "./save-result.ts";
+import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
+import { optionFor } from "./terms.ts";
+
+/** `job request` */
+export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
+  const draft = await draftJob(context, program, options);
+  const { token, wishes } = draft;
+  // Each request is a job of its own, and the commands that follow it pay for no other.
+  const parameters = { ...toParameters(draft, options), id: randomUUID(), secondPanel: false };
+  context.output.progress("uploading the package and publishing the request");
+  const run = await startRun(await getJobClient(context, { signs: true }), parameters, {
+    signal: context.signal,
+    onEvent: showEvents(context, token),
+  }).catch((error: unknown) => {
+    throw context.signal.aborted ? stoppedEarly() : error;
+  });
+  const jobId = run.attempts[0]?.jobId as Hex;
+  const escrowBound = getMaxJobCost(wishes);
+  context.output.result({ jobId, escrowBound }, [
+    `Job ${jobId}`,
+    `Starting it costs at most ${token.format(escrowBound)}, plus gas.`,
+    `Next: ${context.next(`job open ${shortId(jobId)}`)}`,
+  ]);
+}
+
+/** `job run` */
+export async function runProgram(
+  context: Context,
+  program: string,
+  options: RequestOptions & OpenOptions & SecondPanelOptions,
+): Promise<void> {
+  requireYes(context, options);
+  requireTrust(context);
+  // Mistakes are named before a draw is locked or a request published.
+  requireRoom(options);
+  parseWaits(options);
+  parseSecondPanel(options, { parse: () => 0n });
+  const draft = await draftJob(context, program, options, undefined, () =>
+    confirm(
+      context,
+      "Lock this list and its settings on chain? A locked draw can't be changed, even if you don't open the job.",
+      "This run locked nothing, and you haven't paid.",
+      options,
+    ),
+  );
+  const { pkg, token, wishes } = draft;
+  const parameters = { ...toParameters(draft, options), ...parseSecondPanel(options, token) };
+  const client = await getJobClient(context);
+  const { chainId, market } = context.network().network;
+  const command = { chainId, market, requester: context.address(), pkg, options: wishes, public: options.public };
+  const note = await takeRunNote(
+    context.home,
+    { ...command, label: getLabel(program, options) },
+    async (jobId) =>
+      (await keptJob(context.home, jobId))?.isSent === true && !(await isUnpaid(client, { jobId }, context.signal)),
+  );
+  try {
+    if (note !== undefined) await continueRun(context, client, note.jobId, options);
+    else {
+      context.output.progress("uploading the package and waiting for offers");
+      const start = (watched: JobClient, call: RunOptions) => runJob(watched, parameters, call);
+      await followRun(context, client, { token, options, getPackage: async () => pkg, start });
+    }
+  } finally {
+    await note?.unlock();
+  }
+}
+
+/** `job resume` */
+export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  requireRoom(options);
+  await continueRun(context, await getJobClient(context), jobId, options);
+}
+
+/** `job open` */
+export async function openJob(context: Context, job: string, options: OpenOptions): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  requireYes(context, options);
+  const client = await getJobClient(context);
+  const kept = await keptJob(context.home, jobId);
+  if (kept?.isSent === false) requireTrust(context);
+  const token = await getJobToken(context, jobId);
+  const isPublic = (await findRun(client.runStore, jobId))?.public === true;
+  const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
+  context.output.progress("waiting for offers");
+  const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
+    throw comingBack(context, advise(context, error, token, "open"), "open", `job open ${jobId}`);
+  });
+  context.output.result(opened, [`Next: ${context.next(`job watch ${shortId(jobId)}`)}`]);
+}
+
+/** `job result` */
+export async function fetchResult(
+  context: Context,
+  job: string,
+  options: OutOptions & { readonly wait?: string },
+): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  const deliveryTimeoutMs = options.wait === undefined ? undefined : parseDuration(options.wait, "--wait") * 1_000;
+  const client = await getJobClient(context, { signs: true });
+  const onResult: CollectResultOptions["onResult"] = (result) =>
+    handOver(context, jobId, () =>
+      showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)),
+    );
+  await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult }).catch((error: unknown) => {
+    if (!(error instanceof OutputLost)) throw comingBack(context, error, "result", `job result ${jobId}`);
+  });
+}
+
+/** `job certify` */
+export async function certifyJob(context: Context, job: string, options: CertifyOptions): Promise<void> {
+  const client = await getJobClient(context, { signs: true });
+  const jobId = findJobId(context.home, job);
+  await certify(context, client.requester, jobId, options, () => requireResult(context, client, jobId, "certify"));
+}
+
+function toParameters({ pkg, wishes, label, localRun }: Draft, options: RequestOptions): RunParameters {
+  return {
+    package: pkg,
+    options: wishes,
+    label,
+    public: options.public,
+    via: viaOf(options),
+    // A draw was only rehearsed, so it runs again with its seed.
+    localRun: localRun ?? options.preview === true,
+  };
+}
+
+function parseWaits({ wait, offers }: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "minOffers"> {
+  return {
+    offersTimeoutMs: parseDuration(wait, "--wait") * 1_000,
+    minOffers: offers === undefined ? undefined : parseWhole(offers, "--offers", 1, 256),
+  };
+}
+
+/** @param again - The command that continues after a no. */
+function getRunOptions(context: Context, token: Token, options: OpenOptions, again: "open" | "resume"): RunOptions {
+  return {
+    ...parseWaits(options),
+    signal: context.signal,
+    diagnose: { format: token.format, describe: optionFor(token) },
+    onEvent: showEvents(context, token),
+    async confirm(proposal) {
+      context.output.step(describeProposal(proposal, token, options.public === true));
+      requireYes(context, options);
+      const next = context.next(`job ${again} ${shortId(proposal.jobId)}`);
+      const refusal = `Not opened. You haven't paid. The request stays published, so you can still open it: ${next}`;
+      await confirm(context, "Open the job?", refusal, options);
+      context.output.progress("paying into the contract, where the providers lock their bonds, too");
+      return true;
+    },
+  };
+}
+
+async function continueRun(
+  context: Context,
+  client: JobClient,
+  jobId: Hex,
+  options: OpenOptions & OutOptions,
+): Promise<void> {
+  const run = await findRun(client.runStore, jobId);
+  const token = await getJobToken(context, jobId);
+  await followRun(context, client, {
+    token,
+    options: { ...options, public: run?.public ?? options.public ?? false },
+    getPackage: fetchPackage(context, client, jobId),
+    resumed: run?.attempts.at(-1)?.jobId ?? jobId,
+    start: (watched, call) => resumeRun(watched, jobId, call),
+  });
+}
+
+/** Standard output can't be written. The process has said so, and the run stays open for the next command. */
+class OutputLost extends Error {}
+
+/** Shows a run up to its result, what it cost, and who lied. */
+async function followRun(
+  context: Context,
+  client: JobClient,
+  run: {
+    readonly token: Token;
+    readonly options: OpenOptions & OutOptions;
+    readonly getPackage: PackageSource;
+    /** The job that an earlier command was stopped in. */
+    readonly resumed?: Hex;
+    readonly start: (client: JobClient, options: RunOptions) => Promise<RunOutput>;
+  },
+): Promise<void> {
+  const { token, options, getPackage } = run;
+  const call = getRunOptions(context, token, options, "resume");
+  const engine = watchEngine(client);
+  let jobId = run.resumed;
+  let isResumed = jobId !== undefined;
+  let part: Part = "open";
+  if (jobId !== undefined) showResumed(context, jobId);
+  const onEvent: RunOptions["onEvent"] = (event) => {
+    if ("jobId" in event) jobId = event.jobId;
+    if (event.type === "resumed") isResumed = true;
+    part = PART_AFTER[event.type] ?? part;
+    call.onEvent?.(event);
+  };
+  const onResult = async (result: RunOutput): Promise<void> => {
+    const { cost, dishonest, run } = result;
+    const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
+    await handOver(context, result.jobId, () => showResult(context, result, options, getPackage, members));
+  };
+  const nameDishonest = async ({ attempts }: Pick<Run, "attempts">): Promise<void> => {
+    for (const { jobId, end } of attempts) await accuse(context, jobId, end?.dishonest ?? [], options.yes !== true);
+  };
+  try {
+    const result = await run.start(engine.client, { ...call, onEvent, onResult });
+    context.output.step(describeEnd(result, token));
+    if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
+    await nameDishonest(result.run);
+  } catch (error) {
+    if (error instanceof OutputLost) return;
+    if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, token, "resume");
+    const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
+    if (saved !== undefined && isEnd(error)) {
+      forgetRun(context.home, jobId);
+      context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
+    }
+    if (saved !== undefined && engine.state !== "failed") await nameDishonest(saved);
+    const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
+    throw comingBack(
+      context,
+      advise(context, hedge(error, engine), token, "resume"),
+      part,
+      `job resume ${jobId}${out}`,
+    );
+  }
+}
+
+function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): string {
+  const check = verified
+    ? "matches the chain and your own run"
+    : "matches the chain, and wasn't compared with a run of your own";
+  return `The result of job ${shortId(jobId)} ${check}. You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`;
+}
+
+/** Whether the providers' engine ran here to settle a mismatch. Nobody is accused on another engine's word. */
+type Engine = { readonly client: JobClient; state: "unused" | "ran" | "failed" };
+
+function watchEngine(client: JobClient): Engine {
+  const referenceRun: PackageRunner = async (...given) => {
+    engine.state = "failed";
+    const result = await (client.referenceRun as PackageRunner)(...given);
+    if (result.kind !== "report") engine.state = "ran";
+    return result;
+  };
+  const engine: Engine = { client: { ...client, referenceRun }, state: "unused" };
+  return engine;
+}
+
+/** Takes back the accusation in an error, if the providers' engine couldn't confirm it. */
+function hedge<T>(error: T, { state }: Engine): T | QuorateError {
+  if (state !== "failed" || !isQuorateError(error, "RESULT_WRONG")) return error;
+  return reword(
+    error,
+    "The providers agreed on another result than the program gives on this computer, and their exact engine couldn't run here to tell which is right. So their result isn't used. The contract has paid them. Run the job again on Linux or macOS, with other providers.",
+    { dishonest: "" },
+  );
+}
+
+function accuse(context: Context, jobId: Hex, providers: readonly Address[], mayAsk: boolean): Promise<void> {
+  const canAsk = mayAsk && process.stdin.isTTY && context.output.isLive;
+  return offerToDeny(context, jobId, providers, canAsk ? { input: process.stdin, output: process.stderr } : undefined);
+}
+
+/** The result of one job. If it has no right one, the error says where its run goes on. */
+async function requireResult(
+  context: Context,
+  client: JobClient,
+  jobId: Hex,
+  command: "result" | "certify",
+  options: CollectResultOptions = {},
+): Promise<void> {
+  const engine = watchEngine(client);
+  context.output.progress("fetching the result");
+  try {
+    const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
+    await collectResult(engine.client, jobId, { ...options, signal: context.signal, onEvent });
+  } catch (error) {
+    if (!isEnd(error)) throw error;
+    forgetRun(context.home, jobId);
+    const run = await findRun(client.runStore, jobId);
+    const dishonest = run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.dishonest ?? [];
+    if (engine.state === "ran") await accuse(context, jobId, dishonest, false);
+    const way = findWayOn(context, run, jobId, command);
+    const told = hedge(error, engine);
+    throw way === undefined ? told : reword(told, `${told.message} ${way.text}`, { next: way.next });
+  }
+}
+
+/** Whether an error says that a job will never have a right result. */
+function isEnd(error: unknown): error is FatalError {
+  return error instanceof FatalError && exitCodeOf(error) === ExitCode.NoResult;
+}
+
+/** Shows a result. Once it has arrived, the same `job run` means a new job. */
+async function handOver({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
+  let isLost = false;
+  const onLost = (): void => {
+    isLost = true;
+  };
+  process.stdout.on("error", onLost);
+  try {
+    await print();
+    // Standard output tells of a failed write a moment later.
+    await setImmediate();
+    if (isLost) throw new OutputLost();
+    forgetRun(home, jobId);
+  } finally {
+    process.stdout.off("error", onLost);
+  }
+}
+
+/** A result is shown as it is if its package takes longer than this to fetch. */
+const PACKAGE_TIMEOUT_MS = 5_000;
+
+function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
+  return () =>
+    requester
+      .fetchPackage(jobId, { signal: AbortSignal.any([signal, AbortSignal.timeout(PACKAGE_TIMEOUT_MS)]) })
+      .catch(() => undefined);
+}
+
+/** The token that a job is paid in. */
+export async function getJobToken(context: Context, jobId: Hex): Promise<Token> {
+  const job = await keptJob(context.home, jobId);
+  return job === undefined ? chooseToken(context, undefined) : readToken(context, job.token);
+}
+
+/** Writes the SDK's amounts in the token, and adds the command that continues. */
+function advise(context: Context, error: unknown, token: Token, again: "open" | "resume"): unknown {
+  if (!isQuorateError(error) || !["TOO_FEW_OFFERS", "FUNDS_MISSING", "BUDGET_TOO_LOW"].includes(error.code))
+    return error;
+  const { jobId, needed, available, maxTotal } = error.details ?? {};
+  const format = (amount: unknown): string => token.format(BigInt(String(amount)));
+  if (error.code === "BUDGET_TOO_LOW") {
+    return reword(
+      error,
+      `The first panel alone can cost ${format(needed)}, and --max-total is ${format(maxTotal)}. You haven't paid. Raise it, or lower --price.`,
+    );
+  }
+  const next = context.next(`job ${again} ${shortId(jobId as Hex)}`);
+  if (error.code === "TOO_FEW_OFFERS") return reword(error, `${error.message} Look again with ${next}`);
+  return reword(
+    error,
+    `The job can need ${format(needed)}, and you have ${format(available)}, so no provider will answer. You haven't paid for it. Get more, then continue with ${next}, or ask for less.`,
+  );
+}
+
+function reword(error: QuorateError, message: string, details: Readonly<Record<string, string>> = {}): QuorateError {
+  const { code, docsPath } = error;
+  const Class = error instanceof RetryableError ? RetryableError : FatalError;
+  return new Class(code, message, { details: { ...error.details, ...details }, ...(docsPath && { docsPath }) });
+}
+
+function stoppedEarly(): Interrupted {
+  return new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.");
+}
+
+const GOES_ON = {
+  open: "The request stays published, and whatever was sent is found again",
+  watch: "The job keeps running without this command",
+  result: "The job is finished, and the relays keep its result for a while",
+} as const;
+
+type Part = keyof typeof GOES_ON;
+
+const PART_AFTER: Partial<Record<RunEvent["type"], Part>> = { requested: "open", opened: "watch", settled: "result" };
+
+/** The error of a part that Ctrl-C may end while the job goes on. It says which command comes back. */
+export function comingBack(context: Context, error: unknown, part: Part, command: string): unknown {
+  const next = context.next(command);
+  if (context.signal.aborted || error instanceof Interrupted)
+    return new Interrupted(`Stopped. ${GOES_ON[part]}. Come back with: ${next}`, next);
+  const known = withCode(error);
+  // A file that can't be written is no reason to request the job again.
+  if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
+    context.output.warn(`${GOES_ON[part]}. Continue with: ${next}`);
+  return known;
+}
