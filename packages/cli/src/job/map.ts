@@ -33,7 +33,7 @@ import {
 } from "./map-folder.ts";
 import { confirm, type OpenOptions, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
-import { fundsOf, type RequestOptions, wishesOf } from "./request.ts";
+import { fundsOf, parseCommitWindow, type RequestOptions, wishesOf } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
@@ -72,7 +72,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const others = options.each === undefined ? rest : withoutTableOptions(rest);
   // The arguments that a folder names are those of one run; here each task has its own.
   const project = findProject(program);
-  const longest = Math.min(LONGEST_S, Math.floor(parseDuration(options.commitWindow, "--commit-window") / 2));
+  const longest = Math.min(LONGEST_S, Math.floor(parseCommitWindow(options) / 2));
   const timed = { ...others, wallTime: options.wallTime ?? project?.wallTime ?? `${longest}s` };
   const isAlone = work.args.length === 0 && project === undefined;
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
@@ -80,7 +80,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   tellTables(output, pkg.tables);
   for (const text of warningsOf(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
-  const { setVotes: _unset, ...common } = wishesOf(options, token);
+  const { setVotes: _unset, ...common } = wishesOf(options, token, pkg.manifest.limits.wallTimeMs);
   const wishes = { ...common, ...given({ setVotes: options.setVotes }) };
   // Without a terminal, a batch that was agreed to goes on without a question, as if with --yes.
   const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;

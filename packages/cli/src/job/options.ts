@@ -46,7 +46,10 @@ export function withRequestOptions(command: Command): Command {
       "share of the price for a spare that wasn't needed",
       String(JOB_DEFAULTS.standbyBps / 100),
     )
-    .option("--commit-window <duration>", "time to run the program", typedDuration(JOB_DEFAULTS.commitWindow))
+    .option(
+      "--commit-window <duration>",
+      `time to run the program (default: ${typedDuration(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
+    )
     .option("--reveal-window <duration>", "time to reveal the answers", typedDuration(JOB_DEFAULTS.revealWindow))
     .option("--offer-window <duration>", "time to wait for offers and pay", typedDuration(JOB_DEFAULTS.offerWindow))
     .option("--accept-probation", "let providers vote after a recent wrong answer")

@@ -1,13 +1,5 @@
 import { basename } from "node:path";
-import {
-  defaultCarrierFee,
-  FatalError,
-  type Hex,
-  MAX_CALLBACK_GAS,
-  ownFiles,
-  type Package,
-  RetryableError,
-} from "@quorate/core";
+import { FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, type Package, RetryableError } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import {
   checkSeed,
@@ -20,7 +12,7 @@ import {
   type Requester,
 } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
-import { JOB_LIMITS } from "@quorate/sdk/jobs";
+import { getDefaultWindows, getMaxJobCost, JOB_LIMITS } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
@@ -55,7 +47,7 @@ export type RequestOptions = ProgramOptions &
     readonly shadows: string;
     readonly callout: string;
     readonly standby: string;
-    readonly commitWindow: string;
+    readonly commitWindow?: string;
     readonly revealWindow: string;
     readonly offerWindow: string;
     readonly acceptProbation?: boolean;
@@ -119,9 +111,9 @@ export async function draftJob(
   if (runsHere) output.progress(`running ${program} here first`);
   const seen = await refuseUnusable(pkg, context.signal);
   const token = await chooseToken(context, options.token);
-  const wishes = wishesOf(options, token);
-  check(boundOf(wishes));
   const { wallTimeMs } = pkg.manifest.limits;
+  const wishes = wishesOf(options, token, wallTimeMs);
+  check(getMaxJobCost(wishes));
   const { commitWindow = 0 } = wishes;
   if (wallTimeMs > commitWindow * 500)
     output.warn(
@@ -200,8 +192,9 @@ export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
  *
  * @param options - As typed.
  * @param token - Of the amounts.
+ * @param wallTimeMs - The program's time limit, which the default commit window follows.
  */
-export function wishesOf(options: RequestOptions, token: Token): JobWishes {
+export function wishesOf(options: RequestOptions, token: Token, wallTimeMs = 0): JobWishes {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
     parseWhole(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
@@ -215,7 +208,7 @@ export function wishesOf(options: RequestOptions, token: Token): JobWishes {
     shadows: count("shadows", options.shadows),
     calloutBps: parsePercent(options.callout, "--callout", JOB_LIMITS.calloutBps.max / 100),
     standbyBps: parsePercent(options.standby, "--standby", JOB_LIMITS.standbyBps.max / 100),
-    commitWindow: parseDuration(options.commitWindow, "--commit-window"),
+    commitWindow: parseCommitWindow(options, wallTimeMs),
     revealWindow: parseDuration(options.revealWindow, "--reveal-window"),
     offerWindow: parseDuration(options.offerWindow, "--offer-window"),
     acceptProbation: options.acceptProbation === true,
@@ -224,17 +217,10 @@ export function wishesOf(options: RequestOptions, token: Token): JobWishes {
   };
 }
 
-/** The most that opening a job can take, base units. */
-export function boundOf(wishes: JobWishes): bigint {
-  const {
-    priceCeiling,
-    carrierFee = defaultCarrierFee(priceCeiling),
-    seats = 0,
-    spares = 0,
-    shadows = 0,
-    standbyBps = 0,
-  } = wishes;
-  return escrowBoundOf({ priceCeiling, carrierFee, seats, spares, shadows, standbyBps });
+/** The commit window in seconds: as typed, or else the SDK's default for a program with this time limit. */
+export function parseCommitWindow({ commitWindow }: Pick<RequestOptions, "commitWindow">, wallTimeMs = 0): number {
+  if (commitWindow === undefined) return getDefaultWindows(wallTimeMs).commitWindow;
+  return parseDuration(commitWindow, "--commit-window");
 }
 
 /** What the user can pay with: the balance in the market and the wallet. */
