@@ -11,6 +11,7 @@ import {
 } from "@quorate/core";
 import type { Certificate, CertificateAccepts } from "@quorate/sdk";
 import { checkCertificate, parseCertificate } from "@quorate/sdk";
+import { getVerdictName } from "@quorate/sdk/jobs";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../action.ts";
@@ -18,7 +19,6 @@ import type { Context } from "../context.ts";
 import { type OutOptions, requirePlace, requireRoom, saveFiles, saveResult, withOut } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
 import { readTrust } from "../trust-file.ts";
-import { wordOf } from "../verdict.ts";
 
 type CheckOptions = OutOptions & {
   readonly market?: string;
@@ -132,7 +132,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     `Job ${jobId} on chain ${certificate.chainId}`,
     ...(settlement?.providers ?? []).map(
       ({ provider, role, verdict: own, isKnown }) =>
-        `  ${role.padEnd(6)}  ${provider}  ${wordOf(own)}${isKnown ? "  (on your trust list)" : ""}`,
+        `  ${role.padEnd(6)}  ${provider}  ${getVerdictName(own)}${isKnown ? "  (on your trust list)" : ""}`,
     ),
     ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
     "",

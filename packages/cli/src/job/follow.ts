@@ -1,14 +1,13 @@
 import { sleep } from "@quorate/chain";
 import { FatalError, type Hex, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
-import { judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
+import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { keptJob } from "../kept-jobs.ts";
 import { formatTable } from "../output.ts";
 import { requesterOf } from "../requester.ts";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
-import { wordOf } from "../verdict.ts";
 import { describeMoney, endOf, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
 /**
@@ -77,7 +76,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
   const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
     role,
     provider,
-    word: verdict === undefined ? state : wordOf(verdict),
+    word: verdict === undefined ? state : getVerdictName(verdict),
     paid: token.format(paid),
   }));
   const lines =

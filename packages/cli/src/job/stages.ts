@@ -1,7 +1,7 @@
 import { nodeTransport } from "@quorate/chain";
-import { type Address, type Hex, Outcome } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core";
 import { type GetJobReturnType, getJob, type MarketClient } from "@quorate/sdk";
-import { readJobCosts } from "@quorate/sdk/jobs";
+import { getJobOutcome, readJobCosts } from "@quorate/sdk/jobs";
 import type { JobSummary } from "@quorate/sdk/node";
 import { createPublicClient } from "viem";
 import { isLocal } from "../config.ts";
@@ -69,5 +69,7 @@ function createListClient(context: Context): MarketClient {
 
 function stageOf({ phase, outcome }: GetJobReturnType): StageOnChain {
   if (phase === "none") return { stage: "opening" };
-  return phase === "open" ? { stage: "opened" } : { stage: "settled", hasResult: outcome === Outcome.Ok };
+  return phase === "open"
+    ? { stage: "opened" }
+    : { stage: "settled", hasResult: getJobOutcome({ outcome }) === "result" };
 }
