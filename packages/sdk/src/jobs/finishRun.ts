@@ -112,6 +112,11 @@ export async function finishRun(
       const plan = mayRepair
         ? await planRepair(client, run, await findCandidates(client, run.candidates, signal))
         : undefined;
+      if (plan !== undefined && (await options.confirmSecondPanel?.(plan)) === false) {
+        throw new FatalError("RUN_DECLINED", "No second panel was requested, and you haven't paid for one.", {
+          details: { jobId },
+        });
+      }
       if (plan?.options === undefined) {
         const error = await explainEnd(client, run, plan?.obstacle, signal);
         await finish();

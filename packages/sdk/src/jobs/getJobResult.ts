@@ -12,7 +12,7 @@ import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verifyJob.ts";
 
 /** Options of {@link getJobResult}. */
-export type GetJobResultOptions = Pick<RunOptions, "signal" | "onEvent" | "deliveryTimeoutMs"> & {
+export type GetJobResultOptions = Pick<RunOptions, "signal" | "onEvent" | "deliveryTimeoutMs" | "redelivery"> & {
   readonly local?: LocalState | undefined;
 };
 
@@ -35,13 +35,13 @@ export async function getJobResult(
   options: GetJobResultOptions = {},
 ): Promise<CheckedResult> {
   const { requester } = client;
-  const { signal, onEvent, local = {} } = options;
+  const { signal, onEvent, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
   const { record } = await requester.resume(jobId, call);
   const verified = record.localVote !== undefined;
   const { deliveryTimeoutMs: timeoutMs = verified ? 15_000 : 60_000 } = options;
   try {
-    const result = await requester.fetchResult(jobId, { ...call, timeoutMs });
+    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery });
     return {
       ...result,
       verified,

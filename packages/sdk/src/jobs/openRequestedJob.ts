@@ -41,6 +41,7 @@ export async function openJobOfRun(
       // Another process may have sent the payment while this one collected offers or waited for its turn.
       const now = before && (await requester.resume(jobId, call)).record;
       const isSentElsewhere = now !== undefined && now.transactions.length > (before?.transactions.length ?? 0);
+      if (selection === undefined) return requester.openJob(jobId, undefined, { ...options.pendingPayment, ...call });
       return requester.openJob(jobId, isSentElsewhere ? undefined : selection, call);
     });
     onEvent?.({ type: "opened", jobId, opened });
@@ -79,7 +80,9 @@ async function choosePanel(
     signal,
     timeoutMs: options.offersTimeoutMs,
     // A second panel can be requested again with fewer seats.
-    ...(firstEnd ? { minSeats: request.quorum } : { minOffers: options.minOffers }),
+    ...(firstEnd
+      ? { minSeats: request.quorum }
+      : { minOffers: options.minOffers, minSeats: options.waitForSpares === false ? request.seats : undefined }),
     onOffer: (offer, selection) => onEvent?.({ type: "offer", jobId, offer, selection }),
   });
   await options.onOffers?.(gathered);

@@ -87,7 +87,8 @@ export function getRunCost({ attempts }: Pick<Run, "attempts">): bigint {
   return attempts.reduce((sum, { end }) => sum + (end?.cost ?? 0n), 0n);
 }
 
-function parseRun(text: string, key: string): Run | undefined {
+/** Reads what the run store has under a key. Undefined if it isn't a run with that key. */
+export function parseRun(text: string, key: string): Run | undefined {
   try {
     const run = runSchema.safeParse(JSON.parse(text)).data;
     return run?.key === key ? run : undefined;

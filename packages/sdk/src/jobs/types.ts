@@ -6,9 +6,10 @@ import type { DiagnoseOffersOptions } from "../requester/collectOffers.ts";
 import type { ReceivedOffer } from "../requester/examineOffer.ts";
 import type { JobView } from "../requester/jobView.ts";
 import type { MakePackageParameters } from "../requester/makePackage.ts";
-import type { OpenedJob } from "../requester/openSelectedJob.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "../requester/openSelectedJob.ts";
 import type { PublishVia } from "../requester/publish.ts";
 import type { Selection } from "../trust/selectOffers.ts";
+import type { SecondPanelPlan } from "./secondPanel.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {
@@ -154,6 +155,15 @@ export type RunOptions = {
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
   /** Asked before the first payment. False ends the call with `RUN_DECLINED`. Default: agree. */
   readonly confirm?: ((proposal: RunProposal) => boolean | Promise<boolean>) | undefined;
+  /**
+   * Asked before a second panel is requested, and before the run ends for lack of one. False ends the call with `RUN_DECLINED` and
+   * leaves the run unfinished, so that a person can get to their wallet or trust more providers. Default: agree.
+   */
+  readonly confirmSecondPanel?: ((plan: SecondPanelPlan) => boolean | Promise<boolean>) | undefined;
+  /** How to treat a payment that an earlier call left unfinished. Default: wait for it, and send it again if it had no effect. */
+  readonly pendingPayment?: Pick<OpenSelectedJobOptions, "nothingIsPending" | "onlyLook" | "raiseFee"> | undefined;
+  /** Whether to ask providers for a missing result again, which the wallet has to sign. Default true. */
+  readonly redelivery?: boolean | undefined;
   /** Saves the result. The run counts as finished only after this resolves, so a crash in between doesn't pay again. */
   readonly onResult?: ((output: RunOutput) => void | Promise<void>) | undefined;
   /** How amounts and settings are written in the message that explains too few offers. */
@@ -162,6 +172,8 @@ export type RunOptions = {
   readonly offersTimeoutMs?: number | undefined;
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
+  /** Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true. */
+  readonly waitForSpares?: boolean | undefined;
   /** How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local run. */
   readonly deliveryTimeoutMs?: number | undefined;
 };
