@@ -17,6 +17,8 @@ export type RequesterChoice = {
   readonly purse?: MarketClient | undefined;
   /** In place of the visitor's own. */
   readonly trustPolicy?: TrustPolicy;
+  /** Whether the wallet sends what others are late with. Default: only one that signs without a prompt. */
+  readonly isHelping?: boolean | undefined;
 };
 
 /** The single steps of {@link useJobClient}. */
@@ -25,7 +27,12 @@ export function useRequester(choice: RequesterChoice = {}): Requester {
 }
 
 /** The client of the SDK's job workflows for the connected account. Without an account it can read and watch, but not send. */
-export function useJobClient({ hasRandomKeys = false, purse, trustPolicy }: RequesterChoice = {}): JobClient {
+export function useJobClient({
+  hasRandomKeys = false,
+  purse,
+  trustPolicy,
+  isHelping,
+}: RequesterChoice = {}): JobClient {
   const { jobs, relays, sources, network, account } = useSession();
   const trust = useTrust();
   const { history } = trust;
@@ -33,7 +40,7 @@ export function useJobClient({ hasRandomKeys = false, purse, trustPolicy }: Requ
   const secrets = useSecrets();
   const client = purse ?? jobs;
   // Another wallet would open a prompt out of the blue.
-  const selfHelp = purse !== undefined || account?.isBurner === true ? "late" : "off";
+  const selfHelp = (isHelping ?? (purse !== undefined || account?.isBurner === true)) ? "late" : "off";
   return useMemo(() => {
     const [secret] = hasRandomKeys ? [] : (secrets ?? []);
     return createJobClient({

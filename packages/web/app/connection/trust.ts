@@ -107,7 +107,7 @@ export async function chooseFor(jobId: Hex, companies: readonly ChosenCompany[])
 /**
  * Whom the visitor trusts with one job: those chosen for it alone, or else the trust list.
  *
- * @param jobId - Job.
+ * @param jobId - The first job of a run. The choice holds for its second panel too.
  */
 export function useJobTrust(
   jobId: Hex,
@@ -126,7 +126,7 @@ export function useJobTrust(
   };
 }
 
-/** A policy that takes these companies alone. */
+/** A policy that takes these companies alone. A block still counts, since it may be newer than the choice. */
 function policyFor(policy: TrustPolicy, chosen: readonly ChosenCompany[]): TrustPolicy {
   const isChosen = (entry: ChosenCompany): boolean =>
     chosen.some(({ provider }) => isAddressEqual(provider, entry.provider));
@@ -136,7 +136,6 @@ function policyFor(policy: TrustPolicy, chosen: readonly ChosenCompany[]): Trust
     ...policy,
     accept: "allow-list",
     allow: [...known, ...others],
-    deny: policy.deny.filter((entry) => !isChosen(entry)),
   };
 }
 

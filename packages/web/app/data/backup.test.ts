@@ -22,8 +22,8 @@ const open = (json: unknown): Promise<Records> => openBackup(new Blob([JSON.stri
 
 const of = { chainId: 1, market: testAddress(2), provider: testAddress(1), subjectKey: [1n, 2n] as const };
 const state: SubjectState = { version: 1, stateId: subjectStateId(of), ...of, persons: {}, seen: [], consents: [] };
-const records: Records = { jobs: {}, queries: {}, subjects: { [state.stateId]: encodeSubjectState(state) } };
-const nothing: Records = { jobs: {}, queries: {}, subjects: {} };
+const records: Records = { jobs: {}, runs: {}, queries: {}, subjects: { [state.stateId]: encodeSubjectState(state) } };
+const nothing: Records = { jobs: {}, runs: {}, queries: {}, subjects: {} };
 
 test("a backup that was damaged opens as it was, or is refused by its codes", async () => {
   const sample = await backupOf(JSON.stringify(records));
@@ -36,6 +36,11 @@ test("a backup that was damaged opens as it was, or is refused by its codes", as
       assert.ok(isRefused, `${JSON.stringify(json).slice(0, 1_000)}: ${error}`);
     }
   }
+});
+
+test("a backup from before there were runs still opens", async () => {
+  const { runs: _, ...released } = records;
+  assert.deepEqual(await open(await backupOf(JSON.stringify(released))), records);
 });
 
 test("a backup of a version that has no words is refused like others", async () => {

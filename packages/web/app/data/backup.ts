@@ -1,10 +1,12 @@
 import { FatalError, readJson } from "@quorate/core";
 import { decodeJobRecord } from "@quorate/sdk";
+import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/jobs";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
+import { runStore } from "./stores.ts";
 
 /** Stores whose loss costs something. */
-export const backedUp = ["jobs", "queries", "subjects"] as const;
+export const backedUp = ["jobs", "runs", "queries", "subjects"] as const;
 
 /** One of {@link backedUp}. */
 export type BackedUp = (typeof backedUp)[number];
@@ -23,7 +25,8 @@ const MOST_BYTES = 256 * 1_048_576;
 export const LEAST_PASSPHRASE = 10;
 
 /** Reads a record, and tells under which key it lies. */
-const idOf: Readonly<Record<BackedUp, (text: string) => string>> = {
+const idOf: Readonly<Record<BackedUp, (text: string, key: string) => string | undefined>> = {
+  runs: (text, key) => (key.startsWith(RUN_PREFIX) ? parseRun(text, checkRunKey(key))?.key : undefined),
   jobs: (text) => decodeJobRecord(text).jobId,
   queries: (text) => decodeQueryRecord(text).queryId,
   subjects: (text) => decodeSubjectState(text).stateId,
@@ -32,24 +35,26 @@ const idOf: Readonly<Record<BackedUp, (text: string) => string>> = {
 /** Reads everything that a backup holds. */
 export async function readRecords(): Promise<Records> {
   const database = await openDatabase();
-  const read = async (store: BackedUp): Promise<Record<string, string>> => {
+  const read = async (store: Exclude<BackedUp, "runs">): Promise<Record<string, string>> => {
     const transaction = database.transaction(store);
     const [keys, values] = await Promise.all([transaction.store.getAllKeys(), transaction.store.getAll()]);
     return Object.fromEntries(keys.map((key, index) => [key, values[index] ?? ""]));
   };
-  return { jobs: await read("jobs"), queries: await read("queries"), subjects: await read("subjects") };
+  const runs: Record<string, string> = {};
+  for (const key of await runStore.keys(RUN_PREFIX)) runs[key] = (await runStore.get(key)) ?? "";
+  return { jobs: await read("jobs"), runs, queries: await read("queries"), subjects: await read("subjects") };
 }
 
 /** Ids of entries that cannot be read, by store. */
 export function damagedRecords(records: Records): Readonly<Record<BackedUp, readonly string[]>> {
   const damaged = (store: BackedUp): string[] =>
     Object.entries(records[store]).flatMap(([key, text]) => (isReadable(store, key, text) ? [] : [key]));
-  return { jobs: damaged("jobs"), queries: damaged("queries"), subjects: damaged("subjects") };
+  return { jobs: damaged("jobs"), runs: damaged("runs"), queries: damaged("queries"), subjects: damaged("subjects") };
 }
 
 function isReadable(store: BackedUp, key: string, text: unknown): text is string {
   try {
-    return typeof text === "string" && idOf[store](text).toLowerCase() === key;
+    return typeof text === "string" && idOf[store](text, key)?.toLowerCase() === key;
   } catch {
     return false;
   }
@@ -132,7 +137,7 @@ function readContent(plain: Uint8Array): Records {
     if (typeof found !== "object" || Array.isArray(found)) throw unreadable("its contents are damaged");
     return found as Readonly<Record<string, string>>;
   };
-  return { jobs: storeOf("jobs"), queries: storeOf("queries"), subjects: storeOf("subjects") };
+  return { jobs: storeOf("jobs"), runs: storeOf("runs"), queries: storeOf("queries"), subjects: storeOf("subjects") };
 }
 
 type Header = {
@@ -195,7 +200,7 @@ function unreadable(why: string, cause?: unknown): FatalError {
 /** What a backup would change here. */
 export type ImportPlan = {
   readonly add: readonly ImportEntry[];
-  /** The same is here already. */
+  /** The same is here already, or a run that has come further. */
   readonly same: readonly ImportEntry[];
   /** Here is another state of the same record; nothing is replaced unless somebody chooses it. */
   readonly differs: readonly ImportEntry[];
@@ -225,15 +230,21 @@ export function planImport(backup: Records, here: Records): ImportPlan {
       const present = here[store][key];
       if (!isReadable(store, key, text)) plan.damaged.push(entry);
       else if (present === undefined) plan.add.push(entry);
-      else if (present === text) plan.same.push(entry);
+      else if (present === text || (store === "runs" && countSteps(present, key) >= countSteps(text, key)))
+        plan.same.push(entry);
       else plan.differs.push(entry);
     }
   }
   return plan;
 }
 
+/** How far a run has come. Going back would forget a second panel, and pay for it again. */
+function countSteps(text: string, key: string): number {
+  return parseRun(text, key)?.attempts.reduce((steps, { end }) => steps + (end === undefined ? 1 : 2), 0) ?? 0;
+}
+
 /**
- * Writes records of a backup, all or none, durable when the promise resolves.
+ * Writes records of a backup, durable when the promise resolves: the keys all or none, then the runs, which need them.
  *
  * @param entries - Those that were chosen.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
@@ -241,13 +252,18 @@ export function planImport(backup: Records, here: Records): ImportPlan {
 export async function importRecords(entries: readonly ImportEntry[]): Promise<void> {
   const database: Database = await openDatabase();
   try {
-    const transaction = database.transaction([...backedUp], "readwrite", { durability: "strict" });
-    await Promise.all(entries.map(({ store, key, text }) => transaction.objectStore(store).put(text, key)));
+    const transaction = database.transaction(["jobs", "queries", "subjects"], "readwrite", { durability: "strict" });
+    await Promise.all(
+      entries.map(({ store, key, text }) => store !== "runs" && transaction.objectStore(store).put(text, key)),
+    );
     await transaction.done;
   } catch (cause) {
     throw unavailable(cause);
   }
-  for (const { store, key } of entries) notify(store, key);
+  for (const { store, key, text } of entries) {
+    if (store === "runs") await runStore.put(key, text);
+    else notify(store, key);
+  }
 }
 
 function toBase64(bytes: Uint8Array): string {

@@ -118,6 +118,7 @@ function subject(at: number): SubjectState {
 function recordsOf(...states: readonly SubjectState[]): Records {
   return {
     jobs: {},
+    runs: {},
     queries: {},
     subjects: Object.fromEntries(states.map((state) => [state.stateId, encodeSubjectState(state)])),
   };
@@ -154,4 +155,21 @@ test("an import adds what is new, and says what differs instead of replacing it"
   await importRecords(plan.add);
   assert.deepEqual((await readRecords()).subjects, recordsOf(a, b).subjects, "the one that differs stays as it was");
   assert.deepEqual(damagedRecords(broken).jobs, [testHash(9)]);
+});
+
+test("a backup carries runs, and never takes one back to before its second panel", async () => {
+  const end = { outcome: "inconclusive", cost: "5", panel: [], dishonest: [], unable: [] };
+  const withRun = (...attempts: readonly object[]): Records => {
+    const terms = { secondPanel: true, maxTotal: "100", via: "relays", public: false, preferred: [], candidates: [] };
+    const run = { version: 1, key: "job-a", fingerprint: "", createdAt: 1, ...terms, attempts };
+    return { ...recordsOf(), runs: { "job-a": JSON.stringify(run) } };
+  };
+  const older = withRun({ jobId: testHash(1), end });
+  const newer = withRun({ jobId: testHash(1), end }, { jobId: testHash(2) });
+  await importRecords(planImport(older, await readRecords()).add);
+  await importRecords(planImport(newer, await readRecords()).differs);
+  assert.deepEqual((await readRecords()).runs, newer.runs);
+  const { add, differs } = planImport(older, await readRecords());
+  assert.deepEqual([add, differs], [[], []]);
+  assert.equal(planImport({ ...older, runs: { "job-b": older.runs["job-a"] ?? "" } }, newer).damaged.length, 1);
 });

@@ -41,10 +41,13 @@ export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode
   );
 }
 
+const jobColumn: Column<MarketJob> = { title: "Job", cell: ({ facts }) => <JobLink jobId={facts.jobId} /> };
+const statusColumn: Column<MarketJob> = { title: "Status", cell: (job) => <JobStatusCell job={job} /> };
+
 const columns: readonly Column<MarketJob>[] = [
-  { title: "Job", cell: ({ facts }) => <JobLink jobId={facts.jobId} /> },
+  jobColumn,
   { title: "Requested by", cell: ({ facts }) => <AddressName address={facts.request.requester} /> },
-  { title: "Status", cell: (job) => <JobStatusCell job={job} /> },
+  statusColumn,
   {
     title: "Companies",
     cell: ({ facts: { terms } }) => <span className="small">{count(terms.seats, "company", "companies")}</span>,
@@ -64,12 +67,19 @@ export function JobTable({
   label,
   jobs,
   isShort = false,
+  cells = {},
 }: {
   readonly label: string;
   readonly jobs: readonly MarketJob[];
   /** Leaves out how many computed it. */
   readonly isShort?: boolean;
+  /** Replaces the cells that say more about your own jobs. */
+  readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };
 }): ReactNode {
   const shown = isShort ? columns.filter(({ title }) => title !== "Companies") : columns;
-  return <Table label={label} columns={shown} rows={jobs} keyOf={({ facts }) => facts.jobId} />;
+  const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
+    const cell = column === jobColumn ? cells.job : column === statusColumn ? cells.status : undefined;
+    return cell === undefined ? column : { ...column, cell };
+  };
+  return <Table label={label} columns={shown.map(withOwnCell)} rows={jobs} keyOf={({ facts }) => facts.jobId} />;
 }

@@ -12,6 +12,7 @@ import { Button, ButtonLink, Card, Checkbox, Empty, ErrorNote, Page, Select, Tex
 import styles from "./Jobs.module.css";
 import { filterJobs, type JobFilter, PAGE_SIZE, readFilter, type StatusFilter, writeFilter } from "./jobList.ts";
 import { useOwnRequests } from "./useOwnRequests.ts";
+import { useRunCells } from "./useRunCells.tsx";
 
 const statusOptions: readonly { readonly id: StatusFilter; readonly label: string }[] = [
   { id: "all", label: "Any status" },
@@ -26,6 +27,7 @@ export default function JobsPage(): ReactNode {
   const { account } = useSession();
   const [query, setQuery] = useAddressQuery();
   const filter = readFilter(query);
+  const cells = useRunCells();
   const jobs = useMemo(
     () => filterJobs(model.jobs.values(), readFilter(query), account?.address),
     [model.jobs, query, account?.address],
@@ -62,7 +64,7 @@ export default function JobsPage(): ReactNode {
             ) : undefined}
           </div>
           {jobs.length > 0 ? (
-            <JobTable label="Jobs" jobs={jobs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)} />
+            <JobTable label="Jobs" cells={cells} jobs={jobs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)} />
           ) : isFiltered ? (
             <Empty>No job matches these filters.</Empty>
           ) : isCurrent ? (
@@ -163,10 +165,11 @@ function OwnJobs(): ReactNode {
     () => filterJobs(model.jobs.values(), { ...readFilter(new URLSearchParams()), isMine: true }, account?.address),
     [model.jobs, account?.address],
   );
+  const cells = useRunCells();
   if (account === undefined || jobs.length === 0) return;
   return (
     <Card title="Your jobs" aside={<a href={routes.account}>What you spent</a>}>
-      <JobTable isShort label="Your jobs" jobs={jobs.slice(0, MOST_OWN)} />
+      <JobTable isShort label="Your jobs" cells={cells} jobs={jobs.slice(0, MOST_OWN)} />
     </Card>
   );
 }

@@ -1,5 +1,5 @@
 import type { JobWishes } from "@quorate/sdk";
-import { estimateCost } from "@quorate/sdk/jobs";
+import { estimateCost, resolveRunTerms } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { Amount, useBalances, useSession } from "../../connection/index.ts";
 import { amountText, count, formatDuration } from "../../lib/format.ts";
@@ -11,6 +11,7 @@ import { useCompanies } from "./companies/useCompanies.ts";
 import { LONGEST_NAME, nameOfJob, type Plan, type RequestDraft } from "./draft.ts";
 import { KeysChoice } from "./KeysChoice.tsx";
 import styles from "./request.module.css";
+import { SecondRoundChoice } from "./SecondRoundChoice.tsx";
 import { needsPurse } from "./tasks/paying.ts";
 import { inToken, type ReadTerms, type TermsContext } from "./terms.ts";
 import type { StoredDraft } from "./useDraft.ts";
@@ -64,7 +65,7 @@ export function PriceStep({
           <p className="soft">Fill in what's marked below to see the price.</p>
         </Card>
       ) : (
-        <PriceCard wishes={wishes} context={context} many={many} companies={draft.companies} />
+        <PriceCard wishes={wishes} context={context} many={many} draft={draft} />
       )}
       {terms.warnings.map((words) => (
         <Note key={words} tone="warn">
@@ -78,6 +79,9 @@ export function PriceStep({
           chosen={many === undefined ? draft.companies : undefined}
           onChange={many === undefined ? (companies) => change({ companies }) : undefined}
         />
+      )}
+      {wishes === undefined || many !== undefined ? undefined : (
+        <SecondRoundChoice stored={stored} context={context} wishes={wishes} />
       )}
       <Card>
         <div className="stack">
@@ -108,13 +112,12 @@ function PriceCard({
   wishes,
   context,
   many,
-  companies,
+  draft: { companies, secondPanel },
 }: {
   readonly wishes: JobWishes;
   readonly context: TermsContext;
   readonly many: Many | undefined;
-
-  readonly companies: RequestDraft["companies"];
+  readonly draft: RequestDraft;
 }): ReactNode {
   const { account, isLocal } = useSession();
   const { balances } = useBalances(account?.address, context.token);
@@ -128,7 +131,7 @@ function PriceCard({
   // What is in the market already is the owner's alone.
   const free = account !== undefined && needsPurse(account, jobs) ? 0n : (balances?.jobs.free ?? 0n);
   const owned = free + (balances?.wallet ?? 0n);
-
+  const run = resolveRunTerms({ options: wishes, secondPanel });
   const isShort = balances !== undefined && most > owned;
   return (
     <Card>
@@ -152,6 +155,12 @@ function PriceCard({
             {plain(cost.settlementFee)}.
           </p>
         )}
+        {many === undefined && run.secondPanel ? (
+          <p>
+            If a second round is needed, both together cost at most{" "}
+            <Amount value={run.maxTotal} token={context.token} />.
+          </p>
+        ) : undefined}
         <p className="soft">
           {quorum} of them must agree, or there's no result. The contract holds your money until then, and you get back
           what they don't earn.{isLocal ? " This market has test dollars, which are worth nothing." : ""}

@@ -1,41 +1,29 @@
 import { FatalError } from "@quorate/core";
-import type { JobRecord } from "@quorate/sdk";
-import { getMaxJobCost } from "@quorate/sdk/jobs";
+import { getMaxJobCost, type RunAttempt, type RunParameters, resolveRunTerms } from "@quorate/sdk/jobs";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
-import { chooseFor, useRequester, useSecret, useSession, useTrust } from "../../connection/index.ts";
-import { jobStore } from "../../data/stores.ts";
-import { explain } from "../../lib/explain.ts";
+import { chooseFor, useJobClient, useSecret, useSession, useTrust } from "../../connection/index.ts";
 import { formatAmount } from "../../lib/format.ts";
 import { routes } from "../../routes.ts";
 import { Connect } from "../../shell/Connect.tsx";
 import { Button, ErrorNote, Wait } from "../../ui/index.ts";
 import { useCompanies } from "./companies/useCompanies.ts";
-import { nameOfJob } from "./draft.ts";
+import { LONGEST_NAME, nameOfJob, type Parts } from "./draft.ts";
 import { hasOwnNumber } from "./fixedList.ts";
-import { begin } from "./job/begun.ts";
-import { findByNonce, freshNonce, type Parts, publish } from "./publish.ts";
+import { agreedEscrows, forgetUnsent } from "./job/begun.ts";
 import styles from "./request.module.css";
 import type { readTerms, TermsContext } from "./terms.ts";
 import { deleteDraft, keepForm, type StoredDraft } from "./useDraft.ts";
 import type { Ready } from "./useReady.ts";
 
-/** A publication that ended between the keys and the relays. */
-export type Stopped = { readonly error: unknown; readonly record: JobRecord };
-
-const stepWords = {
-  packing: "Encrypting your program and data",
-  publishing: "Sending them, then waiting for your wallet to sign the request",
-} as const;
-
-/** Makes the keys of a job and publishes its request. */
+/** Starts a run: the SDK makes its keys and publishes its request. The job page pays. */
 export function PublishButton({
   stored,
   parts,
   ready,
   context,
   wishes,
-  onStopped,
+  localRun,
 }: {
   readonly stored: StoredDraft;
   readonly parts: Parts;
@@ -43,14 +31,14 @@ export function PublishButton({
   readonly ready: Ready | undefined;
   readonly context: TermsContext;
   readonly wishes: NonNullable<ReturnType<typeof readTerms>["wishes"]>;
-  readonly onStopped: (stopped: Stopped) => void;
+  readonly localRun: RunParameters["localRun"];
 }): ReactNode {
   const { draft } = stored;
   const { account, jobs } = useSession();
   const { policy } = useTrust();
-  const requester = useRequester({ hasRandomKeys: !draft.derivedKeys });
+  const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
   const secret = useSecret();
-  const [step, setStep] = useState<keyof typeof stepWords>();
+  const [step, setStep] = useState<string>();
   const [failure, setFailure] = useState<unknown>();
   const isContract = account?.isContract === true;
   const needsSecret = draft.derivedKeys && !isContract && secret === undefined;
@@ -60,6 +48,7 @@ export function PublishButton({
   // Whoever has chosen has said yes to the price: what follows needs no further press.
   const isChosen = chosen >= seats;
   const most = panel?.cost?.escrow ?? getMaxJobCost(wishes);
+  const { secondPanel, maxTotal } = resolveRunTerms({ options: wishes, secondPanel: draft.secondPanel });
 
   const send = async (): Promise<void> => {
     setFailure(undefined);
@@ -72,45 +61,39 @@ export function PublishButton({
       );
       return;
     }
-    setStep("packing");
+    const label = nameOfJob(stored).slice(0, LONGEST_NAME) || undefined;
+    const startedAt = Date.now();
+    setStep(
+      localRun === true
+        ? "Running your program here once more, then waiting for your wallet to sign the request"
+        : "Encrypting and sending your program and data, then waiting for your wallet to sign the request",
+    );
     try {
       if (draft.later !== undefined && account !== undefined) {
         await (await import("./holdNumber.ts")).checkSeed(jobs, parts, account.address);
       }
-    } catch (thrown) {
-      setFailure(thrown);
-      setStep(undefined);
-      return;
-    }
-    // The nonce is known before the keys are made: whatever happens from here on, the form finds its job again.
-    const nonce = freshNonce();
-    try {
-      stored.change({ nonce: nonce.toString() });
-      await stored.flush();
-      const jobId = await publish({
-        requester,
-        parts,
-        wishes,
-        nonce,
+      const { startRun } = await import("./workflow.ts");
+      const { attempts } = await startRun(client, {
+        package: parts,
+        options: wishes,
+        secondPanel,
+        maxTotal,
+        localRun,
+        label,
         via: isContract ? "chain" : "relays",
-        label: nameOfJob(stored),
-        secret: draft.derivedKeys ? secret : undefined,
-        domain: { chainId: jobs.chainId, market: jobs.market },
-        onStep: setStep,
+        // Each press is a new run. Nothing is paid before the form is gone, so an interrupted one costs nothing.
+        id: crypto.randomUUID(),
       });
+      const { jobId } = attempts[0] as RunAttempt;
       if (draft.companies !== undefined) await chooseFor(jobId, draft.companies);
-      if (isChosen) begin(jobId, most);
       await keepForm(jobId, stored);
+      await stored.flush();
       await deleteDraft();
+      if (isChosen) agreedEscrows.set(jobId, most);
       navigate(routes.job(jobId).slice(1));
     } catch (thrown) {
-      const record = await findByNonce(nonce.toString()).catch(() => undefined);
-      if (record === undefined || explain(thrown).isRejection) {
-        // Nobody has heard of it: the form is as it was.
-        if (record !== undefined) await jobStore.delete(record.jobId);
-        stored.change({ nonce: undefined });
-        setFailure(thrown);
-      } else onStopped({ error: thrown, record });
+      setFailure(thrown);
+      await forgetUnsent(label, startedAt);
     } finally {
       setStep(undefined);
     }
@@ -121,7 +104,7 @@ export function PublishButton({
   return (
     <div className="stack">
       {failure === undefined ? undefined : <ErrorNote error={failure} />}
-      {step === undefined ? undefined : <Wait>{stepWords[step]}</Wait>}
+      {step === undefined ? undefined : <Wait>{step}</Wait>}
       {needsSecret ? <p className="soft small">Under Advanced, let your wallet sign first.</p> : undefined}
       <div className={styles.nav}>
         <span className="soft small">
@@ -137,7 +120,9 @@ export function PublishButton({
           <Connect kind="primary" />
         ) : (
           <Button kind="primary" isDisabled={!isReady || needsSecret || step !== undefined} onPress={() => void send()}>
-            {isChosen ? `Pay up to ${formatAmount(most, context)} and start` : "Ask for offers"}
+            {isChosen
+              ? `Pay up to ${formatAmount(secondPanel ? maxTotal : most, context)} and start`
+              : "Ask for offers"}
           </Button>
         )}
       </div>

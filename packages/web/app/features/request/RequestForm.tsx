@@ -11,7 +11,7 @@ import { Button, Checkbox, ErrorNote, Note, Stepper, Wait } from "../../ui/index
 import { buildParts, headingsOf, isEmptyForm } from "./draft.ts";
 import { PriceStep } from "./PriceStep.tsx";
 import { ProgramStep } from "./ProgramStep.tsx";
-import { PublishButton, type Stopped } from "./PublishButton.tsx";
+import { PublishButton } from "./PublishButton.tsx";
 import { ResultPane } from "./ResultPane.tsx";
 import styles from "./request.module.css";
 import { ShareProgram } from "./ShareProgram.tsx";
@@ -29,13 +29,7 @@ const titles = { data: "Data and program", price: "Price and companies" } as con
 const addresses = { data: routes.request, price: `${routes.request}?step=price` } as const;
 
 /** The two steps of a request. The address says which one is open, so that back and forward work. */
-export function RequestForm({
-  stored,
-  onStopped,
-}: {
-  readonly stored: StoredDraft;
-  readonly onStopped: (stopped: Stopped) => void;
-}): ReactNode {
+export function RequestForm({ stored }: { readonly stored: StoredDraft }): ReactNode {
   const { draft, change } = stored;
   const { network } = useSession();
   const [query, setQuery] = useAddressQuery();
@@ -218,7 +212,7 @@ export function RequestForm({
                 ready={ready}
                 context={context}
                 wishes={terms.wishes}
-                onStopped={onStopped}
+                localRun={live.getResult(parts) ?? tried === "ran"}
               />
             ) : (
               <StartButton

@@ -2,18 +2,13 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useAddressQuery } from "../../lib/location.ts";
 import { Button, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
 import { isDisposable } from "./draft.ts";
-import { Leftover } from "./Leftover.tsx";
 import { formOfLink } from "./openLink.ts";
-import type { Stopped } from "./PublishButton.tsx";
 import { RequestForm } from "./RequestForm.tsx";
 import { type StoredDraft, useDraft } from "./useDraft.ts";
-import { useLeftover } from "./useLeftover.ts";
 
 /** A job, from nothing to its publication. */
 export default function RequestPage(): ReactNode {
   const stored = useDraft();
-  const left = useLeftover(stored !== undefined, stored?.draft.nonce);
-  const [stopped, setStopped] = useState<Stopped>();
   const { isOpening, error } = useLinked(stored);
   return (
     <Page
@@ -34,18 +29,7 @@ export default function RequestPage(): ReactNode {
           </div>
         </Note>
       )}
-      {stored === undefined || left === undefined || isOpening ? (
-        <Wait>Loading the form</Wait>
-      ) : stopped !== undefined ? (
-        <div className="stack">
-          <ErrorNote error={stopped.error} />
-          <Leftover stored={stored} record={stopped.record} onDiscarded={() => setStopped(undefined)} />
-        </div>
-      ) : left.record === undefined ? (
-        <RequestForm stored={stored} onStopped={setStopped} />
-      ) : (
-        <Leftover stored={stored} record={left.record} />
-      )}
+      {stored === undefined || isOpening ? <Wait>Loading the form</Wait> : <RequestForm stored={stored} />}
     </Page>
   );
 }

@@ -106,9 +106,14 @@ export type RequestDraft = {
   readonly tried?:
     | { readonly key: string; readonly how: "ran" | "skipped"; readonly plan?: Plan | undefined }
     | undefined;
-  /** Set before the request of this form is made: nonce of the job, decimal. */
+  /** Whether a second panel follows a job without a result. Default: as in the SDK. */
+  readonly secondPanel?: boolean | undefined;
+  /** Nonce of the job that an earlier version made of this form, decimal. */
   readonly nonce?: string | undefined;
 };
+
+/** What is packed. */
+export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<string, Uint8Array> };
 
 /** Lines of a table, or files. */
 export type Each = "lines" | "files";

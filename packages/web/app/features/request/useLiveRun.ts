@@ -1,9 +1,9 @@
+import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import { fitTasks, readTried, sampleOf, type Tasks, type TriedTask, trialOf } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { run, type TriedRun } from "../../workers/run.ts";
-import type { Plan } from "./draft.ts";
-import type { Parts } from "./publish.ts";
+import type { Parts, Plan } from "./draft.ts";
 
 /** A run in this browser. */
 export type LiveRun =
@@ -31,7 +31,14 @@ export function useLiveRun(
   parts: Parts | undefined,
   tasks: Tasks | undefined,
   onRan: (plan?: Plan) => void,
-): { readonly state: LiveRun; readonly isAutomatic: boolean; readonly start: () => void; readonly stop: () => void } {
+): {
+  readonly state: LiveRun;
+  readonly isAutomatic: boolean;
+  readonly start: () => void;
+  readonly stop: () => void;
+  /** The result of the last run, if it was of exactly these parts and succeeded. */
+  readonly getResult: (parts: Parts) => RunResult | undefined;
+} {
   const [shown, setShown] = useState<{
     readonly parts: Parts;
     readonly tasks: Tasks | undefined;
@@ -90,5 +97,9 @@ export function useLiveRun(
     isAutomatic,
     start: () => void start(),
     stop: () => stopper.current?.abort(),
+    getResult(wanted) {
+      if (shown?.parts !== wanted || shown.tasks !== undefined || shown.state.kind !== "done") return undefined;
+      return shown.state.run.kind === "ok" ? shown.state.run : undefined;
+    },
   };
 }

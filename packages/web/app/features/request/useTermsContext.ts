@@ -7,7 +7,7 @@ import { useMemo } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { type ChosenCompany, useRequester, useSession, useToken, useTrust } from "../../connection/index.ts";
 import { companiesFor } from "./companies/supply.ts";
-import type { Parts } from "./publish.ts";
+import type { Parts } from "./draft.ts";
 import type { TermsContext } from "./terms.ts";
 
 const REFRESH_MS = 15_000;

@@ -2,18 +2,19 @@ import { engines } from "@quorate/sandbox";
 import type { JobRecord } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
+import { hexToBytes } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { routes } from "../../../routes.ts";
 import { Connect } from "../../../shell/Connect.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { pack } from "../../../workers/pack.ts";
 import { buildParts } from "../draft.ts";
-import { publishAgain } from "../publish.ts";
 import { prepareFiles } from "../table/prepare.ts";
 import { findDraft, keepForm } from "../useDraft.ts";
 
-/** Keys are stored, nothing was published. */
+/** Keys are stored, nothing was published. Only a form that an earlier version stored can send such a request again. */
 export function DraftedView({ record }: { readonly record: JobRecord }): ReactNode {
   const { account, jobs } = useSession();
   const requester = useRequester();
@@ -39,7 +40,10 @@ export function DraftedView({ record }: { readonly record: JobRecord }): ReactNo
     setFailure(undefined);
     try {
       const via = account?.isContract === true ? "chain" : "relays";
-      await publishAgain({ requester, parts, record, via, onStep: setStep });
+      setStep("packing");
+      const prepared = await pack({ ...parts, packageKey: hexToBytes(record.packageKey) });
+      setStep("publishing");
+      await requester.continueRequest(record.jobId, { prepared, via });
       if (draft.data) {
         await keepForm(record.jobId, draft.data.found);
         await draft.data.found.forget();
@@ -67,7 +71,7 @@ export function DraftedView({ record }: { readonly record: JobRecord }): ReactNo
         {draft.isPending ? <Wait>Looking for its files</Wait> : undefined}
         {!draft.isPending && parts === undefined ? (
           <Note tone="warn">
-            <p>This browser no longer has the files of this job. Discard it, and start a new one.</p>
+            <p>This request can't be sent again. Discard it, and send the form under New job.</p>
           </Note>
         ) : undefined}
         {account !== undefined && !isOwner ? (

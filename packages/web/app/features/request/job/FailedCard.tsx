@@ -1,7 +1,7 @@
 import { engines } from "@quorate/sandbox";
-import type { JobRecord } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import type { Hex } from "viem";
 import { Card, Note, Wait } from "../../../ui/index.ts";
 import { run } from "../../../workers/run.ts";
 import { buildParts } from "../draft.ts";
@@ -12,7 +12,7 @@ import { RunAgain } from "./RunAgain.tsx";
 import { useForm } from "./useForm.ts";
 
 /** A program that failed everywhere, in its own words: companies tell only that it did, so it runs here once more. */
-export function FailedCard({ record: { jobId } }: { readonly record: JobRecord }): ReactNode {
+export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
   const findForm = useForm();
   const { data, isPending } = useQuery({
     queryKey: ["why it failed", jobId],

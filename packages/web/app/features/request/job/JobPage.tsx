@@ -1,6 +1,6 @@
 import { getJobOutcome } from "@quorate/sdk/jobs";
-import { type ReactNode, useState } from "react";
-import { type Hex, isAddressEqual, isHash } from "viem";
+import type { ReactNode } from "react";
+import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";
 import { useSession } from "../../../connection/index.ts";
 import { shortHex } from "../../../lib/format.ts";
@@ -10,11 +10,12 @@ import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
 import { Badge, Button, ButtonLink, Empty, ErrorNote, Note, Page, Wait } from "../../../ui/index.ts";
 import { DraftedView } from "./DraftedView.tsx";
+import { FirstRound } from "./FirstRound.tsx";
 import { OffersView } from "./OffersView.tsx";
 import { OpeningView } from "./OpeningView.tsx";
 import type { JobStage } from "./stage.ts";
-import { type KnownJob, useJobView, useKnownJob } from "./useJob.ts";
-import { useOpening } from "./useOpening.ts";
+import { type KnownJob, useJobView } from "./useJob.ts";
+import { getEnd, type PageRun, useRun } from "./useRun.ts";
 import { WatchView } from "./WatchView.tsx";
 import { endWord } from "./words.ts";
 
@@ -39,13 +40,11 @@ const leads: Readonly<Partial<Record<JobStage, string>>> = {
 };
 
 function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
-  const known = useKnownJob(jobId);
-  const { stage, record, error } = known;
+  const page = useRun(jobId);
+  const { stage, record, error } = page.current;
   const title = record?.label ?? `Job ${shortHex(jobId)}`;
-  const word = stageWord(known);
-  const settled = known.job?.facts.settled;
-  const hasResult = settled !== undefined && getJobOutcome(settled) === "result";
-  const news = useNews(title, stage === "open" ? "running" : settled && (hasResult ? "done" : "failed"));
+  const word = runWord(page) ?? stageWord(page.current);
+  const news = useNews(title, getNews(page));
   return (
     <Page
       title={title}
@@ -59,9 +58,29 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
       }
     >
       {error === undefined || error === null ? undefined : <ErrorNote error={error} />}
-      <Stage known={known} />
+      {page.current === page.first || stage === "reading" ? undefined : <FirstRound page={page} />}
+      <Stage page={page} />
     </Page>
   );
+}
+
+/** The requester's job is done only when its result is here and checked. */
+function getNews({ current, consent, output, error, plan }: PageRun): Parameters<typeof useNews>[1] {
+  const settled = current.job?.facts.settled;
+  if (output !== undefined) return "done";
+  if (current.stage === "open") return "running";
+  if (settled === undefined) return undefined;
+  if (current.record === undefined)
+    return getJobOutcome(settled) === "result" ? "done" : "failed";
+  return consent === undefined && (error ?? plan) !== undefined ? "failed" : "running";
+}
+
+/** Where the requester knows more than the chain. */
+function runWord(page: PageRun): Word | undefined {
+  if (page.current.stage !== "settled" || page.current.record === undefined) return undefined;
+  const outcome = getEnd(page)?.outcome;
+  if (outcome === undefined) return { text: "checking", tone: "info" };
+  return outcome === "wrong" ? { text: "differs from your run", tone: "bad" } : undefined;
 }
 
 function stageWord({ stage, job }: KnownJob): Word | undefined {
@@ -81,9 +100,8 @@ function stageWord({ stage, job }: KnownJob): Word | undefined {
   }
 }
 
-function Stage({ known }: { readonly known: KnownJob }): ReactNode {
-  const { jobId, stage, record } = known;
-  const opening = useOpening(jobId);
+function Stage({ page }: { readonly page: PageRun }): ReactNode {
+  const { stage, record } = page.current;
   const { network } = useSession();
   switch (stage) {
     case "reading":
@@ -107,32 +125,29 @@ function Stage({ known }: { readonly known: KnownJob }): ReactNode {
     case "drafted":
       return record === undefined ? undefined : <DraftedView record={record} />;
     case "published":
-      return record === undefined ? undefined : <OffersView record={record} opening={opening} />;
+      return record === undefined ? undefined : <OffersView record={record} page={page} />;
     case "opening":
-      return record === undefined ? undefined : <OpeningView record={record} opening={opening} />;
+      return record === undefined ? undefined : <OpeningView record={record} page={page} />;
     case "open":
     case "settled":
-      return <Open known={known} />;
+      return <Open page={page} />;
     default:
       return stage satisfies never;
   }
 }
 
-function Open({ known }: { readonly known: KnownJob }): ReactNode {
-  const { account } = useSession();
-  const [isHelping, setHelping] = useState<boolean>();
-  // A burner signs by itself; another wallet would open a prompt out of the blue.
-  const selfHelp = isHelping ?? account?.isBurner === true;
-  const { view, error } = useJobView(known, selfHelp);
-  // The contract may report the job as open before its events arrive, even before the payment's receipt does.
-  const payer = known.stage === "open" ? known.record?.request.requester : undefined;
-  const hasPaid = payer !== undefined && account !== undefined && isAddressEqual(payer, account.address);
+function Open({ page }: { readonly page: PageRun }): ReactNode {
+  const { current, error, canSend, resume } = page;
+  const view = useJobView(current, page.view);
+  // A settled job's own cards show its errors.
+  const hasError = error !== undefined && (view === undefined || current.stage === "open");
   return (
     <div className="stack-wide">
-      {error === undefined ? undefined : <ErrorNote error={error} />}
+      {hasError ? <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again" /> : undefined}
       {view !== undefined ? (
-        <WatchView known={known} view={view} selfHelp={selfHelp} onSelfHelp={setHelping} />
-      ) : hasPaid ? (
+        <WatchView page={page} view={view} />
+      ) : current.stage === "open" && canSend ? (
+        // The contract may report the job as open before its events arrive, even before the payment's receipt does.
         <Wait>Your payment went through. Loading the job</Wait>
       ) : (
         <Wait>Reading the job's history from the chain</Wait>

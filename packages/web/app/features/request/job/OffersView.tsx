@@ -1,6 +1,6 @@
 import type { JobRecord } from "@quorate/sdk";
 import { type ReactNode, useMemo } from "react";
-import { AddressName, useJobTrust } from "../../../connection/index.ts";
+import { AddressName } from "../../../connection/index.ts";
 import { count } from "../../../lib/format.ts";
 import { useChainTime } from "../../../market/index.ts";
 import { Card, Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
@@ -10,13 +10,13 @@ import { OfferedPanel } from "./offers/OfferedPanel.tsx";
 import { OfferItem } from "./offers/OfferItem.tsx";
 import { offersState } from "./offers/offers.ts";
 import { useOffers } from "./offers/useOffers.ts";
-import type { Opening } from "./useOpening.ts";
+import type { PageRun } from "./useRun.ts";
 
 /** Offers as they come, who would compute, and the button that pays. */
-export function OffersView({ record, opening }: { readonly record: JobRecord; readonly opening: Opening }): ReactNode {
+export function OffersView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
   const { jobId, request } = record;
   const now = useChainTime();
-  const trust = useJobTrust(jobId);
+  const { trust } = page;
   const { policy, history } = trust;
   const { received, error, isListening } = useOffers(record);
   const state = useMemo(
@@ -67,7 +67,7 @@ export function OffersView({ record, opening }: { readonly record: JobRecord; re
           </Card>
         )}
       </div>
-      <OfferedPanel record={record} state={state} opening={opening} isExpired={isExpired} trust={trust} />
+      <OfferedPanel record={record} state={state} page={page} isExpired={isExpired} />
     </div>
   );
 }

@@ -1,13 +1,13 @@
 import { isQuorateError } from "@quorate/core";
 import type { JobRecord } from "@quorate/sdk";
 import { getSelectionCost } from "@quorate/sdk/jobs";
-import { type ReactNode, useEffect, useRef } from "react";
+import type { ReactNode } from "react";
 import { Amount, useSession } from "../../../connection/index.ts";
 import { SlowTransaction } from "../../../parts/SlowTransaction.tsx";
 import { Connect } from "../../../shell/Connect.tsx";
 import { Button, Card, ErrorNote, Facts, Hash, Note, type Step, Stepper, Wait } from "../../../ui/index.ts";
 import { type OpeningStep, openingSteps } from "./stage.ts";
-import type { Opening } from "./useOpening.ts";
+import type { Consent, PageRun } from "./useRun.ts";
 
 const titles: Readonly<Record<OpeningStep["id"], string>> = {
   allow: "Your wallet allows the payment",
@@ -18,36 +18,33 @@ const titles: Readonly<Record<OpeningStep["id"], string>> = {
 const purposes = { approve: "Approval", deposit: "Deposit", open: "Payment" } as const;
 
 /** An opening under way, or one that a page left half done. */
-export function OpeningView({ record, opening }: { readonly record: JobRecord; readonly opening: Opening }): ReactNode {
-  const { account, jobs } = useSession();
-  const { request, selection, transactions, askedWalletAt } = record;
+export function OpeningView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
+  const { account } = useSession();
+  const { jobId, request, selection, transactions, askedWalletAt } = record;
+  const { canSend, error, consent, startedAt = 0 } = page;
+  const isRunning = consent !== undefined;
+  const isPaid = page.paidJobId === jobId;
   const isOwner = account?.address.toLowerCase() === request.requester.toLowerCase();
-  const canSend = isOwner && jobs.wallet !== undefined && account?.isContract !== undefined;
-  const isUnanswered = askedWalletAt !== undefined && !opening.isRunning;
-  const isUnknown = isQuorateError(opening.error, "TRANSACTION_UNKNOWN");
-  const isReplaced = isQuorateError(opening.error, "TRANSACTION_REPLACED");
+  const isUnanswered = askedWalletAt !== undefined && !isRunning;
+  const isUnknown = isQuorateError(error, "TRANSACTION_UNKNOWN");
+  const isReplaced = isQuorateError(error, "TRANSACTION_REPLACED");
   const waiting = transactions.findLast(({ purpose }) => purpose === "open");
-  const steps = openingSteps({ record, isOpen: opening.isPaid, hasFailed: opening.error !== undefined });
-  // What was sent is only looked for, and nothing is sent anew: this needs nobody's word.
   const isSent = waiting !== undefined;
-  const hasLooked = useRef(opening.isRunning);
-  const { run } = opening;
-  useEffect(() => {
-    if (!isSent || !canSend || hasLooked.current || askedWalletAt !== undefined) return;
-    hasLooked.current = true;
-    void run(undefined, { onlyLook: true });
-  }, [isSent, canSend, askedWalletAt, run]);
+  // A call that sends something new no longer waits for what was sent before it.
+  const isAwaited =
+    isSent && (consent?.pay === undefined || consent.pendingPayment?.onlyLook || waiting.sentAt >= startedAt);
+  const steps = openingSteps({ record, isOpen: isPaid, hasFailed: error !== undefined });
+  const escrow = selection && getSelectionCost(request, selection).escrow;
+  const pay = (pendingPayment: Consent["pendingPayment"]): void =>
+    page.resume({ pay: { escrow: escrow ?? 0n }, secondPanel: page.current !== page.first, pendingPayment });
 
   return (
     <Card title="Paying">
       <div className="stack">
-        {selection === undefined ? undefined : (
+        {escrow === undefined ? undefined : (
           <Facts
             rows={[
-              [
-                "At most",
-                <Amount key="escrow" value={getSelectionCost(request, selection).escrow} token={request.token} />,
-              ],
+              ["At most", <Amount key="escrow" value={escrow} token={request.token} />],
               ...transactions.map(
                 ({ purpose, hash }) =>
                   [
@@ -65,19 +62,16 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
             ({ id, state }): Step => ({
               title: titles[id],
               state,
-              ...(state === "current" && opening.isRunning ? { note: "Waiting for it" } : {}),
+              ...(state === "current" && isRunning ? { note: "Waiting for it" } : {}),
             }),
           )}
         />
-        {opening.isRunning ? (
+        {isRunning && !isPaid ? (
           <Wait>{isSent ? "Waiting for the chain" : "Waiting for your wallet. Look for its window"}</Wait>
         ) : undefined}
-        {opening.isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
-        {waiting !== undefined && waiting.sentAt >= opening.since && canSend && (opening.isRunning || isUnknown) ? (
-          <SlowTransaction
-            sentAt={waiting.sentAt}
-            onRaise={() => void opening.run(undefined, { onlyLook: true, raiseFee: true })}
-          />
+        {isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
+        {isAwaited && canSend && (isRunning || isUnknown) ? (
+          <SlowTransaction sentAt={waiting.sentAt} onRaise={() => pay({ onlyLook: true, raiseFee: true })} />
         ) : undefined}
         {isReplaced ? (
           <Note tone="warn">
@@ -86,8 +80,8 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
               haven't paid for it. You can send it again.
             </p>
           </Note>
-        ) : opening.error === undefined || isUnknown ? undefined : (
-          <ErrorNote error={opening.error} />
+        ) : error === undefined || isUnknown ? undefined : (
+          <ErrorNote error={error} />
         )}
         {isUnanswered || (isUnknown && !isSent) ? (
           <Note tone="warn">
@@ -97,19 +91,19 @@ export function OpeningView({ record, opening }: { readonly record: JobRecord; r
             </p>
           </Note>
         ) : undefined}
-        {opening.isRunning ? undefined : account === undefined ? (
+        {isRunning ? undefined : account === undefined ? (
           <Connect kind="primary" />
         ) : (
           <div className="row">
             <Button
-              kind={opening.isPaid ? "secondary" : "primary"}
+              kind={isPaid ? "secondary" : "primary"}
               isDisabled={!canSend}
-              onPress={() => void opening.run(undefined, { onlyLook: isSent && isUnknown })}
+              onPress={() => pay({ onlyLook: isSent && isUnknown })}
             >
               {isReplaced ? "Send it again" : "Check again and continue"}
             </Button>
             {isUnanswered || isUnknown ? (
-              <Button isDisabled={!canSend} onPress={() => void opening.run(undefined, { nothingIsPending: true })}>
+              <Button isDisabled={!canSend} onPress={() => pay({ nothingIsPending: true })}>
                 My wallet shows nothing pending: send again
               </Button>
             ) : undefined}

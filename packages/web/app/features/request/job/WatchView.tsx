@@ -1,6 +1,6 @@
-import { JobStatus, Outcome } from "@quorate/core";
+import { JobStatus } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
-import { getJobCost } from "@quorate/sdk/jobs";
+import { getJobCost, getRunCost } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../connection/index.ts";
 import { count } from "../../../lib/format.ts";
@@ -10,8 +10,10 @@ import { FindKeys } from "./FindKeys.tsx";
 import styles from "./job.module.css";
 import { MoneyPicture } from "./MoneyPicture.tsx";
 import { ResultCard } from "./ResultCard.tsx";
+import { RoundOutcome } from "./RoundOutcome.tsx";
 import { RunAgain } from "./RunAgain.tsx";
-import type { KnownJob } from "./useJob.ts";
+import { SecondRound } from "./SecondRound.tsx";
+import { getEnd, type PageRun } from "./useRun.ts";
 import { HelpCard } from "./watch/HelpCard.tsx";
 import { HistoryCard } from "./watch/HistoryCard.tsx";
 import { JobPanel } from "./watch/JobPanel.tsx";
@@ -20,36 +22,43 @@ import { TallyCard } from "./watch/TallyCard.tsx";
 import { TermsCard } from "./watch/TermsCard.tsx";
 
 /** A job that runs or is done, for anybody: what came out first, everything else under details. */
-export function WatchView({
-  known,
-  view,
-  selfHelp,
-  onSelfHelp,
-}: {
-  readonly known: KnownJob;
-  readonly view: JobView;
-  readonly selfHelp: boolean;
-  readonly onSelfHelp: (on: boolean) => void;
-}): ReactNode {
+export function WatchView({ page, view }: { readonly page: PageRun; readonly view: JobView }): ReactNode {
+  const { current: known, run } = page;
   const { record, job, jobId } = known;
   const isSettled = view.status === JobStatus.Accepted || view.status === JobStatus.Inconclusive;
-  const hasFailed = isSettled && view.tally[0]?.outcome === Outcome.Failed && view.status === JobStatus.Accepted;
+  const end = getEnd(page);
   const isOwn = record !== undefined;
   const isLate = view.status === JobStatus.Settleable || view.help.length > 0;
-  const help = <HelpCard known={known} view={view} selfHelp={selfHelp} onSelfHelp={onSelfHelp} />;
+  const help = <HelpCard known={known} view={view} selfHelp={page.isHelping} onSelfHelp={page.setHelping} />;
+  const isSecond = known !== page.first;
+  const mayRepair = !isSecond && run?.secondPanel === true && run.finishedAt === undefined;
   return (
     <div className="stack-wide">
       {!isSettled ? (
         <Progression view={view} />
       ) : !isOwn ? (
         <FindKeys jobId={jobId} requester={job?.facts.request.requester} />
-      ) : hasFailed ? (
-        <FailedCard record={record} />
+      ) : end === undefined || end.outcome === "result" ? (
+        <ResultCard record={record} page={page} />
+      ) : end.outcome === "failed" ? (
+        <FailedCard jobId={page.first.jobId} />
       ) : (
-        <ResultCard record={record} view={view} />
+        <>
+          <Card title={mayRepair ? "No result yet" : "No result"}>
+            <RoundOutcome end={end} trust={page.trust} />
+          </Card>
+          {mayRepair ? <SecondRound page={page} record={record} end={end} /> : undefined}
+        </>
       )}
-      {isSettled ? <Summary view={view} isOwn={isOwn} /> : undefined}
-      {isSettled && isOwn && !hasFailed ? <RunAgain jobId={jobId} /> : undefined}
+      {isSettled ? (
+        <Summary
+          view={view}
+          isOwn={isOwn}
+          isWrong={end?.outcome === "wrong"}
+          total={isSecond && run && end ? getRunCost(run) : undefined}
+        />
+      ) : undefined}
+      {isSettled && isOwn && end?.outcome !== "failed" ? <RunAgain jobId={page.first.jobId} /> : undefined}
       {!isSettled && isLate ? help : undefined}
       <Card>
         <Disclosure title="Details">
@@ -67,7 +76,18 @@ export function WatchView({
 }
 
 /** Who agreed, and what was paid. */
-function Summary({ view, isOwn }: { readonly view: JobView; readonly isOwn: boolean }): ReactNode {
+function Summary({
+  view,
+  isOwn,
+  isWrong,
+  total,
+}: {
+  readonly view: JobView;
+  readonly isOwn: boolean;
+  readonly isWrong: boolean;
+  /** For both jobs of the run, if this is the second. */
+  readonly total: bigint | undefined;
+}): ReactNode {
   const { seats = 0, token, requester } = view.terms ?? {};
   const [leading] = view.tally;
   const votes = leading?.votes ?? 0;
@@ -81,7 +101,9 @@ function Summary({ view, isOwn }: { readonly view: JobView; readonly isOwn: bool
           <strong className={styles.figure}>
             {hasAgreed ? `${votes} of ${count(seats, "company", "companies")} agreed` : "The companies didn't agree"}
           </strong>
-          {hasAgreed ? (
+          {isWrong ? (
+            <span className="soft">Their answer isn't the one this browser got.</span>
+          ) : hasAgreed ? (
             <span className={styles.agreed}>
               {agreed.map(({ provider }) => (
                 <AddressName key={provider} address={provider} />
@@ -97,8 +119,13 @@ function Summary({ view, isOwn }: { readonly view: JobView; readonly isOwn: bool
           <div className="stack-tight">
             <strong className={styles.figure}>
               {isOwn ? "You paid " : "Paid: "}
-              <Amount value={paid} token={token} />
+              <Amount value={total ?? paid} token={token} />
             </strong>
+            {total === undefined ? undefined : (
+              <span className="soft">
+                That's for both rounds. The second cost <Amount value={paid} token={token} />.
+              </span>
+            )}
             <span className="soft">
               <Amount value={view.money.refunded ?? 0n} token={token} />{" "}
               {isOwn ? "came back to your balance here." : "went back to "}

@@ -1,33 +1,15 @@
+import type { JobRecord } from "@quorate/sdk";
 import type { Hex } from "viem";
+import { jobStore } from "../../../data/stores.ts";
 
-/** Jobs that somebody started on this page, with companies, by the most that they saw it can cost: their wallet may be asked for that. */
-const begun = new Map<string, bigint>();
+/** Jobs whose form was sent from this page with a press on "Pay", by the escrow that it showed. A reload forgets them. */
+export const agreedEscrows: Map<Hex, bigint> = new Map();
 
-/**
- * Lets the page of a job go on to the payment.
- *
- * @param jobId - Job.
- * @param most - What somebody has seen as the most that it can cost, base units.
- */
-export function begin(jobId: Hex, most: bigint): void {
-  begun.set(jobId.toLowerCase(), most);
-}
-
-/**
- * Tells once whether a job was started on this page.
- *
- * @param jobId - Job.
- */
-export function takeBegun(jobId: Hex): boolean {
-  return begun.delete(jobId.toLowerCase());
-}
-
-/**
- * Tells whether a job was started on this page, isn't paid for yet, and costs no more than was seen.
- *
- * @param jobId - Job.
- * @param escrow - What it takes now, base units.
- */
-export function hasBegun(jobId: Hex, escrow: bigint): boolean {
-  return escrow <= (begun.get(jobId.toLowerCase()) ?? -1n);
+/** Forgets the requests of a job that never reached anybody, for example because the wallet didn't sign. Nothing was paid for them. */
+export async function forgetUnsent(label: JobRecord["label"], since: number): Promise<void> {
+  for (const record of await jobStore.list().catch(() => [])) {
+    const isUnsent = record.publishedAt === undefined && record.transactions.length === 0;
+    if (isUnsent && record.label === label && record.createdAt >= since)
+      await jobStore.delete(record.jobId).catch(() => {});
+  }
 }

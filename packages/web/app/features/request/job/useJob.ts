@@ -1,10 +1,9 @@
-import { getJob, type JobRecord, type JobView, jobViewOf, type Requester } from "@quorate/sdk";
-import { useEffect, useMemo, useRef, useState } from "react";
+import { getJob, type JobRecord, type JobView, jobViewOf } from "@quorate/sdk";
+import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
-import { useRequester, useSession } from "../../../connection/index.ts";
-import { exclusively, onChange } from "../../../data/db.ts";
+import { useSession } from "../../../connection/index.ts";
+import { onChange } from "../../../data/db.ts";
 import { jobStore } from "../../../data/stores.ts";
-import { keepTrying } from "../../../lib/keepTrying.ts";
 import { type MarketJob, useEachBlock, useMarket } from "../../../market/index.ts";
 import { type ChainPhase, type JobStage, stageOf } from "./stage.ts";
 
@@ -28,16 +27,20 @@ export function useRecord(jobId: Hex): {
   readonly record: JobRecord | undefined;
   readonly error: unknown;
 } {
-  const [state, setState] = useState<{ readonly record: JobRecord | undefined; readonly error: unknown }>();
+  const [state, setState] = useState<{
+    readonly jobId: Hex;
+    readonly record?: JobRecord | undefined;
+    readonly error?: unknown;
+  }>();
   useEffect(() => {
     let isHere = true;
     const read = (): void => {
       jobStore.get(jobId).then(
         (record) => {
-          if (isHere) setState({ record, error: undefined });
+          if (isHere) setState({ jobId, record });
         },
         (error: unknown) => {
-          if (isHere) setState({ record: undefined, error });
+          if (isHere) setState({ jobId, error });
         },
       );
     };
@@ -50,7 +53,8 @@ export function useRecord(jobId: Hex): {
       end();
     };
   }, [jobId]);
-  return { isRead: state !== undefined, record: state?.record, error: state?.error };
+  const read = state?.jobId === jobId ? state : undefined;
+  return { isRead: read !== undefined, record: read?.record, error: read?.error };
 }
 
 /**
@@ -87,21 +91,15 @@ export function useKnownJob(jobId: Hex): KnownJob {
 const nothingHeard: JobView["messages"] = { offers: 0, commitments: [], openings: [], deliveries: [] };
 
 /**
- * The job at this second of the chain's time: from the index for everybody, with messages of relays and help for its requester.
+ * The job at this second of the chain's time, from the index.
  *
- * @param known - From {@link useKnownJob}.
- * @param selfHelp - Whether to do from this wallet what others are late with.
+ * @param status - The run's latest view, which adds the relays' messages if it's of this job.
  */
-export function useJobView(
-  { jobId, stage, record, job }: KnownJob,
-  selfHelp: boolean,
-): { readonly view: JobView | undefined; readonly error: unknown } {
+export function useJobView({ jobId, job }: KnownJob, status: JobView | undefined): JobView | undefined {
   // Time changes nothing about a job that is over.
   const { head, now } = useMarket(...(job?.facts.settled === undefined ? (["head", "now"] as const) : []));
-  const requester = useRequester();
-  const isWatched = record !== undefined && (stage === "open" || (stage === "settled" && job === undefined));
-  const { watched, error } = useWatch(jobId, requester, isWatched, selfHelp);
-  const view = useMemo(() => {
+  const watched = status?.jobId === jobId ? status : undefined;
+  return useMemo(() => {
     if (job === undefined) return watched;
     return jobViewOf({
       jobId,
@@ -111,35 +109,4 @@ export function useJobView(
       help: watched?.help ?? [],
     });
   }, [jobId, job, head, now, watched]);
-  return { view, error };
-}
-
-function useWatch(
-  jobId: Hex,
-  requester: Requester,
-  isWatched: boolean,
-  selfHelp: boolean,
-): { readonly watched: JobView | undefined; readonly error: unknown } {
-  const { jobs } = useSession();
-  const [watched, setWatched] = useState<JobView>();
-  const [error, setError] = useState<unknown>();
-  const latest = useRef(requester);
-  latest.current = requester;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a changed trust policy is no reason to watch anew; a changed wallet is
-  useEffect(() => {
-    if (!isWatched) return;
-    const controller = new AbortController();
-    const { signal } = controller;
-    const watch = async (): Promise<void> => {
-      for await (const view of latest.current.watchJob(jobId, { signal, selfHelp: selfHelp ? "late" : "off" })) {
-        setWatched(view);
-      }
-    };
-    // Two tabs that help would send everything twice: one of them watches, the other sees the chain.
-    exclusively(`watch/${jobId}`, () => keepTrying(watch, setError, signal)).catch((thrown: unknown) => {
-      if (!signal.aborted) setError(thrown);
-    });
-    return () => controller.abort();
-  }, [jobId, isWatched, selfHelp, jobs]);
-  return { watched, error };
 }

@@ -1,49 +1,39 @@
-import type { JobRecord, Selection } from "@quorate/sdk";
+import { isQuorateError } from "@quorate/core";
+import type { JobRecord } from "@quorate/sdk";
 import { getSelectionCost } from "@quorate/sdk/jobs";
-import { type ReactNode, useEffect, useRef, useState } from "react";
+import type { ReactNode } from "react";
 import {
   AddressName,
   Amount,
   promptsInWords,
   useBalances,
-  type useJobTrust,
   useNames,
-  useRequester,
   useSession,
 } from "../../../../connection/index.ts";
 import { count, shortHex } from "../../../../lib/format.ts";
 import { Connect } from "../../../../shell/Connect.tsx";
 import { Button, Card, ErrorNote, Note, Sums, Wait } from "../../../../ui/index.ts";
-import { hasBegun, takeBegun } from "../begun.ts";
 import styles from "../job.module.css";
 import { RunAgain } from "../RunAgain.tsx";
-import type { Opening } from "../useOpening.ts";
-import { type OffersState, samePanel } from "./offers.ts";
-
-/** Others that were chosen may still answer, and be cheaper; milliseconds. */
-const PATIENCE_MS = 8_000;
+import type { PageRun } from "../useRun.ts";
+import type { OffersState } from "./offers.ts";
 
 /** Who would compute, what it costs, and the button that pays. */
 export function OfferedPanel({
   record,
   state,
-  opening,
+  page,
   isExpired,
-  trust,
 }: {
   readonly record: JobRecord;
   readonly state: OffersState;
-  readonly opening: Opening;
+  readonly page: PageRun;
   readonly isExpired: boolean;
-  readonly trust: ReturnType<typeof useJobTrust>;
 }): ReactNode {
   const { request, jobId } = record;
-  const { account, jobs } = useSession();
-  const requester = useRequester({ trustPolicy: trust.policy });
+  const { account } = useSession();
+  const { run, trust, consent, error, event } = page;
   const { balances } = useBalances(request.requester, request.token);
-  const [isLooking, setLooking] = useState(false);
-  const [failure, setFailure] = useState<unknown>();
-  const [hasChanged, setChanged] = useState(false);
   const { selection } = state;
   const escrow = selection.complete
     ? getSelectionCost(request, { ...selection, offers: selection.chosen.map(({ offer }) => offer) }).escrow
@@ -51,47 +41,8 @@ export function OfferedPanel({
   const free = balances?.jobs.free;
   const missing = escrow === undefined || free === undefined ? undefined : escrow > free ? escrow - free : 0n;
   const isOwner = account?.address.toLowerCase() === request.requester.toLowerCase();
-  const isBusy = isLooking || opening.isRunning;
-  const canPay =
-    selection.complete &&
-    isOwner &&
-    !isBusy &&
-    !isExpired &&
-    jobs.wallet !== undefined &&
-    account?.isContract !== undefined;
-
-  const open = async (): Promise<void> => {
-    setFailure(undefined);
-    setChanged(false);
-    setLooking(true);
-    let now: Selection;
-    try {
-      now = await requester.selectOffers(jobId, state.judged);
-    } catch (thrown) {
-      setFailure(thrown);
-      return;
-    } finally {
-      setLooking(false);
-    }
-    // What is opened is what was shown: a balance that changed since then may not seat somebody else unseen.
-    if (!samePanel(now, selection)) {
-      setChanged(true);
-      return;
-    }
-    await opening.run(now);
-  };
-
-  // Whoever started the job on this page has chosen companies and a highest price, and need not press again.
-  const isAwaited = canPay && escrow !== undefined && hasBegun(jobId, escrow);
   const allAnswered = trust.policy.allow.length <= state.rows.filter(({ judgement }) => judgement.onAllowList).length;
-  const pay = useRef(open);
-  pay.current = open;
-  useEffect(() => {
-    if (!isAwaited) return;
-    const timer = setTimeout(() => takeBegun(jobId) && void pay.current(), allAnswered ? 0 : PATIENCE_MS);
-    return () => clearTimeout(timer);
-  }, [isAwaited, allAnswered, jobId]);
-
+  const providers = selection.chosen.map(({ offer }) => offer.provider);
   const isWaiting = !isExpired && !allAnswered && trust.policy.allow.length >= request.seats;
   const seated = selection.chosen.filter(({ role }) => role === "seat").length;
   return (
@@ -108,7 +59,14 @@ export function OfferedPanel({
           ) : (
             <p>
               <strong>{count(selection.chosen.length, "company", "companies")} will see your data:</strong>{" "}
-              <Names providers={selection.chosen.map(({ offer }) => offer.provider)} />. Nobody else.
+              <Names providers={providers} />.
+            </p>
+          )}
+          {selection.chosen.length === 0 ? undefined : (
+            <p className="soft small">
+              {run?.secondPanel
+                ? "If they give no result, a second round goes to other companies that you chose. Nobody else sees your data."
+                : "Nobody else sees your data."}
             </p>
           )}
           {selection.complete || isExpired || selection.chosen.length === 0 ? undefined : (
@@ -133,6 +91,14 @@ export function OfferedPanel({
                         <Amount key="free" value={escrow - missing} token={request.token} />,
                       ] as const,
                     ]),
+                ...(run?.secondPanel
+                  ? [
+                      [
+                        "With a second round, at most",
+                        <Amount key="total" value={run.maxTotal} token={request.token} />,
+                      ] as const,
+                    ]
+                  : []),
               ]}
             />
           )}
@@ -142,15 +108,13 @@ export function OfferedPanel({
               earn.
             </p>
           ) : undefined}
-          {hasChanged ? (
+          {isQuorateError(error, "RUN_DECLINED") ? (
             <Note tone="warn">
-              <p>Something changed on the chain, so others would compute now. You haven't paid. Look again, and pay.</p>
+              <p>The offers have changed since you saw the price. You haven't paid. Look again, and pay.</p>
             </Note>
-          ) : undefined}
-          {failure === undefined ? undefined : <ErrorNote error={failure} />}
-          {opening.error === undefined ? undefined : <ErrorNote error={opening.error} />}
-          {isLooking ? <Wait>Checking these offers once more</Wait> : undefined}
-          {opening.isRunning ? <Wait>Preparing the payment. Your wallet will ask you to confirm</Wait> : undefined}
+          ) : error === undefined || (isQuorateError(error, "TOO_FEW_OFFERS") && !selection.complete) ? undefined : (
+            <ErrorNote error={error} />
+          )}
           {account !== undefined && !isOwner ? (
             <Note tone="warn">
               <p>
@@ -162,10 +126,20 @@ export function OfferedPanel({
             <RunAgain jobId={jobId} label="Request it again" />
           ) : account === undefined ? (
             <Connect kind="primary" />
-          ) : isBusy ? undefined : hasBegun(jobId, escrow ?? 0n) ? (
-            <p className="soft">It starts by itself as soon as they've answered.</p>
+          ) : consent !== undefined ? (
+            <Wait>
+              {event?.type === "selected"
+                ? "Preparing the payment. Your wallet will ask you to confirm"
+                : consent.pay?.providers === undefined
+                  ? "It starts by itself as soon as they've answered"
+                  : "Checking these offers once more"}
+            </Wait>
           ) : (
-            <Button kind="primary" isDisabled={!canPay} onPress={() => void open()}>
+            <Button
+              kind="primary"
+              isDisabled={escrow === undefined || !page.canSend}
+              onPress={() => page.resume({ pay: { escrow: escrow ?? 0n, providers } })}
+            >
               Pay and start
             </Button>
           )}

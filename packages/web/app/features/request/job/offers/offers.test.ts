@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Request, Role } from "@quorate/core";
 import { parseTrustPolicy, type ReceivedOffer } from "@quorate/sdk";
-import { addOffer, offersState, samePanel } from "./offers.ts";
+import { addOffer, offersState } from "./offers.ts";
 
 const jobId = `0x${"0a".repeat(32)}` as const;
 const account = (digit: number) => `0x${String(digit).repeat(40)}` as const;
@@ -72,11 +72,5 @@ describe("offers", () => {
     assert.equal(addOffer(once, offer(1, 40n)), once);
     const bad: ReceivedOffer = { kind: "unusable", sender: account(1), code: "X", reason: "y" };
     assert.equal(addOffer(addOffer(once, bad), bad).length, 2);
-  });
-
-  it("give another panel when somebody else is seated", () => {
-    const a = stateOf(trusting(1, 2, 3)).selection;
-    assert.equal(samePanel(a, stateOf(trusting(1, 2, 3)).selection), true);
-    assert.equal(samePanel(a, stateOf(trusting(1, 2, 4)).selection), false);
   });
 });

@@ -117,17 +117,3 @@ export function addOffer(received: readonly ReceivedOffer[], next: ReceivedOffer
   );
   return isKnown ? received : [...received, next];
 }
-
-/**
- * Whether two selections would open the same panel.
- *
- * @param a - One.
- * @param b - Other.
- */
-export function samePanel(a: Selection, b: Selection): boolean {
-  return (
-    a.spares === b.spares &&
-    a.chosen.length === b.chosen.length &&
-    a.chosen.every(({ offer }, place) => offer.signature === b.chosen[place]?.offer.signature)
-  );
-}
