@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, isQuorateError, shellWord } from "@quorate/core";
 import { holdBack, type Out } from "./hold-back.ts";
-import { type LocalMarket, startLocalMarket } from "./market.ts";
+import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
 import { networkLine } from "./network-line.ts";
 import type { Casualty } from "./processes.ts";
@@ -28,6 +28,8 @@ export type RunDevnetOptions = {
   readonly withStories: boolean;
   /** Where the narrative goes. */
   readonly out: Out;
+  /** Injects faults. Default: none. */
+  readonly rig?: MarketRig;
 };
 
 /**

@@ -56,8 +56,9 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await sees("price");
     await press("button", "Connect a wallet");
     await press("button", "Use a test wallet");
-    await press("button", "Pay up to 307 tUSD and start");
+    await press("button", /^Pay up to .* and start$/);
     await expect(page.getByText(AGREED)).toBeVisible();
+    await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
     await expect(total).toBeVisible();
     expect(clicks()).toBeLessThanOrEqual(10);
     await sees("result");

@@ -28,14 +28,11 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await page.getByRole("button", { name: "Advanced" }).click();
   await expect(page.getByLabel("Maximum price per company")).toHaveValue("145");
 
-  // The wallet is asked to sign the request, and the page is gone: keys are stored, nothing is published.
+  // The wallet is asked to sign the request, and the page is gone: nothing is published, and the form is still there.
   await setWalletMode(page, "hold");
   await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Ask for offers" }).click());
   await reload();
-  await expect(page.getByText("Your last job didn't reach anybody")).toBeVisible();
-  await page.getByRole("link", { name: "Continue with it" }).click();
-  await expect(page.getByText("This job didn't reach anybody")).toBeVisible();
-  await page.getByRole("button", { name: "Send it again" }).click();
+  await page.getByRole("button", { name: "Ask for offers" }).click();
 
   // Offers come again from the relays, trust stays.
   await chooseCompanies(page);

@@ -1,0 +1,93 @@
+import { parseAbiItem } from "viem";
+import { startColludingMarket } from "./support/colluding-market.ts";
+import { test as base, expect } from "./support/fixtures.ts";
+import { START_TIMEOUT_MS } from "./support/local-market.ts";
+import { assertPlain, savePicture } from "./support/looks.ts";
+import { fillInRequest, TRUSTED } from "./support/request-form.ts";
+import { setWalletMode } from "./support/wallet.ts";
+
+const test = base.extend({
+  market: [
+    // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern
+    async ({}, use) => {
+      await using market = await startColludingMarket();
+      await use(market);
+    },
+    { scope: "worker", timeout: 2 * START_TIMEOUT_MS },
+  ],
+});
+
+const deposited = parseAbiItem(
+  "event Deposited(address indexed token, address indexed account, address payer, uint96 amount)",
+);
+
+test("a colluding majority is caught, and a second panel gives the right result", async ({ visit, market }) => {
+  const visitor = await visit({ wallet: "funded" });
+  const { page } = visitor;
+  await visitor.open("#/request");
+  await visitor.connect();
+  await fillInRequest(page, "150");
+  for (const name of TRUSTED) await page.getByText(name, { exact: true }).click();
+  await expect(page.getByText("If a second round is needed, both together cost at most 1 215 tUSD.")).toBeVisible();
+  await page.getByRole("button", { name: "Advanced" }).click();
+  await savePicture(page, "second-round-price");
+  await page.getByRole("button", { name: /^Pay up to 1.215 tUSD and start$/ }).click();
+
+  // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
+  const result = page.getByRole("region", { name: "Result: stocks" });
+  const dissenters = page.getByRole("list", { name: "Companies with a different answer" }).getByRole("listitem");
+  await expect(page.getByText("Too few of the companies you chose can take part.")).toBeVisible();
+  await expect(dissenters).toHaveText([/Dune Data/, /Ember Grid/]);
+  await expect(result).toHaveCount(0);
+  await expect(page.getByText("Show this result to others")).toHaveCount(0);
+  await assertPlain(page, "a wrong result");
+  await page.getByRole("button", { name: "Block Dune Data" }).click();
+  await expect(dissenters.first()).toContainText("blocked");
+  const candidates = page.getByRole("list", { name: "Companies for a second round" });
+  for (const name of ["Borealis Labs", "Cirrus Cloud"]) {
+    await candidates.getByText(name).click();
+    await expect(candidates.getByRole("checkbox", { name })).toBeChecked();
+  }
+  const pay = page.getByRole("button", { name: /^Pay up to .* for a second round$/ });
+  await expect(pay).toBeVisible();
+  await savePicture(page, "second-round-asked");
+
+  // A reload while the wallet is asked for the second request leads back to the same question.
+  await setWalletMode(page, "hold");
+  await pay.click();
+  await expect(page.getByText("Waiting for your wallet. Look for its window")).toBeVisible();
+  await page.reload();
+  await expect(pay).toBeVisible();
+
+  const other = await visitor.tab(new URL(page.url()).hash);
+  await other.getByRole("button", { name: /for a second round$/ }).click();
+  await expect(other.getByRole("region", { name: "Result: stocks" })).toBeVisible();
+  await visitor.closeTab(other);
+
+  await expect(result.getByRole("row").filter({ hasText: "MSFT" })).toContainText("34.4");
+  await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Why there's a second round" })).toBeVisible();
+  // 80 + 90 for the colluders, 110 + 120 for the second panel, and two settlement fees.
+  await expect(page.getByText("You paid 415 tUSD")).toBeVisible();
+  await savePicture(page, "second-round-result");
+  await page.getByText("Show this result to others").click();
+  await page.getByRole("button", { name: "Make a link" }).click();
+  await expect(page.getByRole("button", { name: /^Download (it as a file|the certificate)$/ })).toBeVisible();
+
+  await visitor.open("#/jobs");
+  const rows = page.getByRole("region", { name: "Your jobs" }).last().getByRole("row");
+  await expect(rows).toHaveText([
+    /Job/,
+    /Second round. Both cost 415.tUSD/,
+    /First of two rounds.*Differs from your run/,
+  ]);
+  await savePicture(page, "second-round-jobs");
+  const args = { account: visitor.account ?? "0x" } as const;
+  const deposits = await market.client.getLogs({
+    address: market.network.market,
+    event: deposited,
+    args,
+    fromBlock: 0n,
+  });
+  expect(deposits.length, "one payment for each panel").toBe(2);
+});
