@@ -10,15 +10,8 @@ import { getJobResult, waitForSettlement } from "./getJobResult.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./localRun.ts";
 import { openJobOfRun } from "./openRequestedJob.ts";
 import { getRunCost, saveRun } from "./runRecord.ts";
-import {
-  filterSeatable,
-  findCandidates,
-  getRequestOptions,
-  needsSecondPanel,
-  planSecondPanel,
-  type SecondPanelPlan,
-} from "./secondPanel.ts";
-import type { Run, RunAttempt, RunOptions, RunOutput } from "./types.ts";
+import { filterSeatable, findCandidates, getRequestOptions, needsSecondPanel, planSecondPanel } from "./secondPanel.ts";
+import type { Run, RunAttempt, RunOptions, RunOutput, SecondPanelPlan } from "./types.ts";
 import { type LocalState, verifyJob } from "./verifyJob.ts";
 
 type End = NonNullable<RunAttempt["end"]>;

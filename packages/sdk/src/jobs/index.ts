@@ -25,7 +25,7 @@ export * from "./readJobCosts.ts";
 export * from "./runJob.ts";
 export { findRun, getRunCost, listRuns, parseRun, RUN_PREFIX } from "./runRecord.ts";
 export { checkRunKey, memoryRunStore, type RunStore, type Unlock } from "./runStore.ts";
-export { needsSecondPanel, planSecondPanel, type SecondPanelParameters, type SecondPanelPlan } from "./secondPanel.ts";
+export { needsSecondPanel, planSecondPanel, type SecondPanelParameters } from "./secondPanel.ts";
 export * from "./status.ts";
 export type * from "./types.ts";
 export { judgeJob, type LocalState, type VerifyJobOptions, verifyJob } from "./verifyJob.ts";

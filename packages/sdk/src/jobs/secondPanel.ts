@@ -6,7 +6,7 @@ import { listProviders, trustedAmong } from "../requester/listProviders.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { hasAddress, type PanelPreferences, uniqueAddresses } from "./gatherOffers.ts";
-import type { AttemptOutcome, RunAttempt } from "./types.ts";
+import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
 
 type End = NonNullable<RunAttempt["end"]>;
 
@@ -20,11 +20,6 @@ export type SecondPanelParameters = {
   /** What is left to spend, in base units. */
   readonly budget: bigint;
 };
-
-/** The terms of a second panel, or what rules one out. */
-export type SecondPanelPlan =
-  | { readonly options: JobWishes; readonly obstacle?: undefined }
-  | { readonly options?: undefined; readonly obstacle: "providers" | "budget" };
 
 /** Whether other providers might do better. A program that itself fails would fail again. */
 export function needsSecondPanel(outcome: AttemptOutcome): boolean {

@@ -9,7 +9,6 @@ import type { MakePackageParameters } from "../requester/makePackage.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/openSelectedJob.ts";
 import type { PublishVia } from "../requester/publish.ts";
 import type { Selection } from "../trust/selectOffers.ts";
-import type { SecondPanelPlan } from "./secondPanel.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {
@@ -103,6 +102,11 @@ export type RunProposal = {
   /** The most that the run can cost, a second panel included, in base units. */
   readonly maxTotal: bigint;
 };
+
+/** The terms of a second panel, or what rules one out. */
+export type SecondPanelPlan =
+  | { readonly options: JobWishes; readonly obstacle?: undefined }
+  | { readonly options?: undefined; readonly obstacle: "providers" | "budget" };
 
 /** Progress of a run. */
 export type RunEvent =
