@@ -1,6 +1,8 @@
 import { type CostEstimate, estimateCost } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
+import { useTrust } from "../../connection/index.ts";
 import { formatAmount } from "../../lib/format.ts";
+import { Term } from "../../parts/Term.tsx";
 import { Card, Choices, Note } from "../../ui/index.ts";
 import { useCompanies } from "./companies/useCompanies.ts";
 import type { RequestDraft } from "./draft.ts";
@@ -26,6 +28,7 @@ export function SecondRoundChoice({
   readonly wishes: NonNullable<ReadTerms["wishes"]>;
 }): ReactNode {
   const { panel } = useCompanies(context.supply, wishes, draft.companies);
+  const { policy } = useTrust();
   const chosen = panel && [...panel.seats, ...panel.spares, ...panel.others];
   const prices = chosen?.flatMap(({ price }) => price ?? []) ?? context.asking;
   const current: Choice = draft.secondPanel === false ? "none" : wishes.seats === 2 ? "two-first" : "second-panel";
@@ -49,7 +52,7 @@ export function SecondRoundChoice({
     <Card title="If something goes wrong">
       <div className="stack">
         <Choices
-          label="Companies can disagree, fail, or give another answer than your own run."
+          label="Companies can disagree, fail, or give an answer that differs from your own run."
           value={current}
           onChange={(choice) => change(getChange(choice))}
           options={(["second-panel", "two-first", "none"] as const).map((id) => ({
@@ -60,8 +63,10 @@ export function SecondRoundChoice({
         />
         {current === "none" ? undefined : (
           <p className="soft">
-            A second round is a new job with more companies, paid only if it's needed. It goes to other companies among
-            those you choose here, and they can then read your program and data too.
+            A <Term of="second-panel">second round</Term> is a new job, paid in full, but only if it's needed.{" "}
+            {draft.companies === undefined && policy.accept !== "allow-list"
+              ? "It goes to other companies that your trust settings accept, and they can then read your program and data too."
+              : "It goes to other companies among those you choose here, and they can then read your program and data too."}
           </p>
         )}
         {current !== "none" && chosen?.length === wishes.seats ? (

@@ -70,8 +70,7 @@ function getNews({ current, consent, output, error, plan }: PageRun): Parameters
   if (output !== undefined) return "done";
   if (current.stage === "open") return "running";
   if (settled === undefined) return undefined;
-  if (current.record === undefined)
-    return getJobOutcome(settled) === "result" ? "done" : "failed";
+  if (current.record === undefined) return getJobOutcome(settled) === "result" ? "done" : "failed";
   return consent === undefined && (error ?? plan) !== undefined ? "failed" : "running";
 }
 

@@ -65,7 +65,7 @@ export function OfferedPanel({
           {selection.chosen.length === 0 ? undefined : (
             <p className="soft small">
               {run?.secondPanel
-                ? "If they give no result, a second round goes to other companies that you chose. Nobody else sees your data."
+                ? "If they give no result, a second round goes to other companies that you trust with this job. Nobody else sees your data."
                 : "Nobody else sees your data."}
             </p>
           )}
