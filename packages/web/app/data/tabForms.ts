@@ -16,7 +16,7 @@ export function ownForm(kind: FormKind): Promise<string> {
 }
 
 /** Keys of all forms of a kind that are kept. */
-export async function storedForms(kind: FormKind): Promise<readonly string[]> {
+async function storedForms(kind: FormKind): Promise<readonly string[]> {
   const keys = await (await openDatabase()).getAllKeys("drafts");
   return keys.filter((key) => key.replace(/\/\d+$/, "") === kind);
 }

@@ -108,8 +108,6 @@ export type RequestDraft = {
     | undefined;
   /** Whether a second panel follows a job without a result. Default: as in the SDK. */
   readonly secondPanel?: boolean | undefined;
-  /** Nonce of the job that an earlier version made of this form, decimal. */
-  readonly nonce?: string | undefined;
 };
 
 /** What is packed. */

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { openDatabase, putDurably } from "../../data/db.ts";
-import { ownForm, storedForms } from "../../data/tabForms.ts";
+import { ownForm } from "../../data/tabForms.ts";
 import { type DraftFiles, emptyDraft, isDisposable, noFiles, type RequestDraft, readDraft } from "./draft.ts";
 
 const filesOf = (form: string): string => `${form}/files`;
@@ -42,23 +42,6 @@ async function store(form: string, { draft, files }: Draft): Promise<void> {
 async function forget(form: string): Promise<void> {
   await putDurably("drafts", form, undefined);
   await putDurably("drafts", filesOf(form), undefined);
-}
-
-/**
- * The form that a job was made of, in whatever tab.
- *
- * @param nonce - Of the job, decimal.
- */
-export async function findDraft(
-  nonce: string,
-): Promise<(Draft & { readonly forget: () => Promise<void> }) | undefined> {
-  const database = await openDatabase();
-  for (const form of await storedForms("request")) {
-    // Files may be large: those of other forms stay where they are.
-    if (readDraft(await database.get("drafts", form)).nonce !== nonce) continue;
-    return { ...(await load(form)), forget: () => forget(form) };
-  }
-  return undefined;
 }
 
 /** Replaces the form of this tab, for the next page that opens it. One that has something in it is put aside. */

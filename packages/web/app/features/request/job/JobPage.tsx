@@ -122,7 +122,7 @@ function Stage({ page }: { readonly page: PageRun }): ReactNode {
         </Note>
       );
     case "drafted":
-      return record === undefined ? undefined : <DraftedView record={record} />;
+      return <DraftedView jobId={page.current.jobId} />;
     case "published":
       return record === undefined ? undefined : <OffersView record={record} page={page} />;
     case "opening":

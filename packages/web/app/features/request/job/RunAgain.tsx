@@ -21,7 +21,7 @@ export function RunAgain({
       const form = await findForm(jobId);
       if (form === undefined) throw new Error("This job's program can't be opened here.");
       const { draft, files } = form;
-      await storeDraft({ draft: { ...draft, step: 1, nonce: undefined }, files });
+      await storeDraft({ draft: { ...draft, step: 1 }, files });
       location.hash = routes.request;
     },
   });

@@ -17,12 +17,8 @@ export type KnownJob = {
   readonly error: unknown;
 };
 
-/**
- * This browser's record of a job, as it changes in any tab.
- *
- * @param jobId - Job.
- */
-export function useRecord(jobId: Hex): {
+/** This browser's record of a job, as it changes in any tab. */
+function useRecord(jobId: Hex): {
   readonly isRead: boolean;
   readonly record: JobRecord | undefined;
   readonly error: unknown;
