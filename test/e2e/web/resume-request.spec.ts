@@ -32,6 +32,10 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await setWalletMode(page, "hold");
   await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Ask for offers" }).click());
   await reload();
+  await visitor.open("#/jobs");
+  await page.getByRole("list", { name: "Waiting for offers, or for you" }).getByRole("link").click();
+  await expect(page.getByText("This job didn't reach anybody")).toBeVisible();
+  await page.getByRole("button", { name: "Discard it and go to the form" }).click();
   await page.getByRole("button", { name: "Ask for offers" }).click();
 
   // Offers come again from the relays, trust stays.

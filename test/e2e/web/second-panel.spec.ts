@@ -4,6 +4,7 @@ import { test as base, expect } from "./support/fixtures.ts";
 import { START_TIMEOUT_MS } from "./support/local-market.ts";
 import { assertPlain, savePicture } from "./support/looks.ts";
 import { fillInRequest, TRUSTED } from "./support/request-form.ts";
+import { connectWallet } from "./support/visitor.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
 const test = base.extend({
@@ -59,8 +60,17 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await page.reload();
   await expect(pay).toBeVisible();
 
+  // Both tabs are told to pay. The later one waits, and then finds the work done.
   const other = await visitor.tab(new URL(page.url()).hash);
+  await connectWallet(other);
+  await setWalletMode(other, "hold");
   await other.getByRole("button", { name: /for a second round$/ }).click();
+  await expect(other.getByText("Waiting for your wallet. Look for its window")).toBeVisible();
+  await page.bringToFront();
+  await pay.click();
+  await expect(page.getByText("Another tab is working on this job")).toBeVisible();
+  await other.bringToFront();
+  await other.evaluate(() => window.testWallet.release());
   await expect(other.getByRole("region", { name: "Result: stocks" })).toBeVisible();
   await visitor.closeTab(other);
 
