@@ -74,7 +74,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await expect(other.getByRole("region", { name: "Result: stocks" })).toBeVisible();
   await visitor.closeTab(other);
 
-  await expect(result.getByRole("row").filter({ hasText: "MSFT" })).toContainText("34.4");
+  await expect(result.getByRole("row").filter({ hasText: "MSFT" })).toContainText("34.396");
   await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
   await expect(page.getByRole("heading", { name: "Why there's a second round" })).toBeVisible();
   // 80 + 90 for the colluders, 110 + 120 for the second panel, and two settlement fees.
