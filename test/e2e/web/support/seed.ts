@@ -18,6 +18,7 @@ import {
   type PreparedPackage,
   parseTrustPolicy,
   type Requester,
+  type Selection,
 } from "@quorate/sdk";
 import { createSubject, encodeSubjectState, memorySubjectStore, type SubjectClient } from "@quorate/sdk/queries";
 import { loadKeystore } from "@quorate/service";
@@ -53,6 +54,8 @@ export type SeededRequester = {
   publishJob(): Promise<Hex>;
   /** Publishes such a request, or one for another package, pays, and waits until the job is settled. */
   settleJob(prepared?: PreparedPackage): Promise<Hex>;
+  /** Publishes such a request, selects a panel, and stops just before the payment is sent. */
+  interruptPayment(): Promise<Hex>;
   /** The requester as a user of the app, with their jobs so far. */
   user(): Promise<User>;
 };
@@ -67,22 +70,37 @@ export async function seedRequester(market: WebMarket): Promise<SeededRequester>
   assert.ok(secret);
   const trust = { version: 1, allow: market.providers.slice(0, 3) };
   const trustPolicy = parseTrustPolicy(trust);
-  const sdk = createRequester({ client, relays, keyStore: memoryKeyStore(), trustPolicy, secret, confirmations: 1 });
+  const keyStore = memoryKeyStore();
+  const settings = { client, relays, keyStore, trustPolicy, secret, confirmations: 1 };
+  const sdk = createRequester(settings);
   const publishJob = async (prepared = stockExample()): Promise<Hex> => {
     const wishes = { token, priceCeiling: dollars(150), seats: 3, spares: 0 };
     return (await sdk.requestJob({ prepared, wishes, label: "Risk and return of five stocks" })).jobId;
   };
+  const selectPanel = async (jobId: Hex): Promise<Selection> => {
+    const offers = [];
+    for await (const offer of sdk.collectOffers(jobId, { timeoutMs: TIMEOUT_MS })) {
+      offers.push(offer);
+      if ((await sdk.selectOffers(jobId, offers)).complete) break;
+    }
+    return await sdk.selectOffers(jobId, offers);
+  };
   return {
     sdk,
     publishJob,
+    async interruptPayment() {
+      const jobId = await publishJob();
+      // A transaction is saved before it's broadcast.
+      const put: typeof keyStore.put = (record) =>
+        record.transactions.length > 0 ? Promise.reject(new Error("interrupted")) : keyStore.put(record);
+      const interrupted = createRequester({ ...settings, keyStore: { ...keyStore, put } });
+      await assert.rejects(interrupted.openJob(jobId, await selectPanel(jobId)));
+      assert.ok((await keyStore.get(jobId))?.selection);
+      return jobId;
+    },
     async settleJob(prepared) {
       const jobId = await publishJob(prepared);
-      const offers = [];
-      for await (const offer of sdk.collectOffers(jobId, { timeoutMs: TIMEOUT_MS })) {
-        offers.push(offer);
-        if ((await sdk.selectOffers(jobId, offers)).complete) break;
-      }
-      await sdk.openJob(jobId, await sdk.selectOffers(jobId, offers));
+      await sdk.openJob(jobId, await selectPanel(jobId));
       for await (const _ of sdk.watchJob(jobId, { signal: AbortSignal.timeout(TIMEOUT_MS) }));
       assert.equal((await sdk.resume(jobId)).stage, "settled");
       return jobId;
