@@ -117,6 +117,10 @@ export const batchOptionsSchema: z.ZodType = z.strictObject({
 export const runOptionsSchema: z.ZodType = z.strictObject({
   ...OPTIONS_SHAPE,
   onResult: callback,
+  confirmSecondPanel: callback,
+  pendingPayment: z.strictObject({ nothingIsPending: flag, onlyLook: flag, raiseFee: flag }).optional(),
+  redelivery: flag,
+  waitForSpares: flag,
   minOffers: count,
   diagnose: z.looseObject({}).optional(),
 } satisfies Shape<RunOptions>);
