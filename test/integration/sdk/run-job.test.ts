@@ -8,6 +8,7 @@ import {
   createJobClient,
   findRun,
   getMaxJobCost,
+  getPeriod,
   type JobClientOptions,
   memoryRunStore,
   type RunEvent,
@@ -15,6 +16,7 @@ import {
   type RunProposal,
   resumeRun,
   runJob,
+  runSeries,
 } from "@quorate/sdk/jobs";
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
@@ -242,5 +244,38 @@ describe("runJob", () => {
     await assert.rejects(resumeRun(client, jobId), { code: "JOB_INCONCLUSIVE" });
     assert.equal((await getPanels()).length, 1);
     assert.equal((await findRun(client.runStore, jobId))?.attempts[0]?.end?.outcome, "inconclusive");
+  });
+});
+
+describe("runSeries", () => {
+  const daysAgo = (days: number) => getPeriod("day", Date.now() - days * 86_400_000);
+
+  it("certifies each period that has data once, with a second panel where it's needed", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
+    const [first, second] = [daysAgo(3), daysAgo(2)];
+    const getJob = async (period: string) => (period <= second ? parameters : undefined);
+    const series = { id: "daily", every: "day", from: first, budget: 10n * PRICE, getJob } as const;
+    const results: string[] = [];
+    const onCertificate = (_: string, { result }: { result: Uint8Array }) =>
+      void results.push(Buffer.from(result).toString());
+    assert.deepEqual((await runSeries(client, series, { onCertificate })).done, [first, second]);
+    assert.deepEqual((await runSeries(client, series, { onCertificate })).done, []);
+    assert.deepEqual([results, (await getPanels()).length], [[RIGHT, RIGHT], 4]);
+  });
+
+  it("doesn't pay again when a certificate couldn't be saved, and requests nothing beyond the budget", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
+    const from = daysAgo(1);
+    const getJob = async (period: string) => (period === from ? parameters : undefined);
+    const series = { id: "daily", every: "day", from, budget: 4n * PRICE, getJob } as const;
+    await assert.rejects(runSeries(client, { ...series, budget: PRICE }, { onCertificate() {} }), {
+      code: "BUDGET_EXCEEDED",
+    });
+    await assert.rejects(
+      runSeries(client, series, { onCertificate: () => Promise.reject(new Error("disk full")) }),
+      /disk full/,
+    );
+    assert.deepEqual((await runSeries(client, series, { onCertificate() {} })).done, [from]);
+    assert.equal((await getPanels()).length, 1);
   });
 });

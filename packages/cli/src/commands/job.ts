@@ -81,7 +81,7 @@ export function jobCommand(command: Command): void {
     .option("--out <file>", "write it to a file")
     .action(lazyAction(async () => (await runs()).certifyJob));
 
-  withDrawOptions(withRequestOptions(withPackageOptions(command.command("repeat <program>"))))
+  withSecondPanelOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("repeat <program>")))))
     .description("run a program for each month, week or day, and publish the results")
     .requiredOption("--publish <folder>", "folder for the page with all results")
     .requiredOption("--budget <amount>", "the most one period may cost, with all attempts")

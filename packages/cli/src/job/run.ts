@@ -160,7 +160,7 @@ export async function certifyJob(context: Context, job: string, options: Certify
   await certify(context, client.requester, jobId, options, () => requireResult(context, client, jobId, "certify"));
 }
 
-function toParameters({ pkg, wishes, label, localRun }: Draft, options: RequestOptions): RunParameters {
+export function toParameters({ pkg, wishes, label, localRun }: Draft, options: RequestOptions): RunParameters {
   return {
     package: pkg,
     options: wishes,
@@ -180,7 +180,12 @@ function parseWaits({ wait, offers }: OpenOptions): Pick<RunOptions, "offersTime
 }
 
 /** @param again - The command that continues after a no. */
-function getRunOptions(context: Context, token: Token, options: OpenOptions, again: "open" | "resume"): RunOptions {
+export function getRunOptions(
+  context: Context,
+  token: Token,
+  options: OpenOptions,
+  again: "open" | "resume",
+): RunOptions {
   return {
     ...parseWaits(options),
     signal: context.signal,
@@ -377,7 +382,7 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 }
 
 /** Writes the SDK's amounts in the token, and adds the command that continues. */
-function advise(context: Context, error: unknown, token: Token, again: "open" | "resume"): unknown {
+export function advise(context: Context, error: unknown, token: Token, again: "open" | "resume"): unknown {
   if (!isQuorateError(error) || !["TOO_FEW_OFFERS", "FUNDS_MISSING", "BUDGET_TOO_LOW"].includes(error.code))
     return error;
   const { jobId, needed, available, maxTotal } = error.details ?? {};

@@ -11,11 +11,12 @@ import {
   readProgramResult,
   visibleText,
 } from "@quorate/core";
+import { encodeCertificate } from "@quorate/sdk";
+import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk/jobs";
 import * as z from "zod";
 import { escapeHtml } from "../escape-html.ts";
 import { parseFile } from "../json-file.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
-import { type Every, periodsBetween } from "./periods.ts";
 
 /** What became of one period. */
 export type Run = {
@@ -41,7 +42,7 @@ export type Run = {
 /** A job that is repeated. All of it is public, and it stands in the folder that is published. */
 export type Series = {
   readonly title: string;
-  readonly every: Every;
+  readonly every: PeriodLength;
   /** The first period. */
   readonly from: string;
   /** File name of the program, or name of a ready one. */
@@ -106,6 +107,51 @@ export function readSeries(folder: string): Series | undefined {
 }
 
 /**
+ * Keeps a series in its published folder, with a certificate for each period.
+ *
+ * @param now - Name of the current period.
+ * @param check - How readers check a certificate, in lines.
+ */
+export function publishSeries(
+  folder: string,
+  series: Series,
+  now: string,
+  check: readonly string[],
+): Pick<SeriesOptions, "store" | "onCertificate"> {
+  const certificates = mapValues(series.runs, ({ certificate }) => certificate);
+  return {
+    store: {
+      load: async () => ({
+        every: series.every,
+        from: series.from,
+        periods: mapValues(series.runs, ({ jobId, cost, state, certificate }) => ({
+          jobId,
+          cost: BigInt(cost),
+          state: certificate === undefined ? state : "certified",
+        })),
+      }),
+      async save({ periods }) {
+        const runs = mapValues(periods, ({ jobId, cost, state }, period): Run => {
+          const certificate = certificates[period];
+          return { jobId, cost: String(cost), state: state === "certified" ? "accepted" : state, certificate };
+        });
+        writeSeries(folder, { ...series, runs }, now, check);
+      },
+    },
+    onCertificate(period, certificate, { sentence, facts }) {
+      const file = `${period}.json`;
+      writeWhole(join(folder, file), encodeCertificate(certificate), SHARED);
+      const program = facts.find(({ id }) => id === "program")?.text;
+      certificates[period] = { file, sentence, result: beginningOf(certificate.result), program };
+    },
+  };
+}
+
+function mapValues<T, U>(record: Readonly<Record<string, T>>, map: (value: T, key: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+}
+
+/**
  * Writes a series and its page.
  *
  * @param folder - That is published; made if need be.
@@ -149,7 +195,7 @@ small { overflow-wrap: anywhere; }
 
 /** One line for each period, the newest first; a period without a result is seen. */
 function pageOf({ title, every, from, runs }: Series, now: string, check: readonly string[]): string {
-  const rows = periodsBetween(every, from, now)
+  const rows = listPeriods(every, from, now)
     .reverse()
     .map((period) => {
       const certificate = runs[period]?.certificate;

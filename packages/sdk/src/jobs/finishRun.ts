@@ -125,12 +125,17 @@ export async function isUnpaid(
   client: JobClient,
   { jobId, end }: RunAttempt,
   signal: AbortSignal | undefined,
+  marginS = 0,
 ): Promise<boolean> {
   if (end !== undefined) return false;
   // Read first: a job that's still absent after a block past its request's expiry can never be opened.
   const { timestamp } = await getBlockHead(client.client);
   const { stage, record } = await client.requester.resume(jobId, signal && { signal });
-  return stage === "drafted" || stage === "published" || (stage === "opening" && timestamp >= record.request.expiry);
+  return (
+    stage === "drafted" ||
+    stage === "published" ||
+    (stage === "opening" && timestamp >= record.request.expiry + marginS)
+  );
 }
 
 /** Requests a job under a fresh key, and saves it as the run's next one. */

@@ -146,7 +146,8 @@ function getFingerprint(client: JobClient, pkg: Package, terms: JobWishes, param
   return hashForAccount(client, [request, parameters.label, parameters.public === true, sha256(encodePackage(pkg))]);
 }
 
-function hashForAccount({ client }: JobClient, value: unknown): string {
+/** A short hash of a value, for this account on this market. */
+export function hashForAccount({ client }: JobClient, value: unknown): string {
   const scope = [client.chainId, client.market.toLowerCase(), accountOf(client).address.toLowerCase()];
   return sha256(utf8(JSON.stringify([scope, value]))).slice(2, 34);
 }
@@ -189,7 +190,8 @@ async function claimRun(
   return { key, unlock: await requireLock(client, key) };
 }
 
-async function requireLock({ runStore }: JobClient, key: string): Promise<Unlock> {
+/** Locks a key of the run store, or throws `RUN_LOCKED`. */
+export async function requireLock({ runStore }: JobClient, key: string): Promise<Unlock> {
   const unlock = await runStore.lock(key);
   if (unlock !== undefined) return unlock;
   throw new RetryableError(

@@ -1,5 +1,5 @@
 /** How often a job is repeated. Periods are named by their first day, in UTC: `2026-12`, `2026-12-21`. */
-export type Every = "month" | "week" | "day";
+export type PeriodLength = "month" | "week" | "day";
 
 const DAY_MS = 86_400_000;
 
@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
  * @param every - Its length; weeks begin on Monday.
  * @param time - Unix ms.
  */
-export function periodOf(every: Every, time: number): string {
+export function getPeriod(every: PeriodLength, time: number): string {
   const back = every === "week" ? (new Date(time).getUTCDay() + 6) % 7 : 0;
   return new Date(time - back * DAY_MS).toISOString().slice(0, every === "month" ? 7 : 10);
 }
@@ -21,13 +21,13 @@ export function periodOf(every: Every, time: number): string {
  * @param first - Name of the first.
  * @param last - Name of the last.
  */
-export function periodsBetween(every: Every, first: string, last: string): string[] {
+export function listPeriods(every: PeriodLength, first: string, last: string): string[] {
   const periods: string[] = [];
   for (let period = first; period <= last; period = after(every, period)) periods.push(period);
   return periods;
 }
 
-function after(every: Every, period: string): string {
+function after(every: PeriodLength, period: string): string {
   // The longest month has 31 days, and any later day of the next one names it too.
-  return periodOf(every, Date.parse(period) + { month: 31, week: 7, day: 1 }[every] * DAY_MS);
+  return getPeriod(every, Date.parse(period) + { month: 31, week: 7, day: 1 }[every] * DAY_MS);
 }
