@@ -4,7 +4,6 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { runAgent, type SandboxPort } from "@quorate/agent";
@@ -34,19 +33,19 @@ function createSandbox(index: number): SandboxPort {
 /** Forwards everything to a relay, except the deliveries of withheld jobs. */
 async function startProxy(relay: string, withheld: ReadonlySet<string>, signal: AbortSignal): Promise<string> {
   const server = createServer(async (request, response) => {
-    const body = await buffer(request);
-    const text = request.method === "POST" ? body.toString() : "";
-    if (text.includes('"delivery"') && [...withheld].some((jobId) => text.includes(jobId))) {
-      response.writeHead(503).end();
-      return;
-    }
     try {
+      const body = await buffer(request);
+      const text = request.method === "POST" ? body.toString() : "";
+      if (text.includes('"delivery"') && [...withheld].some((jobId) => text.includes(jobId))) {
+        response.writeHead(503).end();
+        return;
+      }
       const { host: _host, connection: _connection, ...headers } = request.headers as Record<string, string>;
       const init = { method: request.method ?? "GET", headers, signal, ...(body.length > 0 && { body }) };
       const answer = await fetch(relay + request.url, init);
       const passed = [...answer.headers].filter(([name]) => name !== "content-encoding" && name !== "content-length");
       response.writeHead(answer.status, Object.fromEntries(passed)).flushHeaders();
-      await pipeline(answer.body === null ? Readable.from([]) : Readable.fromWeb(answer.body as never), response);
+      await pipeline(answer.body ?? [], response);
     } catch {
       response.destroy();
     }

@@ -108,7 +108,8 @@ export async function runSeries(
           },
         });
         output[outcome === "done" ? "done" : "missing"].push(period);
-        if (outcome === "done") options.onEvent?.({ type: "periodDone", period, cost: state.periods[period]?.cost ?? 0n });
+        if (outcome === "done")
+          options.onEvent?.({ type: "periodDone", period, cost: state.periods[period]?.cost ?? 0n });
       } catch (error) {
         if (signal?.aborted || !isQuorateError(error)) throw error;
         const Class = error instanceof RetryableError ? RetryableError : FatalError;
