@@ -1,25 +1,14 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, MAX_CALLBACK_GAS, ownFiles, type Package, RetryableError } from "@quorate/core";
+import { FatalError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import {
-  checkSeed,
-  escrowBoundOf,
-  getFunds,
-  identifyProgram,
-  type JobWishes,
-  MAX_LABEL,
-  makePackage,
-  type Requester,
-} from "@quorate/sdk";
+import { checkSeed, getFunds, identifyProgram, type JobWishes, MAX_LABEL } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { getDefaultWindows, getMaxJobCost, JOB_LIMITS } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { Interrupted } from "../exit-codes.ts";
 import { unsetValues, warningsOf } from "../job-files.ts";
 import { oneLine } from "../output.ts";
 import { refuseUnusable, requireResult } from "../preview.ts";
 import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
-import { requesterOf } from "../requester.ts";
 import { createAsk, tellTables } from "../table-doubts.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
@@ -31,7 +20,6 @@ import {
   typedSeedWarnings,
 } from "./later-number.ts";
 import { type OutOptions, requireRoom } from "./save-result.ts";
-import { numberOf } from "./task-trial.ts";
 import { checkTerms } from "./terms.ts";
 
 export type RequestOptions = ProgramOptions &
@@ -70,9 +58,6 @@ export type Draft = {
   /** The result of exactly this package, if it ran here. */
   readonly localRun: RunResult | undefined;
 };
-
-/** A job that is published, with the most that opening it can take. */
-export type Requested = { readonly jobId: Hex; readonly token: Token; readonly bound: bigint };
 
 /**
  * Reads and checks what is to be run.
@@ -143,44 +128,6 @@ export function getLabel(program: string, { label }: Pick<RequestOptions, "label
   return label ?? basename(program).slice(0, MAX_LABEL);
 }
 
-/**
- * Encrypts program and data, and publishes the request.
- *
- * @param context - Of the command.
- * @param draft - What is requested.
- * @param options - As typed.
- */
-export async function request(
-  context: Context,
-  { pkg, wishes, token, label }: Draft,
-  options: RequestOptions,
-): Promise<Requested> {
-  const { output } = context;
-  const requester = await requesterOf(context, { signs: true });
-  const prepared = makePackage(pkg);
-  output.step(
-    `encrypted ${numberOf(ownFiles(pkg).length, "file")} into ${numberOf(prepared.encrypted.blocks.length, "block")}, ${prepared.encrypted.cid}`,
-  );
-  output.progress("uploading the package and publishing the request");
-  const via = viaOf(options);
-  const isPublic = options.public === true;
-  const publish = (): ReturnType<Requester["requestJob"]> =>
-    requester.requestJob({ prepared, wishes, via, public: isPublic, label }, { signal: context.signal });
-  const requested = await (via === "relays" ? publish() : context.sending(publish)).catch((error: unknown) => {
-    throw context.signal.aborted
-      ? new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.")
-      : error;
-  });
-  output.step(`requested job ${requested.jobId}`);
-  const missing = requested.missingRelays ?? [];
-  if (missing.length > 0) {
-    output.warn(
-      `Not every relay has the job: ${missing.join(", ")} can't be used now. Providers that listen elsewhere find it.`,
-    );
-  }
-  return { jobId: requested.jobId, token, bound: escrowBoundOf(requested.request) };
-}
-
 /** Where the request is published. */
 export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
   if (via === "relays" || via === "chain" || via === "both") return via;
@@ -232,16 +179,6 @@ export async function fundsOf(context: Context, token: Token): Promise<bigint> {
   return free + wallet;
 }
 
-/** Providers don't answer a requester who could not pay, so nobody has to wait to hear it. */
-export async function requireFunds(context: Context, token: Token, needed: bigint, jobId: Hex): Promise<void> {
-  const funds = await fundsOf(context, token);
-  if (funds >= needed) return;
-  throw new RetryableError(
-    "FUNDS_MISSING",
-    `The job can need ${token.format(needed)}, and you have ${token.format(funds)}, so no provider will answer. Nothing was paid. Get more, then continue with ${context.next(`job open ${jobId.slice(0, 10)}`)}, or ask for less.`,
-  );
-}
-
 function callbackOf({ callback, callbackGas }: RequestOptions): Pick<JobWishes, "callback" | "callbackGas"> {
   if (callback === undefined) {
     if (callbackGas === undefined) return {};
@@ -254,6 +191,13 @@ function callbackOf({ callback, callbackGas }: RequestOptions): Pick<JobWishes, 
     callback: parseAddress(callback, "--callback"),
     ...(callbackGas === undefined
       ? {}
-      : { callbackGas: parseWhole(callbackGas, "--callback-gas", 1, MAX_CALLBACK_GAS) }),
+      : {
+          callbackGas: parseWhole(
+            callbackGas,
+            "--callback-gas",
+            JOB_LIMITS.callbackGas.min,
+            JOB_LIMITS.callbackGas.max,
+          ),
+        }),
   };
 }

@@ -1,19 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { after, type TestContext, test } from "node:test";
+import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
-import { parseTrustPolicy, type ReceivedOffer, type Requester, selectOffers, type TrustPolicy } from "@quorate/sdk";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
-import type { Context } from "../context.ts";
-import type { Token } from "../token.ts";
-import { writeTrust } from "../trust-file.ts";
-import { collect } from "./panel.ts";
+import type { Requester } from "../requester/createRequester.ts";
+import type { ReceivedOffer } from "../requester/examineOffer.ts";
+import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
+import { selectOffers } from "../trust/selectOffers.ts";
+import { gatherOffers } from "./gatherOffers.ts";
 
 const jobId = testHash(1);
-const silent = { progress() {}, step() {} };
-const token = { format: String } as unknown as Token;
 
 function offerOf(index: number, price: bigint): ReceivedOffer {
   const provider = testAddress(index);
@@ -50,20 +45,16 @@ function requesterWith(arrivals: readonly { readonly afterMs: number; readonly o
   } as unknown as Requester;
 }
 
-const home = mkdtempSync(join(tmpdir(), "quorate-panel-"));
-after(() => rmSync(home, { recursive: true }));
-
 /** Collects under a trust policy, on a clock that runs as fast as it can. */
 async function collectAll(
   t: TestContext,
   policy: Pick<TrustPolicy, "accept"> & Partial<TrustPolicy>,
   arrivals: Parameters<typeof requesterWith>[0],
-): ReturnType<typeof collect> {
-  writeTrust(home, parseTrustPolicy({ version: 1, ...policy }));
+): ReturnType<typeof gatherOffers> {
+  const client = { requester: requesterWith(arrivals), trustPolicy: parseTrustPolicy({ version: 1, ...policy }) };
   t.mock.timers.enable({ apis: ["setTimeout"] });
-  const context = { home, output: silent, signal: new AbortController().signal } as unknown as Context;
   let isOver = false;
-  const collecting = collect(context, requesterWith(arrivals), jobId, token, "2m", 0).finally(() => {
+  const collecting = gatherOffers(client, jobId).finally(() => {
     isOver = true;
   });
   while (!isOver) {
