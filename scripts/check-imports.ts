@@ -1,9 +1,11 @@
-// Imports point one way, and packages list what they import. What the sandbox may use by name stands in biome.json.
+// Imports point one way, packages list what they import, and front ends leave workflows to the SDK.
+// What the sandbox may use by name stands in biome.json.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cruise, type ICruiseResult, type IForbiddenRuleType } from "dependency-cruiser";
 import { checkMain } from "./lib/check.ts";
 import { isTestFile } from "./lib/files.ts";
+import { checkFrontEnd } from "./lib/front-ends.ts";
 import { packageNames, readManifest, root } from "./lib/workspace.ts";
 
 /** Packages, lowest first: each imports from lower layers only. */
@@ -124,7 +126,11 @@ export async function checkImports(at: string = root): Promise<readonly string[]
         ...(isTest ? { ...tools, "@quorate/testkit": "" } : {}),
         ...(isTest || !source.includes("/src/") ? devDependencies : {}),
       };
-      if (!isTest) text += readFileSync(join(at, source), "utf8");
+      if (!isTest) {
+        const code = readFileSync(join(at, source), "utf8");
+        text += code;
+        findings.push(...checkFrontEnd(source, code));
+      }
       for (const { module, coreModule } of imports) {
         const [dependency] = /^(@[^/]+\/)?[^/.:]+(?=\/|$)/.exec(module) ?? [];
         if (dependency === undefined || coreModule) continue;

@@ -16,6 +16,7 @@ import { checkLicences, isAllowed } from "./check-licences.ts";
 import { compareTree } from "./check-trees.ts";
 import { keepFiles } from "./lib/check.ts";
 import { rewriteReferences } from "./lib/emit.ts";
+import { checkFrontEnd } from "./lib/front-ends.ts";
 import { loosenPragma } from "./lib/interfaces.ts";
 import { exportsOf, loadProgram } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
@@ -78,6 +79,39 @@ describe("imports", () => {
         return `packages/service/src/${index}.ts → packages/sdk/src/index.ts: imports point from high layers to low ones`;
       }),
     );
+  });
+
+  it("of fee arithmetic and of a job's single steps are refused in front ends, whatever their form", () => {
+    const forms = {
+      shareOf: 'import { shareOf as part } from "@quorate/core";',
+      escrowOf: 'export { escrowOf } from "@quorate/core";',
+      completeWishes: 'const { completeWishes } = await import("@quorate/sdk");',
+      defaultCarrierFee: 'import * as core from "@quorate/core"; core.defaultCarrierFee(1n);',
+      "10000n": "const fee = (price * 500n) / 10_000n;",
+      collectOffers: "for await (const offer of client.requester.collectOffers(jobId));",
+      map: "requester.map(parameters);",
+    };
+    for (const path of ["packages/cli/src/a.ts", "packages/web/app/A.tsx", "packages/devnet/src/a.ts"]) {
+      for (const [name, code] of Object.entries(forms)) {
+        assert.deepEqual(checkFrontEnd(path, code), [
+          `${path}: ${name} belongs in the SDK's workflows: use @quorate/sdk/jobs`,
+        ]);
+        assert.deepEqual(checkFrontEnd("packages/sdk/src/a.ts", code), []);
+      }
+    }
+    const own = 'import { openJob } from "./run.ts"; openJob(); jobs.map(String); // shareOf';
+    assert.deepEqual(checkFrontEnd("packages/cli/src/a.ts", own), []);
+  });
+
+  it("of front ends are checked with the others, and an exception that isn't needed is found", async () => {
+    const sources = { "web/src/index.ts": "requester.openJob();", "web/src/a.test.ts": "requester.openJob();" };
+    assert.deepEqual(await findings(sources), [
+      "packages/web/src/index.ts: openJob belongs in the SDK's workflows: use @quorate/sdk/jobs",
+    ]);
+    const path = "packages/cli/src/a.ts";
+    const exceptions = { [path]: ["openJob"] };
+    assert.deepEqual(checkFrontEnd(path, "requester.openJob();", exceptions), []);
+    assert.deepEqual(checkFrontEnd(path, "", exceptions), [`${path}: no longer uses openJob: remove the exception`]);
   });
 
   it("of scripts are refused in product code, and allowed in tests that need the bundle", async () => {

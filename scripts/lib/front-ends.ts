@@ -1,0 +1,64 @@
+// The command line, the web app and the local market collect input and show events. Fees and workflows stand once, in the SDK.
+import ts from "typescript";
+
+const FRONT_ENDS = /^packages\/(cli|web|devnet)\/.*\.tsx?$/;
+
+/** The last is the divisor of basis points, for arithmetic that is written out. */
+const FEE_ARITHMETIC = [
+  "shareOf",
+  "defaultCarrierFee",
+  "DEFAULT_STANDBY_BPS",
+  "escrowOf",
+  "escrowBoundOf",
+  "settlementOf",
+  "leastQuorum",
+  "roundPrice",
+  "completeWishes",
+  "buildRequest",
+  "BPS",
+  "10000n",
+];
+const JOB_STEPS = ["requestJob", "continueRequest", "collectOffers", "selectOffers", "openJob", "openJobs"];
+const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS]);
+
+/** Restricted names that a file may use. Each needs a reason. */
+const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
+  // A person picks providers from a live table of offers, which has to outlast `gatherOffers`. The SDK selects again before it pays.
+  "packages/web/app/features/request/job/offers/useOffers.ts": ["collectOffers"],
+  "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
+};
+
+/** Findings where a front end computes fees, or builds a workflow from the single steps of a job. */
+export function checkFrontEnd(
+  path: string,
+  code: string,
+  exceptions: Readonly<Record<string, readonly string[]>> = EXCEPTIONS,
+): readonly string[] {
+  if (!FRONT_ENDS.test(path)) return [];
+  const used = new Set<string>();
+  const visit = (node: ts.Node): void => {
+    const name = getUsedName(node);
+    if (name !== undefined && RESTRICTED.has(name)) used.add(name);
+    // Arrays have a `map` too.
+    if (name === "map" && /^[\w.?]*requester\??\.map\(/i.test(node.getText())) used.add(name);
+    ts.forEachChild(node, visit);
+  };
+  visit(ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true));
+  const allowed = exceptions[path] ?? [];
+  return [
+    ...[...used]
+      .filter((name) => !allowed.includes(name))
+      .map((name) => `${path}: ${name} belongs in the SDK's workflows: use @quorate/sdk/jobs`),
+    ...allowed.filter((name) => !used.has(name)).map((name) => `${path}: no longer uses ${name}: remove the exception`),
+  ];
+}
+
+/** The name that a node takes from another package or calls as a method. */
+function getUsedName(node: ts.Node): string | undefined {
+  if (ts.isBigIntLiteral(node)) return node.text;
+  if (ts.isCallExpression(node) && ts.isPropertyAccessExpression(node.expression)) return node.expression.name.text;
+  if (ts.isBindingElement(node)) return (node.propertyName ?? node.name).getText();
+  if (!ts.isImportSpecifier(node) && !ts.isExportSpecifier(node)) return undefined;
+  const { moduleSpecifier } = ts.isImportSpecifier(node) ? node.parent.parent.parent : node.parent.parent;
+  return moduleSpecifier?.getText().startsWith('"@quorate/') ? (node.propertyName ?? node.name).text : undefined;
+}
