@@ -10,6 +10,7 @@ import {
   getMaxJobCost,
   getPeriod,
   type JobClientOptions,
+  listRuns,
   memoryRunStore,
   type RunEvent,
   type RunParameters,
@@ -136,6 +137,21 @@ describe("runJob", () => {
     });
     const { text, dishonest } = await runJob(client, parameters);
     assert.deepEqual([text, dishonest, (await getPanels()).length], [RIGHT, [], 1]);
+  });
+
+  it("refuses a result but accuses nobody when the providers' engine can't run", async (t) => {
+    const odd = async (pkg: Parameters<typeof runPackage>[0]) => ({ ...(await runPackage(pkg)), output: utf8("odd") });
+    const { client, parameters } = await setUp(t, [RIGHT, RIGHT, RIGHT, RIGHT], {
+      run: odd,
+      referenceRun: () => Promise.reject(new Error("No such engine.")),
+    });
+    const refusal = {
+      code: "RESULT_WRONG",
+      message: /other providers\. The providers' exact engine couldn't run here/,
+    };
+    await assert.rejects(runJob(client, { ...parameters, secondPanel: false }), refusal);
+    const [run] = await listRuns(client.runStore);
+    assert.equal(run?.attempts[0]?.end?.unconfirmed, true);
   });
 
   it("gives a split job to five providers, also without a local run", async (t) => {

@@ -1,7 +1,14 @@
 // How the events of a run are shown: a few live lines with names in a terminal, and every step with --verbose or in a log.
-import { type Address, type Hex, Outcome } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core";
 import type { JobView, ReceivedOffer, Selection } from "@quorate/sdk";
-import { type AttemptOutcome, getPanelCost, type RunEvent, type RunProposal } from "@quorate/sdk/jobs";
+import {
+  type AttemptOutcome,
+  getJobCost,
+  getJobOutcome,
+  getSelectionCost,
+  type RunEvent,
+  type RunProposal,
+} from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { oneLine } from "../output.ts";
 import type { Token } from "../token.ts";
@@ -138,8 +145,8 @@ export function describeProposal(
   token: Token,
   isPublic: boolean,
 ): string {
-  const prices = selection.chosen.map(({ offer }) => offer.price);
-  const { total } = getPanelCost(prices, { ...request, spares: selection.spares });
+  const offers = selection.chosen.map(({ offer }) => offer);
+  const { total } = getSelectionCost(request, { spares: selection.spares, offers });
   const most = secondPanel
     ? `. If it takes a second panel, at most ${token.format(maxTotal)} in all`
     : `, and at most ${token.format(escrow)}`;
@@ -187,9 +194,9 @@ function describeWait(context: Context, { statusName, panel, messages }: JobView
  * @param view - The job.
  */
 export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
-  const outcome = statusName === "accepted" ? tally[0]?.outcome : undefined;
-  if (outcome === Outcome.Failed) return "the program failed";
-  return outcome === Outcome.Report ? "the providers couldn't run the program" : statusName;
+  const outcome = statusName === "accepted" && tally[0] ? getJobOutcome(tally[0]) : undefined;
+  if (outcome === "failed") return "the program failed";
+  return outcome === "reported" ? "the providers couldn't run the program" : statusName;
 }
 
 /** How long the present part of a job can take, in words. */
@@ -202,13 +209,9 @@ function timeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView
   return `, at most ${formatDuration(due - head.timestamp)} left, or ${formatDuration(until - head.timestamp)} if a spare steps in`;
 }
 
-/**
- * Where the money of a settled job went.
- *
- * @param view - The job.
- * @param token - Of its amounts.
- */
+/** Where the money of a settled job went. */
 export function describeMoney({ money }: JobView, token: Token): string {
-  const { escrow, paid = 0n, refunded = 0n } = money;
-  return `You paid ${token.format(escrow - refunded)}: ${token.format(paid)} to providers and ${token.format(escrow - paid - refunded)} settlement fee. ${token.format(refunded)} came back.`;
+  const { paid = 0n, refunded = 0n } = money;
+  const cost = getJobCost({ money });
+  return `You paid ${token.format(cost)}: ${token.format(paid)} to providers and ${token.format(cost - paid)} settlement fee. ${token.format(refunded)} came back.`;
 }

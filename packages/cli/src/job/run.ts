@@ -1,16 +1,7 @@
 // The commands that call the SDK's workflows for one job. They collect input and show what happens.
 import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
-import {
-  type Address,
-  FatalError,
-  type Hex,
-  isQuorateError,
-  type QuorateError,
-  RetryableError,
-  shellWord,
-} from "@quorate/core";
-import type { PackageRunner } from "@quorate/sdk";
+import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
 import {
   type CollectResultOptions,
   collectResult,
@@ -20,7 +11,7 @@ import {
   isUnpaid,
   type JobClient,
   openRequestedJob,
-  type Run,
+  type RunAttempt,
   type RunEvent,
   type RunOptions,
   type RunOutput,
@@ -103,7 +94,7 @@ export async function runProgram(
     if (note !== undefined) await continueRun(context, client, note.jobId, options);
     else {
       context.output.progress("uploading the package and waiting for offers");
-      const start = (watched: JobClient, call: RunOptions) => runJob(watched, parameters, call);
+      const start = (call: RunOptions) => runJob(client, parameters, call);
       await followRun(context, client, { token, options, getPackage: async () => pkg, start });
     }
   } finally {
@@ -216,7 +207,7 @@ async function continueRun(
     options: { ...options, public: run?.public ?? options.public ?? false },
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
-    start: (watched, call) => resumeRun(watched, jobId, call),
+    start: (call) => resumeRun(client, jobId, call),
   });
 }
 
@@ -233,12 +224,11 @@ async function followRun(
     readonly getPackage: PackageSource;
     /** The job that an earlier command was stopped in. */
     readonly resumed?: Hex;
-    readonly start: (client: JobClient, options: RunOptions) => Promise<RunOutput>;
+    readonly start: (options: RunOptions) => Promise<RunOutput>;
   },
 ): Promise<void> {
   const { token, options, getPackage } = run;
   const call = getRunOptions(context, token, options, "resume");
-  const engine = watchEngine(client);
   let jobId = run.resumed;
   let isResumed = jobId !== undefined;
   let part: Part = "open";
@@ -254,14 +244,11 @@ async function followRun(
     const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
     await handOver(context, result.jobId, () => showResult(context, result, options, getPackage, members));
   };
-  const nameDishonest = async ({ attempts }: Pick<Run, "attempts">): Promise<void> => {
-    for (const { jobId, end } of attempts) await accuse(context, jobId, end?.dishonest ?? [], options.yes !== true);
-  };
   try {
-    const result = await run.start(engine.client, { ...call, onEvent, onResult });
+    const result = await run.start({ ...call, onEvent, onResult });
     context.output.step(describeEnd(result, token));
     if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
-    await nameDishonest(result.run);
+    await accuse(context, result.run.attempts, options);
   } catch (error) {
     if (error instanceof OutputLost) return;
     if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, token, "resume");
@@ -270,14 +257,9 @@ async function followRun(
       forgetRun(context.home, jobId);
       context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
     }
-    if (saved !== undefined && engine.state !== "failed") await nameDishonest(saved);
+    await accuse(context, saved?.attempts ?? [], options);
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
-    throw comingBack(
-      context,
-      advise(context, hedge(error, engine), token, "resume"),
-      part,
-      `job resume ${jobId}${out}`,
-    );
+    throw comingBack(context, advise(context, error, token, "resume"), part, `job resume ${jobId}${out}`);
   }
 }
 
@@ -288,33 +270,14 @@ function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): s
   return `The result of job ${shortId(jobId)} ${check}. You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`;
 }
 
-/** Whether the providers' engine ran here to settle a mismatch. Nobody is accused on another engine's word. */
-type Engine = { readonly client: JobClient; state: "unused" | "ran" | "failed" };
-
-function watchEngine(client: JobClient): Engine {
-  const referenceRun: PackageRunner = async (...given) => {
-    engine.state = "failed";
-    const result = await (client.referenceRun as PackageRunner)(...given);
-    if (result.kind !== "report") engine.state = "ran";
-    return result;
-  };
-  const engine: Engine = { client: { ...client, referenceRun }, state: "unused" };
-  return engine;
-}
-
-/** Takes back the accusation in an error, if the providers' engine couldn't confirm it. */
-function hedge<T>(error: T, { state }: Engine): T | QuorateError {
-  if (state !== "failed" || !isQuorateError(error, "RESULT_WRONG")) return error;
-  return reword(
-    error,
-    "The providers agreed on another result than the program gives on this computer, and their exact engine couldn't run here to tell which is right. So their result isn't used. The contract has paid them. Run the job again on Linux or macOS, with other providers.",
-    { dishonest: "" },
-  );
-}
-
-function accuse(context: Context, jobId: Hex, providers: readonly Address[], mayAsk: boolean): Promise<void> {
-  const canAsk = mayAsk && process.stdin.isTTY && context.output.isLive;
-  return offerToDeny(context, jobId, providers, canAsk ? { input: process.stdin, output: process.stderr } : undefined);
+/** Names the providers that lied. A run on another engine isn't enough for that, unless a quorum agreed with it. */
+async function accuse(context: Context, attempts: readonly RunAttempt[], { yes }: { yes?: boolean }): Promise<void> {
+  const canAsk = yes !== true && process.stdin.isTTY && context.output.isLive;
+  const terminal = canAsk ? { input: process.stdin, output: process.stderr } : undefined;
+  const hasResult = attempts.at(-1)?.end?.outcome === "result";
+  for (const { jobId, end } of attempts)
+    if (end !== undefined && (hasResult || !end.unconfirmed))
+      await offerToDeny(context, jobId, end.dishonest, terminal);
 }
 
 /** The result of one job. If it has no right one, the error says where its run goes on. */
@@ -325,20 +288,17 @@ async function requireResult(
   command: "result" | "certify",
   options: CollectResultOptions = {},
 ): Promise<void> {
-  const engine = watchEngine(client);
   context.output.progress("fetching the result");
   try {
     const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
-    await collectResult(engine.client, jobId, { ...options, signal: context.signal, onEvent });
+    await collectResult(client, jobId, { ...options, signal: context.signal, onEvent });
   } catch (error) {
     if (!isEnd(error)) throw error;
     forgetRun(context.home, jobId);
     const run = await findRun(client.runStore, jobId);
-    const dishonest = run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.dishonest ?? [];
-    if (engine.state === "ran") await accuse(context, jobId, dishonest, false);
+    await accuse(context, run?.attempts ?? [], { yes: true });
     const way = findWayOn(context, run, jobId, command);
-    const told = hedge(error, engine);
-    throw way === undefined ? told : reword(told, `${told.message} ${way.text}`, { next: way.next });
+    throw way === undefined ? error : reword(error, `${error.message} ${way.text}`, { next: way.next });
   }
 }
 

@@ -248,10 +248,11 @@ async function explainEnd(
     (error: unknown) => error,
   );
   if (!(cause instanceof FatalError)) throw cause;
-  const dishonest = end?.dishonest.join(", ") ?? "";
+  const dishonest = end?.unconfirmed ? "" : (end?.dishonest.join(", ") ?? "");
   const who = dishonest === "" ? "" : ` These providers revealed a wrong result: ${dishonest}.`;
+  const doubt = end?.unconfirmed ? " The providers' exact engine couldn't run here, so either side may be wrong." : "";
   const repair = obstacle ? OBSTACLES[obstacle] : run.attempts.length > 1 ? " This was already the second panel." : "";
-  return new FatalError(cause.code, `${cause.message}${who}${repair}`, {
+  return new FatalError(cause.code, `${cause.message}${who}${doubt}${repair}`, {
     details: { ...cause.details, jobId, cost: String(getRunCost(run)), dishonest },
     ...(cause.docsPath === undefined ? {} : { docsPath: cause.docsPath }),
   });

@@ -19,6 +19,7 @@ export const attemptEndSchema: z.ZodType<NonNullable<RunAttempt["end"]>, unknown
   panel: addresses,
   dishonest: addresses,
   unable: addresses,
+  unconfirmed: z.literal(true).optional(),
 });
 
 const runSchema = z.strictObject({

@@ -64,6 +64,8 @@ export type RunAttempt = {
         readonly dishonest: readonly Address[];
         /** Those that were late, declined, or reported that they couldn't run it. */
         readonly unable: readonly Address[];
+        /** Set if the providers' engine couldn't run here, so `dishonest` rests on another engine's result. */
+        readonly unconfirmed?: true | undefined;
       }
     | undefined;
 };

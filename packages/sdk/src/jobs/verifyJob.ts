@@ -30,11 +30,12 @@ export async function verifyJob(
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
   let { record } = await client.requester.resume(jobId, signal && { signal });
-  const compute = async (runner: JobClient["run"]): Promise<void> => {
+  const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);
-    if (result === undefined) return;
+    if (result === undefined) return false;
     local.result = result;
     record = await saveLocalVote(client, record, result);
+    return true;
   };
   if (run && (local.result === undefined || local.result.kind === "report")) await compute(client.run);
   else if (local.result !== undefined) record = await saveLocalVote(client, record, local.result);
@@ -42,7 +43,8 @@ export async function verifyJob(
   // A quorum that agrees with the local run has confirmed it already.
   if (dishonest.length > 0 && needsSecondPanel(outcome)) {
     onEvent?.({ type: "localRun", purpose: "verify" });
-    await compute(client.referenceRun ?? client.run);
+    const hasRun = await compute(client.referenceRun ?? client.run);
+    if (!hasRun) return { ...judgeJob(view, record.localVote), unconfirmed: true };
   }
   return judgeJob(view, record.localVote);
 }

@@ -104,7 +104,7 @@ export async function fetchResult(
   if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
     throw new FatalError(
       "RESULT_WRONG",
-      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, so their result isn't used or certified. The contract has paid them. Deny them, and run the job with other providers.`,
+      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, so their result isn't used or certified. The contract has paid them. Run the job again with other providers.`,
       { details: { jobId } },
     );
   }
