@@ -18,6 +18,7 @@ import {
   resumeRun,
   runJob,
   runSeries,
+  startRun,
 } from "@quorate/sdk/jobs";
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
@@ -152,6 +153,12 @@ describe("runJob", () => {
     await assert.rejects(runJob(client, { ...parameters, secondPanel: false }), refusal);
     const [run] = await listRuns(client.runStore);
     assert.equal(run?.attempts[0]?.end?.unconfirmed, true);
+  });
+
+  it("catches colluders in a job that was started without a local run, if asked to verify", async (t) => {
+    const { client, parameters } = await setUp(t, ["lie", "lie", "lie", RIGHT]);
+    const { attempts } = await startRun(client, { ...parameters, localRun: false, secondPanel: false });
+    await assert.rejects(resumeRun(client, attempts[0]?.jobId ?? "0x", { verify: true }), { code: "RESULT_WRONG" });
   });
 
   it("gives a split job to five providers, also without a local run", async (t) => {

@@ -91,7 +91,7 @@ export async function runProgram(
       (await keptJob(context.home, jobId))?.isSent === true && !(await isUnpaid(client, { jobId }, context.signal)),
   );
   try {
-    if (note !== undefined) await continueRun(context, client, note.jobId, options);
+    if (note !== undefined) await continueRun(context, client, note.jobId, options, options.preview);
     else {
       context.output.progress("uploading the package and waiting for offers");
       const start = (call: RunOptions) => runJob(client, parameters, call);
@@ -194,11 +194,13 @@ export function getRunOptions(
   };
 }
 
+/** @param verify - Whether to run the job's program here. Earlier releases didn't keep the result of their preview. */
 async function continueRun(
   context: Context,
   client: JobClient,
   jobId: Hex,
   options: OpenOptions & OutOptions,
+  verify = false,
 ): Promise<void> {
   const run = await findRun(client.runStore, jobId);
   const token = await getJobToken(context, jobId);
@@ -207,7 +209,7 @@ async function continueRun(
     options: { ...options, public: run?.public ?? options.public ?? false },
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
-    start: (call) => resumeRun(client, jobId, call),
+    start: (call) => resumeRun(client, jobId, { ...call, verify }),
   });
 }
 

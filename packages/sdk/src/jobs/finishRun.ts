@@ -36,7 +36,7 @@ export async function finishRun(
   };
   const settle = async (jobId: Hex): Promise<void> => {
     const view = await waitForSettlement(client, jobId, options);
-    const end = await verifyJob(client, view, { signal, onEvent, local });
+    const end = await verifyJob(client, view, { signal, onEvent, local, run: options.verify });
     run = await saveRun(runStore, { ...run, attempts: run.attempts.with(-1, { jobId, end }) });
     onEvent?.({ type: "settled", jobId, end, run });
   };

@@ -180,6 +180,8 @@ export type RunOptions = {
   readonly minOffers?: number | undefined;
   /** Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true. */
   readonly waitForSpares?: boolean | undefined;
+  /** Runs the settled job's program here, unless this call has, and compares. For a job that was started without a local run. */
+  readonly verify?: boolean | undefined;
   /** How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local run. */
   readonly deliveryTimeoutMs?: number | undefined;
 };
