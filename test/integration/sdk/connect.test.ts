@@ -115,6 +115,20 @@ describe("connect", () => {
     }
   });
 
+  it("pays for each period of a series once, and only within its budget", async (t) => {
+    const quorate = await open(t);
+    const money = await getMoney(quorate);
+    const getJob = (month: string) => (month === "2026-02" ? job : undefined);
+    const series = { id: "report", every: "month", from: "2026-01-01", budget: "10", getJob } as const;
+    const certified: string[] = [];
+    const options = { onCertificate: (month: string) => void certified.push(month) };
+    await assert.rejects(quorate.runSeries({ ...series, budget: 10 as never }, options), { code: "USAGE_AMOUNT" });
+    await assert.rejects(quorate.runSeries({ ...series, budget: "1" }, options), { code: "BUDGET_EXCEEDED" });
+    await assert.rejects(quorate.runSeries(series, {} as never), { code: "INVALID_OPTIONS" });
+    for (const done of [["2026-02"], []]) assert.deepEqual((await quorate.runSeries(series, options)).done, done);
+    assert.deepEqual([certified, money - (await getMoney(quorate))], [["2026-02"], 2_750_000n]);
+  });
+
   it("gives each type of amount one meaning, and refuses unknown options", async (t) => {
     const quorate = await open(t);
     for (const [maxPrice, units] of [

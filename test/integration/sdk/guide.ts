@@ -15,6 +15,7 @@ export const EXAMPLES = {
   "ethers.mjs": /Ada[\s\S]*13\.75/,
   "confirm.mjs": /^at most [\d.]+ \w+, or 1000 \w+ with a second panel$[\s\S]*^opened$[\s\S]*^42, verified: true$/m,
   "batch.mjs": /^\[ '4', '9', '16' \] \[\]$/m,
+  "series.mjs": /^\[ '2026-01' \]$/m,
   "steps.mjs": /^accepted\n42$/m,
 } as const;
 
@@ -38,6 +39,7 @@ export async function runExamples(
   const { network, privateKey, stop } = await startRelayMarket();
   t.after(stop);
   await writeFile(join(folder, "network.json"), JSON.stringify(network));
+  await writeFile(join(folder, "2026-01.csv"), "group,amount\nAda,7.5\n");
   for (const [name, code] of await readExamples())
     await writeFile(join(folder, name), isScoped ? code.replaceAll('from "quorate/', 'from "@quorate/') : code);
   const env = { ...process.env, PRIVATE_KEY: privateKey, QUORATE_HOME: join(folder, "home") };

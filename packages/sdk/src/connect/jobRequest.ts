@@ -1,6 +1,7 @@
 import type { DrawOptions } from "../draws/drawOptions.ts";
 import type { BatchParameters } from "../jobs/batch/types.ts";
 import type { JobOptions } from "../jobs/options.ts";
+import type { SeriesParameters } from "../jobs/runSeries.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { ProgramSource } from "../load/types.ts";
 import type { MapTask } from "../tasks/packageOfTasks.ts";
@@ -39,6 +40,17 @@ export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "via" | "id" 
     /** Whether a few tasks run here first, so that a broken program costs nothing. Default true. */
     readonly localRun?: boolean | undefined;
   };
+
+/** The job of one period of a series. */
+export type PeriodRequest = Omit<JobRequest, "id" | "draw">;
+
+/** A job that is repeated for each month, week or day. */
+export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
+  /** The most that one period may cost, with all its attempts. */
+  readonly budget: Amount;
+  /** Returns the job of a period such as `2027-01`, or undefined if it has no data. It's only called when a new job is needed. */
+  readonly getJob: (period: string) => PeriodRequest | undefined | Promise<PeriodRequest | undefined>;
+};
 
 /** What was also passed to `onWarning`, before anything was paid. */
 export type WithWarnings = { readonly warnings: readonly string[] };

@@ -11,6 +11,7 @@ import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
 import { requireSuccess, runLocally } from "../jobs/localRun.ts";
 import type { JobOptions } from "../jobs/options.ts";
 import { runJob } from "../jobs/runJob.ts";
+import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/runSeries.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import { loadProgram } from "../load/loadProgram.ts";
 import { findCautions } from "../load/packageFiles.ts";
@@ -20,9 +21,18 @@ import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
 import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { BatchRequest, EstimateRequest, JobRequest, WithWarnings } from "./jobRequest.ts";
+import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./jobRequest.ts";
 import { checkOptions } from "./options.ts";
-import { batchOptionsSchema, batchSchema, jobSchema, runOptionsSchema, TERM_NAMES } from "./requestSchema.ts";
+import {
+  batchOptionsSchema,
+  batchSchema,
+  jobSchema,
+  periodSchema,
+  runOptionsSchema,
+  seriesOptionsSchema,
+  seriesSchema,
+  TERM_NAMES,
+} from "./requestSchema.ts";
 import { requireTrust } from "./trust.ts";
 
 /** The calls of a connection that take a program and its files. */
@@ -42,6 +52,12 @@ export type JobCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and `runBatch` throw.
    */
   runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings>;
+  /**
+   * Runs and certifies a job for each period up to now that has data and no certificate. Call it from a timer.
+   *
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`; what `runSeries` throws.
+   */
+  runSeries(request: SeriesRequest, options: SeriesOptions): Promise<SeriesOutput>;
 };
 
 /** Binds the job workflows to a connection. */
@@ -68,7 +84,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       checkOptions("runBatch", batchSchema, request);
       checkOptions("runBatch", batchOptionsSchema, options);
       const terms = parsePricedTerms(context, request);
-      const loaded = await load(context, request, { hasTasks: true });
+      const loaded = await load(context, request, { hasTasks: true, rehearse: false });
       const pkg = { manifest: loaded.pkg.manifest, files: loaded.pkg.files };
       const tasks = request.tasks.map(({ args = [], ...task }) => ({ ...task, args }));
       requireDistinctFiles(pkg, tasks);
@@ -83,6 +99,20 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
           : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
       const parameters = { ...request, ...terms, package: pkg, tasks, perJob: request.perJob ?? fitting };
       return { ...decodeResults(await runBatch(client, parameters, options)), warnings };
+    },
+    async runSeries(request, options) {
+      checkOptions("runSeries", seriesSchema, request);
+      checkOptions("runSeries", seriesOptionsSchema, options);
+      const budget = toBaseUnits(request.budget, "budget", requireToken(context.token));
+      const getJob: SeriesParameters["getJob"] = async (period) => {
+        const job = await request.getJob(period);
+        if (job === undefined) return undefined;
+        checkOptions("runSeries", periodSchema, job);
+        const terms = parsePricedTerms(context, job);
+        const { manifest, files } = (await load(context, job, { rehearse: false })).pkg;
+        return { ...job, ...terms, package: { manifest, files } };
+      };
+      return runSeries(client, { ...request, budget, getJob }, { diagnose, ...options });
     },
   };
 }
@@ -115,9 +145,9 @@ function parsePrice(
 async function load(
   { warn }: ConnectionContext,
   request: EstimateRequest,
-  { hasTasks = false } = {},
+  { hasTasks = false, rehearse = true } = {},
 ): Promise<{ readonly pkg: LoadedProgram } & WithWarnings> {
-  const pkg = await loadProgram(request, { rehearse: !hasTasks });
+  const pkg = await loadProgram(request, { rehearse });
   const ready = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
   const warnings = [
     ...(pkg.notes ?? []),

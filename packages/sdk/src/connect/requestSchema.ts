@@ -78,11 +78,31 @@ const COMMON_SHAPE = {
   localRun: flag,
 };
 
-/** Of a `JobRequest`. */
-export const jobSchema: z.ZodType = z.strictObject({
+const JOB_SHAPE = {
   ...COMMON_SHAPE,
   preferred: z.array(addressSetting).optional(),
   via: z.enum(["relays", "chain", "both"]).optional(),
+};
+
+/** Of a `PeriodRequest`. */
+export const periodSchema: z.ZodType = z.strictObject({
+  ...JOB_SHAPE,
+  id: z.undefined("the series gives each job its id").optional(),
+});
+
+/** Of a `SeriesRequest`. */
+export const seriesSchema: z.ZodType = z.strictObject({
+  id: text,
+  every: z.enum(["month", "week", "day"]),
+  from: text.optional(),
+  budget: amount,
+  shows: z.enum(["result", "program", "everything"]).optional(),
+  getJob: z.function(),
+});
+
+/** Of a `JobRequest`. */
+export const jobSchema: z.ZodType = z.strictObject({
+  ...JOB_SHAPE,
   draw: z
     .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
     .optional(),
@@ -113,14 +133,25 @@ export const batchOptionsSchema: z.ZodType = z.strictObject({
   concurrency: count,
 });
 
-/** Of `RunOptions`. */
-export const runOptionsSchema: z.ZodType = z.strictObject({
+const RUN_OPTIONS_SHAPE = {
   ...OPTIONS_SHAPE,
-  onResult: callback,
   confirmSecondPanel: callback,
   pendingPayment: z.strictObject({ nothingIsPending: flag, onlyLook: flag, raiseFee: flag }).optional(),
   redelivery: flag,
   waitForSpares: flag,
   minOffers: count,
   diagnose: z.looseObject({}).optional(),
+};
+
+/** Of `SeriesOptions`. */
+export const seriesOptionsSchema: z.ZodType = z.strictObject({
+  ...RUN_OPTIONS_SHAPE,
+  onCertificate: z.function(),
+  store: z.object({ load: z.function(), save: z.function() }).optional(),
+});
+
+/** Of `RunOptions`. */
+export const runOptionsSchema: z.ZodType = z.strictObject({
+  ...RUN_OPTIONS_SHAPE,
+  onResult: callback,
 } satisfies Shape<RunOptions>);
