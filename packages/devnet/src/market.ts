@@ -79,7 +79,7 @@ export type LocalMarket = {
   readonly chain: Actor;
   readonly providers: readonly Provider[];
   /** The honest ones, as the network file names them. */
-  readonly foundingProviders: readonly { readonly provider: Address; readonly name: string }[];
+  readonly foundingProviders?: readonly { readonly provider: Address; readonly name: string }[];
   readonly requester: { readonly address: Address; readonly home: string; readonly process: Actor };
   /** Name of an account, or its short form. */
   nameOf(account: Address): string;

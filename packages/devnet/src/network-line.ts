@@ -13,7 +13,7 @@ export function networkLine(
     rpc,
     deployment,
     relays,
-    foundingProviders,
+    foundingProviders = [],
   }: Pick<LocalMarket, "rpc" | "foundingProviders"> & {
     readonly deployment: Pick<LocalMarket["deployment"], "chainId" | "market" | "token">;
     readonly relays: readonly { readonly url: string }[];

@@ -44,7 +44,7 @@ export async function startWebSide(
           : { queryMarket: side.site.market, verifiers: side.site.verifiers, demo: side.demo }),
         tokens: Object.entries(deployment.tokens).map(([symbol, address]) => ({ address, symbol, decimals: DECIMALS })),
         relays: relays.map(({ url }) => url),
-        foundingProviders: market.foundingProviders,
+        foundingProviders: market.foundingProviders ?? [],
         domains: Object.values(side?.providers ?? {}).map(({ url }) => url),
         fromBlock: deployment.fromBlock,
         confirmations: 1,
