@@ -45,8 +45,10 @@ export function useReady(
     enabled: source === "ready" && example !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async () => {
-      const programs = await import("@quorate/programs");
-      if (published === undefined) return { programs, program: programs.findProgram(example ?? ""), author: undefined };
+      // Named one by one, so that the bundle leaves out the rest of the package.
+      const { findProgram, settingsOf, settingsProblem, argumentsOf, nativeFormat } = await import("@quorate/programs");
+      const programs = { settingsOf, settingsProblem, argumentsOf, nativeFormat };
+      if (published === undefined) return { programs, program: findProgram(example ?? ""), author: undefined };
       const program = await readProgram(published);
       return { programs, program, author: program.author };
     },

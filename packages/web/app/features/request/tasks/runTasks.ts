@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
 import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate/sdk";
-import { type BatchProblem, estimateCost, type JobClient, runBatch } from "@quorate/sdk/jobs";
+import { type BatchProblem, estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,
   getResultCache,
@@ -66,6 +66,7 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
       lost: progress?.lost ?? 0n,
       leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
     };
+    const { runBatch } = await import("../workflow.ts");
     const { problems } = await runBatch(
       client,
       {
