@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { createChainReader } from "@quorate/agent";
 import { Flag, generatePackageKey, JobStatus, Outcome, utf8, Verdict } from "@quorate/core";
-import { recordingLogger, until } from "@quorate/testkit";
+import { recordingLogger, testHash, until } from "@quorate/testkit";
 import type { EnvelopeKind } from "@quorate/wire";
 import { startLocalAgent, testSandbox } from "./in-process.ts";
 import { patiently, patientWindows, TestMarket } from "./market.ts";
@@ -129,6 +129,30 @@ describe("agents on a chain", { concurrency: true }, () => {
       // Chain and relay may differ by a second.
       if (kind === "commitment") assert.ok(chainTime >= openedAt + half - 1, "nor a commitment that can be carried");
     }
+  });
+
+  it("don't wait for a set when a seat commits on chain by itself", async () => {
+    const withAgents = await Promise.all([0, 1].map(() => market.provider()));
+    const byHand = await market.provider();
+    await using stack = new AsyncDisposableStack();
+    const policy = { carrying: { mode: "rotate", patienceSeconds: 2 } };
+    for (const provider of withAgents) stack.use(startLocalAgent(market, provider, { policy }));
+    // The set would have half an hour, which this test doesn't wait for.
+    const job = await market.request({ commitWindow: 3_600, flags: Flag.SetVotes });
+    await market.offerByHand(job, byHand);
+    await market.open(job, [...withAgents, byHand]);
+    const terms = (await market.facts(job.jobId))?.terms;
+    await market.send(byHand.account, "commit", [job.jobId, terms, 2, testHash(7)]);
+    const facts = await until(
+      async () => {
+        const found = await market.facts(job.jobId);
+        return found?.committed.length === 3 ? found : undefined;
+      },
+      { timeoutMs: 120_000, what: "all commitments on chain" },
+    );
+    assert.equal(facts.bySet, false);
+    const kinds = (await market.relays.list(job.jobId)).map(({ kind }) => kind);
+    assert.ok(!kinds.includes("set-signature"), "nobody signs a set that can't be completed");
   });
 
   it("vote with a report when they got another key than the rest, and nobody is convicted", async () => {
