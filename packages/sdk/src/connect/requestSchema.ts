@@ -139,6 +139,7 @@ const RUN_OPTIONS_SHAPE = {
   pendingPayment: z.strictObject({ nothingIsPending: flag, onlyLook: flag, raiseFee: flag }).optional(),
   redelivery: flag,
   waitForSpares: flag,
+  verify: flag,
   minOffers: count,
   diagnose: z.looseObject({}).optional(),
 };
