@@ -33,6 +33,7 @@ test("the commands are those of the guide", () => {
       "preview",
       "request",
       "run",
+      "resume",
       "list",
       "offers",
       "open",

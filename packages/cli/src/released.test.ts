@@ -39,7 +39,15 @@ test("jobs of an earlier version are listed without a passphrase, before and aft
   const file = join(home, "jobs", `${testHash(1)}.json`);
   const before = await list(home);
   assert.deepEqual(before, {
-    jobs: [{ jobId: testHash(1), label: "Prices of a week", createdAt: "2026-12-18T06:13:35.986Z", stage: "opened" }],
+    jobs: [
+      {
+        jobId: testHash(1),
+        label: "Prices of a week",
+        createdAt: "2026-12-18T06:13:35.986Z",
+        stage: "opened",
+        token: "0x00000000000000000000000000000000000070Ce",
+      },
+    ],
     damaged: [],
   });
   const opened: string[] = [];
