@@ -2,7 +2,7 @@
 // The tests share the market. Each has its own user, with its own key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, type TestContext, test } from "node:test";
@@ -504,6 +504,13 @@ test("a program is published and run for each line of a table, stopped, resumed 
   assert.equal(readFileSync(join(out, "failed.csv"), "utf8"), "side\r\nthre\r\n");
   assert.match(readFileSync(join(out, "results.csv"), "utf8"), /\nthre,,.*SyntaxError/);
 
+  const { user: colleague } = await newUser();
+  await ok(["program", "add", "square", "--author", address], colleague);
+  cpSync(out, `${out} copy`, { recursive: true });
+  await fails(map.with(map.indexOf(out), `${out} copy`), { code: "MAP_UNFINISHED", exit: 3 }, colleague);
+  assert.match(readFileSync(join(`${out} copy`, "results.csv"), "utf8"), /\n2,4.*\n4,16.*\n5,25/s, "kept without keys");
+  assert.equal(await countJobs(colleague), 0);
+
   writeFileSync(table, "side\n2\n3\n4\n5\n");
   assert.equal((await ok([...map, "--retry"], user)).done, 4);
   assert.deepEqual(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).only, [1]);
@@ -519,6 +526,8 @@ test("a program is published and run for each line of a table, stopped, resumed 
     user,
   );
   assert.match(twice.stderr, /1 line of the table repeats an earlier one[\s\S]*USAGE_CONFIRM/);
+  const tooLow = ["job", "map", "square@1.0", "--each", table, "--out", `${out} low`, ...WISHES, "--max-total", "1"];
+  await fails(tooLow, { code: "BUDGET_TOO_LOW", exit: 2 }, user);
   assert.equal(await countJobs(user), 2);
 });
 

@@ -114,6 +114,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       const jobs = Math.ceil(wanted.length / perJob);
       const funds = await fundsOf(context, token);
       const estimate = estimateCost([], { ...terms, jobs });
+      const { maxCost } = estimateCost([], { ...terms, jobs, maxTotal: undefined });
+      if (estimate.maxTotal < maxCost) throw budgetTooLow(maxCost, token);
       output.step(
         `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
       );
@@ -148,11 +150,13 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     });
     const { cost, leftOut, checked, jobCount, dishonest } = batch;
     // Only checked results are kept, because --retry relies on them.
+    const kept = readKept(folder, work);
     for (const [index, result] of batch.results.entries()) {
-      // What an earlier command kept stays while its job only lacks a delivery.
-      if (result === undefined && Math.floor(index / state.perJob) in batch.jobs) continue;
-      results[wanted[index] as number] = result;
-      keepResult(folder, work, wanted[index] as number, result);
+      const number = wanted[index] as number;
+      // What an earlier command kept stays while its job only lacks a delivery, or its keys.
+      const isPending = result === undefined && Math.floor(index / state.perJob) in batch.jobs;
+      results[number] = isPending ? kept[number] : result;
+      if (!isPending) keepResult(folder, work, number, result);
     }
     const isCollected = batch.problems.every(
       ({ number, error }) => !(number in batch.jobs) || isQuorateError(error, "SELECTION_INCOMPLETE"),
@@ -231,6 +235,13 @@ function requireFolder(folder: string): void {
   }
 }
 
+function budgetTooLow(needed: bigint, token: Token): FatalError {
+  return new FatalError(
+    "BUDGET_TOO_LOW",
+    `The jobs can cost ${token.format(needed)}, which is more than --max-total. You haven't paid. Raise it, or lower --price.`,
+  );
+}
+
 function describeTotal(
   { secondPanel, maxTotal }: Pick<BatchProposal, "secondPanel" | "maxTotal">,
   token: Token,
@@ -281,13 +292,7 @@ async function runJobs(
     const problems = batch.problems.map((problem) => explainProblem(context, client.requester, problem, token));
     return { batch, problems: await Promise.all(problems) };
   } catch (error) {
-    if (isQuorateError(error, "BUDGET_TOO_LOW")) {
-      const needed = token.format(BigInt(error.details?.needed ?? 0));
-      throw new FatalError(
-        "BUDGET_TOO_LOW",
-        `The jobs can cost ${needed}, which is more than --max-total. You haven't paid. Raise it, or lower --price.`,
-      );
-    }
+    if (isQuorateError(error, "BUDGET_TOO_LOW")) throw budgetTooLow(BigInt(error.details?.needed ?? 0), token);
     if (!signal.aborted) throw error;
     throw new Interrupted(
       `Stopped. Open jobs keep running without this command. To pick them up again: ${next("job map --resume")}`,
