@@ -2,7 +2,7 @@
 // The tests share the market. Each has its own user, with its own key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, type TestContext, test } from "node:test";
@@ -504,13 +504,6 @@ test("a program is published and run for each line of a table, stopped, resumed 
   assert.equal(readFileSync(join(out, "failed.csv"), "utf8"), "side\r\nthre\r\n");
   assert.match(readFileSync(join(out, "results.csv"), "utf8"), /\nthre,,.*SyntaxError/);
 
-  const { user: colleague } = await newUser();
-  await ok(["program", "add", "square", "--author", address], colleague);
-  cpSync(out, `${out} copy`, { recursive: true });
-  await fails(map.with(map.indexOf(out), `${out} copy`), { code: "MAP_UNFINISHED", exit: 3 }, colleague);
-  assert.match(readFileSync(join(`${out} copy`, "results.csv"), "utf8"), /\n2,4.*\n4,16.*\n5,25/s, "kept without keys");
-  assert.equal(await countJobs(colleague), 0);
-
   writeFileSync(table, "side\n2\n3\n4\n5\n");
   assert.equal((await ok([...map, "--retry"], user)).done, 4);
   assert.deepEqual(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).only, [1]);
@@ -529,6 +522,21 @@ test("a program is published and run for each line of a table, stopped, resumed 
   const tooLow = ["job", "map", "square@1.0", "--each", table, "--out", `${out} low`, ...WISHES, "--max-total", "1"];
   await fails(tooLow, { code: "BUDGET_TOO_LOW", exit: 2 }, user);
   assert.equal(await countJobs(user), 2);
+});
+
+test("a finished batch keeps its results when it's run again without its jobs' keys", async () => {
+  const { user } = await newUser();
+  const [script, table, out] = [join(files, "echo.js"), join(files, "words.csv"), join(folder, "echoes")];
+  writeFileSync(script, "export default ({ args }) => ({ echo: args[0] });\n");
+  writeFileSync(table, "word,count\none,1\ntwo,2\n");
+  const map = ["job", "map", script, "--each", table, "--out", out, ...WISHES, "--yes"];
+  assert.equal((await ok(map, user)).done, 2);
+  const results = readFileSync(join(out, "results.csv"), "utf8");
+  rmSync(join(user.home, "jobs"), { recursive: true });
+
+  await fails(map, { code: "MAP_UNFINISHED", exit: 3 }, user);
+  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), results);
+  assert.equal(await countJobs(user), 0, "nothing is requested again");
 });
 
 test("a draw is repeated for each month that has a list, by a number nobody could know, and its page shows the month that was missed", async () => {
