@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Address, type Hex, type Package, utf8 } from "@quorate/core";
+import { type Address, type Hex, type Package, type TaskResult, utf8 } from "@quorate/core";
 import { getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
 import {
   type BatchEvent,
+  type BatchOptions,
   type BatchOutput,
   type BatchParameters,
   type BatchProposal,
@@ -107,6 +108,20 @@ describe("runBatch", { timeout: 600_000 }, () => {
     assert.deepEqual(proposals, [{ reason: "start", jobs: 3, secondPanel: true, spent: 0n, maxTotal }]);
     await assert.rejects(runBatch(client, { ...named, tasks: [{ args: ["x"] }] }), { code: "BATCH_CHANGED" });
     assert.equal(await countOpened(), 3);
+  });
+
+  it("doesn't take another batch's results from a shared cache", async (t) => {
+    const { client, parameters, countOpened } = await setUp(t, 3, []);
+    const saved = new Map<number, readonly TaskResult[]>();
+    const cache: BatchOptions["cache"] = {
+      get: async (number) => saved.get(number),
+      put: async (number, results) => void saved.set(number, results),
+    };
+    for (const word of ["january", "february", "january"]) {
+      const batch = await runBatch(client, { ...parameters, id: word, tasks: [{ args: [word] }] }, { cache });
+      assert.deepEqual(readWords(batch), [word]);
+    }
+    assert.equal(await countOpened(), 2);
   });
 
   it("catches a colluding panel and repairs its job, although it's killed at every save", async (t) => {

@@ -6,8 +6,9 @@ import {
   type Package,
   RetryableError,
   type TaskResult,
+  utf8,
 } from "@quorate/core";
-import { type Address, type Hex, hexToBytes } from "viem";
+import { type Address, type Hex, hexToBytes, sha256 } from "viem";
 import type { RequesterContext } from "../../requester/context.ts";
 import { createContext } from "../../requester/createRequester.ts";
 import type { JobView } from "../../requester/jobView.ts";
@@ -227,6 +228,8 @@ export class BatchRunner {
     const attempt = getCurrent(this.#batch, number);
     if (attempt !== undefined && attempt.end?.outcome !== "result") return;
     let results = attempt?.isCollected ? await cache?.get(number) : undefined;
+    // The cache may hold the results of another batch, or of a panel that was replaced.
+    if (results && attempt?.resultsHash && hashResults(results) !== attempt.resultsHash) results = undefined;
     if (results === undefined) {
       const tasks = this.#getTasks(number);
       results = attempt === undefined ? readJobResults(undefined, tasks) : await this.#fetch(number, attempt);
@@ -234,7 +237,7 @@ export class BatchRunner {
       await cache?.put(number, results);
     }
     this.#results.set(number, results);
-    if (attempt !== undefined) attempt.isCollected = true;
+    if (attempt !== undefined) Object.assign(attempt, { isCollected: true, resultsHash: hashResults(results) });
     await this.#save();
   }
 
@@ -393,6 +396,10 @@ export class BatchRunner {
       await this.#options.onProgress?.(progress);
     });
   }
+}
+
+function hashResults(results: readonly TaskResult[]): Hex {
+  return sha256(utf8(results.map((result) => (result.kind === "ok" ? sha256(result.output) : result.kind)).join()));
 }
 
 function getAgreed({ statusName, tally: [accepted], panel }: JobView): Address[] {

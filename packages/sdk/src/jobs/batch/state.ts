@@ -20,6 +20,8 @@ export type Attempt = {
   agreed?: readonly Address[] | undefined;
   /** Whether its results have arrived. */
   isCollected?: boolean | undefined;
+  /** Hash of those results, by which a cached copy is recognized. Earlier versions saved none. */
+  resultsHash?: Hex | undefined;
   /** Absent until the sample is drawn. `undecided`: this machine couldn't finish it. */
   check?: "due" | "skipped" | "done" | "undecided" | undefined;
   /** Whether the whole job fails on this machine, so that no panel can do better. */
@@ -74,6 +76,7 @@ const batchSchema = z.strictObject({
         end: attemptEndSchema.optional(),
         agreed: addressesSchema.optional(),
         isCollected: flag,
+        resultsHash: hexSchema(32).optional(),
         check: z.enum(["due", "skipped", "done", "undecided"]).optional(),
         failsLocally: flag,
         isDiagnosed: flag,
