@@ -528,9 +528,10 @@ test("a finished batch keeps its results when it's run again without its jobs' k
   const { user } = await newUser();
   const [script, table, out] = [join(files, "echo.js"), join(files, "words.csv"), join(folder, "echoes")];
   writeFileSync(script, "export default ({ args }) => ({ echo: args[0] });\n");
-  writeFileSync(table, "word,count\none,1\ntwo,2\n");
+  writeFileSync(table, "city\nParis\nRome\n");
   const map = ["job", "map", script, "--each", table, "--out", out, ...WISHES, "--yes"];
-  assert.equal((await ok(map, user)).done, 2);
+  assert.equal((await ok([...map, "--header", "1"], user)).done, 2);
+  assert.equal((await ok(map, user)).done, 2, "a batch continues with the heading that it began with");
   const results = readFileSync(join(out, "results.csv"), "utf8");
   rmSync(join(user.home, "jobs"), { recursive: true });
 

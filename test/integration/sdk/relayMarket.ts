@@ -6,10 +6,10 @@ import type { NetworkFile } from "@quorate/sdk";
 import { createRelayClient } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { type Chain, PRICE, startChain } from "./fixture.ts";
-import { serveSideBySide } from "./honestProvider.ts";
+import { type Misbehave, serveSideBySide } from "./honestProvider.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scriptedProvider.ts";
 
-/** A chain and a real relay, where three honest providers take every job for 0.9 tokens each. */
+/** A chain and a real relay, where providers (by default three honest ones) take every job for 0.9 tokens each. */
 export type RelayMarket = {
   readonly chain: Chain;
   readonly network: NetworkFile & { readonly version: 1 };
@@ -20,20 +20,28 @@ export type RelayMarket = {
 };
 
 /** Starts a market that other processes can reach. */
-export async function startRelayMarket(): Promise<RelayMarket> {
+export async function startRelayMarket({
+  accounts = [2, 3, 4],
+  funds = 10_000n * PRICE,
+  misbehave,
+}: {
+  accounts?: readonly number[];
+  funds?: bigint;
+  misbehave?: Misbehave;
+} = {}): Promise<RelayMarket> {
   const chain = await startChain();
   const dataDir = await mkdtemp(join(tmpdir(), "quorate-relay-"));
   const relay = await startRelay({ host: "127.0.0.1", port: 0, dataDir, markets: [chain.domain] });
   const stop = new AbortController();
   const relays = createRelayClient({ urls: [relay.url], domain: chain.domain, waitMs: 1_000, signal: stop.signal });
   const providers: ScriptedProvider[] = [];
-  for (const index of [2, 3, 4])
+  for (const index of accounts)
     providers.push(
       await scriptedProvider(chain, relays, index, { deposit: 10_000n * PRICE, maxBondPerSeat: 150n * PRICE }),
     );
   const requester = chain.account(1);
-  await chain.mint(requester.address, 10_000n * PRICE);
-  const serving = serveSideBySide(chain, relays, providers, stop.signal);
+  await chain.mint(requester.address, funds);
+  const serving = serveSideBySide(chain, relays, providers, stop.signal, misbehave);
   const foundingProviders = providers.map(({ address }, index) => ({ provider: address, name: `Lab ${index + 1}` }));
   return {
     chain,

@@ -65,7 +65,14 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const { output, home } = context;
   const options = findFiles(typed);
   const ask = createAsk(context, options);
-  const { tables, ...work } = await readTasks(options, (text) => output.warn(text), ask);
+  const read = (header = options.header) =>
+    readTasks({ ...options, ...given({ header }) }, (text) => output.warn(text), ask);
+  const { tables, ...work } = await read().catch((error: unknown) => {
+    // Earlier versions took line 1 as the heading. A batch continues only if that gives the tasks it began with.
+    const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;
+    if (!hasBegun || !isQuorateError(error) || error.details?.doubt !== "header") throw error;
+    return read("1");
+  });
   tellTables(output, tables);
   const { arg: _, ...rest } = options;
   // Where a table names the tasks, that's the one which these options are about.
@@ -141,12 +148,19 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       await confirm(context, "Continue?", "Not continued. You haven't paid more.", { yes: !isAsked });
       return true;
     };
+    const { perJob } = state;
     const { batch, problems } = await runJobs(context, parameters, state, {
       folder,
       token,
       wanted,
       wait: options.wait,
       agree,
+      forget(number) {
+        const tasks = wanted.slice(number * perJob, (number + 1) * perJob);
+        const kept = readKept(folder, work);
+        if (tasks.some((task) => kept[task] !== undefined)) rmSync(join(folder, "results.csv"), { force: true });
+        for (const task of tasks) keepResult(folder, work, task, undefined);
+      },
     });
     const { cost, leftOut, checked, jobCount, dishonest } = batch;
     // Only checked results are kept, because --retry relies on them.
@@ -154,7 +168,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     for (const [index, result] of batch.results.entries()) {
       const number = wanted[index] as number;
       // What an earlier command kept stays while its job only lacks a delivery, or its keys.
-      const isPending = result === undefined && Math.floor(index / state.perJob) in batch.jobs;
+      const isPending = result === undefined && Math.floor(index / perJob) in batch.jobs;
       results[number] = isPending ? kept[number] : result;
       if (!isPending) keepResult(folder, work, number, result);
     }
@@ -261,6 +275,8 @@ async function runJobs(
     readonly wanted: readonly number[];
     readonly wait: string;
     readonly agree: (proposal: BatchProposal) => Promise<boolean>;
+    /** Drops what the folder has from a job that no longer counts. */
+    readonly forget: (number: number) => void;
   },
 ): Promise<{ readonly batch: BatchOutput; readonly problems: readonly string[] }> {
   const { output, signal, next } = context;
@@ -273,6 +289,7 @@ async function runJobs(
   // `--resume` finds the run even if no key can be opened now.
   writeMap(folder, state);
   const client = await getJobClient(context);
+  let known = saved.jobs;
   try {
     const batch = await runBatch(
       client,
@@ -284,6 +301,8 @@ async function runJobs(
         onEvent: (event) => showBatchEvent(context, token, wanted, event),
         onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
           const current = new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId]));
+          for (const [number, jobId] of known) if (current.get(number) !== jobId) run.forget(number);
+          known = current;
           writeMap(folder, { ...state, jobs: current, leftOut, lost: String(lost) });
           output.progress(`${Object.keys(costs).length} of ${jobCount} jobs done`);
         },
