@@ -12,6 +12,7 @@ import {
   type JobClientOptions,
   listRuns,
   memoryRunStore,
+  openRequestedJob,
   type RunEvent,
   type RunParameters,
   type RunProposal,
@@ -78,6 +79,16 @@ async function setUp(t: TestContext, behaviors: readonly Behavior[], changes: Pa
       (await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true })).map(
         ({ args }) => args.places.map(({ provider }) => addresses.indexOf(provider)).sort(),
       ),
+  };
+}
+
+/** Options that abort a call at the nth event of a type. */
+function abortAt(type: RunEvent["type"], nth = 1) {
+  const stop = new AbortController();
+  let seen = 0;
+  return {
+    signal: stop.signal,
+    onEvent: (event: RunEvent) => void (event.type === type && ++seen === nth && stop.abort()),
   };
 }
 
@@ -159,6 +170,43 @@ describe("runJob", () => {
     const { client, parameters } = await setUp(t, ["lie", "lie", "lie", RIGHT]);
     const { attempts } = await startRun(client, { ...parameters, localRun: false, secondPanel: false });
     await assert.rejects(resumeRun(client, attempts[0]?.jobId ?? "0x", { verify: true }), { code: "RESULT_WRONG" });
+  });
+
+  it("verifies a job whose end an earlier call saved unchecked", async (t) => {
+    const { client, parameters } = await setUp(t, ["41", "41", "41", RIGHT, RIGHT]);
+    await assert.rejects(runJob(client, { ...parameters, localRun: false }, abortAt("settled")));
+    const { text, verified } = await runJob(client, { ...parameters, localRun: false }, { verify: true });
+    assert.deepEqual([text, verified], [RIGHT, true]);
+  });
+
+  it("requests no second panel while this machine can't check it", async (t) => {
+    let isBusy = false;
+    const run: JobClientOptions["run"] = async (pkg) => {
+      const result = await runPackage(pkg);
+      return isBusy ? { kind: "report", code: 1, detail: "wall time", usage: result.usage } : result;
+    };
+    const { client, parameters, getPanels } = await setUp(t, ["41", "41", "41", "41", "41"], { run });
+    await assert.rejects(runJob(client, parameters, abortAt("settled")));
+    isBusy = true;
+    await assert.rejects(runJob(client, parameters), { code: "LOCAL_RUN_UNFINISHED" });
+    assert.equal((await getPanels()).length, 1);
+    isBusy = false;
+    await assert.rejects(runJob(client, parameters), { code: "RESULT_WRONG" });
+  });
+
+  it("never pays for a first or second request that was replaced", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["41", "41", "41", RIGHT, RIGHT]);
+    const once = { ...parameters, id: "invoice 7" };
+    const first = (await startRun(client, once)).attempts[0]?.jobId ?? "0x";
+    await assert.rejects(runJob(client, once, abortAt("requested", 2)));
+    const { jobId, run } = await runJob(client, once);
+    assert.equal(run.replaced?.length, 2);
+    assert.equal(run.replaced[0], first);
+    for (const replaced of run.replaced) {
+      await assert.rejects(openRequestedJob(client, replaced), { code: "JOB_REPLACED", message: new RegExp(jobId) });
+      assert.equal((await resumeRun(client, replaced)).jobId, jobId);
+    }
+    assert.equal((await getPanels()).length, 2);
   });
 
   it("gives a split job to five providers, also without a local run", async (t) => {
@@ -283,7 +331,17 @@ describe("runSeries", () => {
       void results.push(Buffer.from(result).toString());
     assert.deepEqual((await runSeries(client, series, { onCertificate })).done, [first, second]);
     assert.deepEqual((await runSeries(client, series, { onCertificate })).done, []);
-    assert.deepEqual([results, (await getPanels()).length], [[RIGHT, RIGHT], 4]);
+    assert.deepEqual([results, (await getPanels()).length], [[RIGHT, RIGHT], 3]);
+  });
+
+  it("doesn't hire providers again that it caught lying", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["41", "41", "41", RIGHT, RIGHT, RIGHT]);
+    const getJob = async () => ({ ...parameters, secondPanel: false });
+    const call = () =>
+      runSeries(client, { id: "s", every: "month", budget: 40n * PRICE, getJob }, { onCertificate() {} });
+    await assert.rejects(call(), { code: "RESULT_WRONG" });
+    assert.equal((await call()).done.length, 1);
+    assert.deepEqual((await getPanels()).map(String), ["0,1,2", "3,4,5"]);
   });
 
   it("doesn't pay again when a certificate couldn't be saved, and requests nothing beyond the budget", async (t) => {

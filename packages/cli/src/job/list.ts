@@ -19,6 +19,8 @@ export type ListedJob = {
   readonly cost?: bigint | undefined;
   /** The first job of its run, if this is the second panel. */
   readonly secondPanelOf?: Hex | undefined;
+  /** Set for an unpaid request that a later one took the place of. */
+  readonly replaced?: true | undefined;
 };
 
 /** `job list` */
@@ -35,6 +37,7 @@ export async function listJobs(context: Context): Promise<void> {
       ]),
     ),
   );
+  const replaced = new Set(runs.flatMap((run) => run.replaced ?? []));
   const sent = kept.filter(({ isSent }) => isSent);
   // Listing no paid job loads nothing that reads a chain.
   const chain = sent.length === 0 ? undefined : await import("./stages.ts");
@@ -54,6 +57,7 @@ export async function listJobs(context: Context): Promise<void> {
       ...stages?.get(jobId),
       ...(end && { stage: "settled", hasResult: end.outcome === "result", outcome: end.outcome, cost: end.cost }),
       secondPanelOf: first,
+      ...(replaced.has(jobId) && { replaced: true }),
     };
   });
   const isEmpty = jobs.length + damaged.length === 0;
@@ -69,10 +73,13 @@ export function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Addr
   const repeats = new Map(
     jobs.flatMap((job) => (job.secondPanelOf && ids.has(job.secondPanelOf) ? [[job.secondPanelOf, job]] : [])),
   );
-  const toRow = ({ jobId, createdAt, stage, hasResult, outcome, cost, token }: ListedJob, label: string): string[] => [
+  const toRow = (
+    { jobId, createdAt, stage, hasResult, outcome, cost, token, replaced }: ListedJob,
+    label: string,
+  ): string[] => [
     jobId.slice(0, 10),
     `${createdAt.slice(0, 16).replace("T", " ")} UTC`,
-    outcome === "wrong" ? "wrong result" : hasResult === false ? "no result" : stage,
+    outcome === "wrong" ? "wrong result" : hasResult === false ? "no result" : replaced ? "replaced" : stage,
     cost === undefined ? "" : (tokens?.get(token)?.format(cost) ?? `${cost} units`),
     label,
   ];

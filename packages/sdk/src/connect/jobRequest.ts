@@ -32,7 +32,7 @@ export type JobRequest = ProgramSource &
 export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice?: Amount | undefined };
 
 /** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
-export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "via" | "id" | "localRun"> &
+export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &
   Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
     readonly tasks: readonly Partial<MapTask>[];
     /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */

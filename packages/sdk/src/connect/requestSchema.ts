@@ -81,6 +81,7 @@ const COMMON_SHAPE = {
 const JOB_SHAPE = {
   ...COMMON_SHAPE,
   preferred: z.array(addressSetting).optional(),
+  excluded: z.array(addressSetting).optional(),
   via: z.enum(["relays", "chain", "both"]).optional(),
 };
 

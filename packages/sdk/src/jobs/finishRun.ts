@@ -5,11 +5,11 @@ import { getBlockHead } from "../internal/head.ts";
 import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/buildRequest.ts";
 import { makePackage, type PreparedPackage } from "../requester/makePackage.ts";
 import type { JobClient } from "./client.ts";
-import { type GatheredOffers, getCandidates, uniqueAddresses } from "./gatherOffers.ts";
+import { type GatheredOffers, getCandidates, hasAddress, uniqueAddresses } from "./gatherOffers.ts";
 import { getJobResult, waitForSettlement } from "./getJobResult.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./localRun.ts";
 import { openJobOfRun } from "./openRequestedJob.ts";
-import { getRunCost, saveRun } from "./runRecord.ts";
+import { getRunCost, replaceAttempts, saveRun } from "./runRecord.ts";
 import { filterSeatable, findCandidates, getRequestOptions, needsSecondPanel, planSecondPanel } from "./secondPanel.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, SecondPanelPlan } from "./types.ts";
 import { type LocalState, verifyJob } from "./verifyJob.ts";
@@ -42,8 +42,12 @@ export async function finishRun(
   };
   // Offers for a second panel that was never paid for may have lapsed, so it's planned again.
   const second = run.attempts[1];
-  if (second !== undefined && (await isUnpaid(client, second, signal)))
-    run = { ...run, attempts: run.attempts.slice(0, 1) };
+  if (second !== undefined && (await isUnpaid(client, second, signal))) run = replaceAttempts(run, 1);
+  // An earlier call may have saved how the job ended without comparing it with anything.
+  const last = run.attempts.at(-1) as RunAttempt;
+  const canCompare = options.verify === true || (local.result !== undefined && local.result.kind !== "report");
+  if (last.end !== undefined && canCompare && (await client.keyStore.get(last.jobId))?.localVote === undefined)
+    await settle(last.jobId);
 
   for (;;) {
     const { jobId, end } = run.attempts.at(-1) as RunAttempt;
@@ -66,7 +70,7 @@ export async function finishRun(
         )
           throw error;
         const seated = offered?.selection.chosen.map(({ offer }) => offer.provider) ?? [];
-        const smaller = { ...run, attempts: run.attempts.slice(0, 1) };
+        const smaller = replaceAttempts(run, 1);
         const plan = await planRepair(client, smaller, seated);
         if (plan.options === undefined) throw error;
         run = await requestSecondPanel(client, smaller, plan.options, local, options);
@@ -196,7 +200,8 @@ async function planRepair(client: JobClient, run: Run, candidates: Run["candidat
   const { jobId, end } = run.attempts[0] as RunAttempt;
   const { request } = (await client.requester.resume(jobId)).record;
   const options = getRequestOptions(request);
-  const parameters = { options, end: end as End, candidates: await filterSeatable(client, candidates, options) };
+  const allowed = candidates.filter((provider) => !hasAddress(run.excluded ?? [], provider));
+  const parameters = { options, end: end as End, candidates: await filterSeatable(client, allowed, options) };
   const budget = run.maxTotal - getRunCost(run);
   const plan = planSecondPanel({ ...parameters, budget });
   if (plan.options === undefined) return plan;
@@ -221,10 +226,17 @@ async function requestSecondPanel(
   onEvent?.({ type: "secondPanel", jobId, reason: (end as End).outcome, seats: completeWishes(wishes).seats });
   local.package ??= await fetchWholePackage(client, jobId, signal);
   // A result's hash depends on its job, and only the hash was saved.
-  if (record.localVote !== undefined && local.result === undefined) {
+  if (record.localVote !== undefined && (local.result === undefined || local.result.kind === "report")) {
     onEvent?.({ type: "localRun", purpose: "verify" });
     local.result = await runLocally(client, local.package, signal);
     signal?.throwIfAborted();
+    if (local.result.kind === "report") {
+      throw new RetryableError(
+        "LOCAL_RUN_UNFINISHED",
+        "This machine ran the program before, but can't finish it now, so nothing would check a second panel. You haven't paid for one. Try again when the machine is less busy.",
+        { details: { jobId } },
+      );
+    }
   }
   const prepared = await (client.makePackage ?? makePackage)(local.package);
   return publishJob(client, run, { prepared, wishes, label: record.label }, local, options);

@@ -5,8 +5,8 @@ import type { OpenedJob } from "../requester/openSelectedJob.ts";
 import type { JobRecord } from "../requester/record.ts";
 import type { Selection } from "../trust/selectOffers.ts";
 import type { JobClient } from "./client.ts";
-import { type GatheredOffers, gatherOffers } from "./gatherOffers.ts";
-import { findRun } from "./runRecord.ts";
+import { type GatheredOffers, gatherOffers, type PanelPreferences } from "./gatherOffers.ts";
+import { findRun, loadRun } from "./runRecord.ts";
 import { getSecondPanelPreferences } from "./secondPanel.ts";
 import type { Run, RunOptions } from "./types.ts";
 
@@ -20,7 +20,7 @@ const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS"];
  * Takes a requested job to the point where it's paid for: collects offers, selects a panel, asks `confirm`, and opens it. It can be
  * repeated after any interruption, also side by side, and pays once.
  *
- * @throws RetryableError `TOO_FEW_OFFERS`; FatalError `RUN_DECLINED`, `JOB_NOT_PUBLISHED`; what `requester.openJob` throws.
+ * @throws RetryableError `TOO_FEW_OFFERS`; FatalError `RUN_DECLINED`, `JOB_NOT_PUBLISHED`, `JOB_REPLACED`; what `requester.openJob` throws.
  */
 export async function openRequestedJob(client: JobClient, jobId: Hex, options: RunOptions = {}): Promise<OpenedJob> {
   return openJobOfRun(client, jobId, await findRun(client.runStore, jobId), options);
@@ -36,8 +36,10 @@ export async function openJobOfRun(
   const { requester, sending = (send) => send() } = client;
   const { signal, onEvent } = options;
   const call = signal ? { signal } : {};
+  requireCurrent(run, jobId);
   const open = async (selection?: Selection, before?: JobRecord): Promise<OpenedJob> => {
     const opened = await sending(async () => {
+      if (run !== undefined) requireCurrent(await loadRun(client.runStore, run.key), jobId);
       // Another process may have sent the payment while this one collected offers or waited for its turn.
       const now = before && (await requester.resume(jobId, call)).record;
       const isSentElsewhere = now !== undefined && now.transactions.length > (before?.transactions.length ?? 0);
@@ -66,6 +68,14 @@ export async function openJobOfRun(
   }
 }
 
+function requireCurrent(run: Run | undefined, jobId: Hex): void {
+  if (!run?.replaced?.includes(jobId.toLowerCase() as Hex)) return;
+  throw new FatalError(
+    "JOB_REPLACED",
+    `This request was replaced, and you haven't paid for it. Continue with job ${run.attempts.at(-1)?.jobId} instead.`,
+  );
+}
+
 async function choosePanel(
   client: JobClient,
   { jobId, request }: JobRecord,
@@ -75,8 +85,10 @@ async function choosePanel(
   const { signal, onEvent, confirm } = options;
   const [first] = run?.attempts ?? [];
   const firstEnd = first?.jobId === jobId ? undefined : first?.end;
+  const preferences: PanelPreferences = firstEnd ? getSecondPanelPreferences(firstEnd) : { preferred: run?.preferred };
   const gathered = await gatherOffers(client, jobId, {
-    ...(firstEnd ? getSecondPanelPreferences(firstEnd) : { preferred: run?.preferred }),
+    ...preferences,
+    exclude: [...(preferences.exclude ?? []), ...(run?.excluded ?? [])],
     signal,
     timeoutMs: options.offersTimeoutMs,
     // A second panel can be requested again with fewer seats.

@@ -9,7 +9,7 @@ import type { JobClient } from "./client.ts";
 import { finishRun, isUnpaid, publishJob, requireFunds } from "./finishRun.ts";
 import { requireSuccess, runLocally } from "./localRun.ts";
 import { type ResolvedRunTerms, resolveRunTerms } from "./prices.ts";
-import { findRun, loadRun, RUN_PREFIX } from "./runRecord.ts";
+import { findRun, loadRun, RUN_PREFIX, replaceAttempts } from "./runRecord.ts";
 import type { Unlock } from "./runStore.ts";
 import type { Run, RunOptions, RunOutput, RunParameters } from "./types.ts";
 import type { LocalState } from "./verifyJob.ts";
@@ -115,8 +115,10 @@ async function withRun<T>(
       via: parameters.via ?? "relays",
       public: parameters.public === true,
       preferred: parameters.preferred ?? [],
+      ...(parameters.excluded && { excluded: parameters.excluded }),
       candidates: [],
       attempts: [],
+      ...(earlier && { replaced: replaceAttempts(earlier, 0).replaced }),
     };
     const job = { prepared, wishes: terms, label: parameters.label };
     return await use(await publishJob(client, run, job, local, options), local, true);

@@ -32,6 +32,7 @@ const runSchema = z.strictObject({
   via: z.enum(["relays", "chain", "both"]),
   public: z.boolean(),
   preferred: addresses,
+  excluded: addresses.optional(),
   candidates: addresses,
   attempts: z
     .array(
@@ -42,6 +43,7 @@ const runSchema = z.strictObject({
     )
     .min(1)
     .readonly(),
+  replaced: z.array(hexSchema(32)).readonly().optional(),
   finishedAt: z.int().optional(),
 }) as z.ZodType<Run, unknown>;
 
@@ -78,9 +80,18 @@ export async function listRuns(store: RunStore): Promise<readonly Run[]> {
   return runs.sort((a, b) => a.createdAt - b.createdAt);
 }
 
-/** The saved run that a job belongs to. */
+/** The saved run that a job belongs to, or that has replaced it. */
 export async function findRun(store: RunStore, jobId: Hex): Promise<Run | undefined> {
-  return (await listRuns(store)).find(({ attempts }) => attempts.some((job) => job.jobId === jobId.toLowerCase()));
+  const id = jobId.toLowerCase() as Hex;
+  return (await listRuns(store)).find(
+    ({ attempts, replaced }) => attempts.some((job) => job.jobId === id) || replaced?.includes(id),
+  );
+}
+
+/** Gives up a run's unpaid requests from an index on, to request them again. */
+export function replaceAttempts(run: Run, from: number): Run {
+  const replaced = [...(run.replaced ?? []), ...run.attempts.slice(from).map(({ jobId }) => jobId)];
+  return { ...run, attempts: run.attempts.slice(0, from), replaced };
 }
 
 /** What the settled jobs of a run have cost, in base units, without gas. */

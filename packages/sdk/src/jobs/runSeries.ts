@@ -1,17 +1,18 @@
 import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core";
-import type { Hex } from "viem";
+import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../certificates/checkCertificate.ts";
 import { domainOf } from "../client.ts";
 import { getMaxJobCost } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { isUnpaid, requireFunds } from "./finishRun.ts";
+import { uniqueAddresses } from "./gatherOffers.ts";
 import { getJobResult } from "./getJobResult.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { hashForAccount, requireLock, resumeRun, startRun } from "./runJob.ts";
 import { runPeriod } from "./runPeriod.ts";
-import { findRun, getRunCost } from "./runRecord.ts";
+import { findRun, getRunCost, listRuns } from "./runRecord.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "./seriesStore.ts";
 import type { RunEvent, RunOptions, RunParameters } from "./types.ts";
 
@@ -58,7 +59,8 @@ const MAX_LAG_S = 600;
 
 /**
  * Runs and certifies a job for each period up to now that has data and no certificate. It returns when nothing is left to do, so call
- * it from a timer. A period without a result is tried again by the next call, within its budget.
+ * it from a timer. A period without a result is tried again by the next call, within its budget, and without
+ * providers that the series has caught lying.
  *
  * @throws The error of the first period that failed, after the others were done. FatalError `SERIES_INVALID`.
  */
@@ -89,7 +91,9 @@ export async function runSeries(
         const outcome = await runPeriod(state.periods[period], {
           async request(spent) {
             const job = await parameters.getJob(period, budget - spent);
-            return job && requestWithin(client, job, budget - spent, call);
+            if (job === undefined) return undefined;
+            const excluded = uniqueAddresses([...(job.excluded ?? []), ...(await findDishonest(client, state))]);
+            return requestWithin(client, { ...job, excluded }, budget - spent, call);
           },
           isUnpaid: (jobId) => isUnpaid(client, { jobId }, signal, MAX_LAG_S),
           finish: async (jobId) => (await resumeRun(client, jobId, call)).jobId,
@@ -126,6 +130,17 @@ export async function runSeries(
   } finally {
     await unlock();
   }
+}
+
+/** Providers that a series has caught lying. Each run passes on those that it left out, so the latest ones know them all. */
+async function findDishonest({ runStore }: JobClient, { periods }: SeriesState): Promise<Address[]> {
+  const latest = new Set(Object.values(periods).map(({ jobId }) => jobId));
+  return (await listRuns(runStore))
+    .filter(({ attempts }) => attempts.some(({ jobId }) => latest.has(jobId)))
+    .flatMap(({ excluded = [], attempts }) => [
+      ...excluded,
+      ...attempts.flatMap(({ end }) => (end === undefined || end.unconfirmed ? [] : end.dishonest)),
+    ]);
 }
 
 function createSeries({ every, from }: SeriesParameters, now: number): SeriesState {

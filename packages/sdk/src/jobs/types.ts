@@ -34,6 +34,8 @@ export type RunParameters = {
   readonly localRun?: boolean | RunResult | undefined;
   /** Providers to choose before cheaper ones for the first panel. The trust policy still applies. */
   readonly preferred?: readonly Address[] | undefined;
+  /** Providers that neither panel may have, even if the trust policy accepts them. */
+  readonly excluded?: readonly Address[] | undefined;
   /**
    * An idempotency key: calls with the same one share a run, also after it has finished. Without it, a call continues an unfinished
    * run of the same package and terms from the last 12 hours.
@@ -85,10 +87,13 @@ export type Run = {
   readonly via: PublishVia;
   readonly public: boolean;
   readonly preferred: readonly Address[];
+  readonly excluded?: readonly Address[] | undefined;
   /** Trusted providers that made an offer for the first job. */
   readonly candidates: readonly Address[];
   /** Oldest first. The last one has the result, if any does. */
   readonly attempts: readonly RunAttempt[];
+  /** Unpaid requests that a later one took the place of. They are never paid for. */
+  readonly replaced?: readonly Hex[] | undefined;
   /** Unix ms. Set once the result was handed over, or it's certain that there won't be one. */
   readonly finishedAt?: number | undefined;
 };
