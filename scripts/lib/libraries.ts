@@ -26,8 +26,8 @@ const GPL_ENTRIES = ["./abi/artifacts", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
 /** The user's own viem is a peer. Only the prover's process uses the others, and that is bundled with the command line. */
 const NOT_COPIED = /^(@quorate\/.*|viem|snarkjs|circom_runtime|ffjavascript)$/;
-/** Files of a dependency that neither Node, a bundler nor a type checker reads. */
-const UNUSED_FILE = /\.map$|(?<!\.d)\.[cm]?ts$|^(readme|changelog)\.md$/i;
+/** Files of a dependency that neither Node, a bundler nor a type checker reads. Licenses and notices stay. */
+const UNUSED_FILE = /\.map$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|copying|notice)).*\.md$/i;
 
 /**
  * Adds libraries and the Solidity interfaces to the package in a folder, and names them in its package.json.
