@@ -8,7 +8,7 @@ import { unpackArtifacts } from "../circuits/stored.ts";
 import { bundle } from "./bundle.ts";
 import { listFiles } from "./emit.ts";
 import { ALL_LIBRARIES, addLibraries } from "./libraries.ts";
-import { commandLine } from "./programs.ts";
+import { commandLine, pointAtScripts, startsPreviewThread } from "./programs.ts";
 import { readManifest, root } from "./workspace.ts";
 
 /** Of the local market alone, since they load their own files or have parts for one platform; and what packages only try to load. */
@@ -52,10 +52,9 @@ export async function buildCommand(target: string): Promise<void> {
   const useSiteFiles = (text: string, name: string): string => (name === "runtimes" ? pointAtSite(text) : text);
   const place = (text: string, name: string, inside: string): string => {
     if (name === "cli" || name === "devnet") return text;
+    if (startsPreviewThread(name, inside)) return pointAtScripts(text);
     const url = `new URL(${JSON.stringify(`../../${name}/dist/${inside}.js`)}, import.meta.url).href`;
-    return useSiteFiles(text, name)
-      .replaceAll('.ts", import.meta.url', '.js", import.meta.url')
-      .replaceAll("import.meta.url", url);
+    return pointAtScripts(useSiteFiles(text, name)).replaceAll("import.meta.url", url);
   };
   const shared = { external: EXTERNAL, place, plugins: [sqlite] };
   const [sandbox, prover] = [join(dist("sandbox"), "node"), join(dist("proofs"), "prover")];

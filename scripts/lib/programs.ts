@@ -24,6 +24,7 @@ const KEPT_MS = 86_400_000;
 /** The command line and the actors of its local market, by the name of their file without `.js`: actors look for each other beside themselves. */
 export const commandLine: Readonly<Record<string, string>> = {
   main: "packages/cli/src/main.ts",
+  previewThread: "packages/sdk/src/load/previewThread.ts",
   devnet: "packages/devnet/src/index.ts",
   ...Object.fromEntries(
     [
@@ -51,15 +52,26 @@ const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)
 /** Modules of the local market look beside the bundle, the sandbox where its child is, others beside their source. */
 function place(work: string, text: string, name: string, inside: string): string {
   if (name === "devnet") return text;
+  if (startsPreviewThread(name, inside)) return pointAtScripts(text);
   if (name === "sandbox") return placeInSandbox(work, text, inside);
   const url = `import.meta.resolve("@quorate/${name}").replace(/index(\\.\\w+)$/, ${JSON.stringify(`${inside}$1`)})`;
   return text.replaceAll("import.meta.url", url);
 }
 
+/** This module finds its thread beside the bundle. The SDK's own file needs viem, which only users of the SDK install. */
+export function startsPreviewThread(name: string, inside: string): boolean {
+  return name === "sdk" && inside === "load/preview";
+}
+
+/** Makes a module look for `.js` files where it names `.ts` files relative to itself. */
+export function pointAtScripts(text: string): string {
+  return text.replaceAll('.ts", import.meta.url', '.js", import.meta.url');
+}
+
 /** A module of the sandbox that starts its processes from a bundle. */
 export function placeInSandbox(work: string, text: string, inside: string): string {
   const url = JSON.stringify(pathToFileURL(join(work, "sandbox", "dist", `${inside}.js`)).href);
-  return text.replaceAll('.ts", import.meta.url', '.js", import.meta.url').replaceAll("import.meta.url", url);
+  return pointAtScripts(text).replaceAll("import.meta.url", url);
 }
 
 /** The newest bundle, and how each file that went into it looked. */
