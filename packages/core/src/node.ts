@@ -1,4 +1,6 @@
 // What needs Node's modules. The main entry runs in browsers too.
 export { type AtomicWriteOptions, replaceFileSync, syncDirectory, writeFileAtomic } from "./atomic-files.ts";
+export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
 export * from "./find-files.ts";
+export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";
 export * from "./written-json.ts";

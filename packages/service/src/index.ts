@@ -1,10 +1,9 @@
 export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
-export { lineOfMember, readWrittenJson } from "@quorate/core/node";
+export { type FileLock, lineOfMember, lockFile, readWrittenJson } from "@quorate/core/node";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { emptyLog } from "./database/empty-log.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
-export { type FileLock, lockFile } from "./files/lock.ts";
 export { type Children, createChildren } from "./host/children.ts";
 export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
 export { type CheckResult, type HealthOptions, type HealthServer, startHealthServer } from "./host/health.ts";

@@ -86,6 +86,15 @@ for (const { file, libraries, maxMegabytes } of [
         node: oldestNodeOf(root),
       }));
 
+    it("runs a program in a thread and locks a run, on the oldest Node", () => {
+      const program = `import { fileRunStore, loadProgram, previewOwn } from "quorate/sdk/node";
+        const pkg = await loadProgram({ program: "a.js", files: { "a.js": "print(42)" } });
+        const { output } = await previewOwn(pkg, new AbortController().signal);
+        const store = fileRunStore({ directory: "runs" });
+        console.log(new TextDecoder().decode(output).trim(), typeof (await store.lock("a")), await store.lock("a"));`;
+      assert.equal(evaluate(program), "42 function undefined\n");
+    });
+
     it("has every entry point with the exports on record, on the oldest Node", () => {
       const wanted = entries.map(({ name, subpath, specifier }) => [
         specifier,

@@ -73,7 +73,9 @@ test("Linux without flock uses SQLite's lock, and says what to install if it has
   replaceBuiltin(t, childProcess, "spawnSync", () => ({ status: null, error: systemError("ENOENT") }));
   const lock = lockFile(path);
   assert.throws(() => lockFile(path), busy);
-  lock.close();
+  lock.close({ remove: true });
+  // Another process may have opened it already, and would lock a deleted file.
+  assert.ok(fs.existsSync(`${path}.lock`));
   hideSqlite(t);
   assert.throws(() => lockFile(path), { code: "LOCK_UNAVAILABLE", message: /util-linux/ });
 });

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { Worker } from "node:worker_threads";
 import { fileRunStore } from "./fileRunStore.ts";
 import { listRuns, loadRun } from "./runRecord.ts";
 
@@ -37,13 +39,41 @@ test("gives a lock to one holder at a time", async (t) => {
   assert.notEqual(await store.lock("job-a"), undefined);
 });
 
-test("takes over the lock of a process that has ended, but not of a running one", async (t) => {
+/** A script that locks `job-a`, prints whether it got the lock, and keeps running. */
+function holdLock(directory: string): string {
+  return `import(${JSON.stringify(import.meta.resolve("./fileRunStore.ts"))}).then(async ({ fileRunStore }) => {
+    globalThis.unlock = await fileRunStore(${JSON.stringify({ directory })}).lock("job-a");
+    console.log(globalThis.unlock === undefined ? "busy" : "held");
+    setInterval(() => {}, 60_000);
+  });`;
+}
+
+test("gives a lock to one of two threads with the same process ID, until that thread ends", async (t) => {
   const { directory, store } = await createStore(t);
-  const { pid } = spawnSync(process.execPath, ["--version"]);
-  await writeFile(join(directory, `job-a.${pid}.1.claim`), "");
-  await writeFile(join(directory, `job-b.${process.ppid}.1.claim`), "");
+  const start = async (expected: string): Promise<Worker> => {
+    const thread = new Worker(holdLock(directory), { eval: true, stdout: true });
+    t.after(() => thread.terminate());
+    assert.equal(String(await once(thread.stdout, "data")).trim(), expected);
+    return thread;
+  };
+  const holder = await start("held");
+  await start("busy");
+  assert.equal(await store.lock("job-a"), undefined);
+  await holder.terminate();
   assert.notEqual(await store.lock("job-a"), undefined);
-  assert.equal(await store.lock("job-b"), undefined);
+});
+
+test("takes over the lock of a killed process, even if a running one has its process ID now", async (t) => {
+  const { directory, store } = await createStore(t);
+  // The holder goes by the ID of a process that outlives it, as if a reboot had given that ID away.
+  const script = `Object.defineProperty(process, "pid", { value: ${process.ppid} }); ${holdLock(directory)}`;
+  const holder = spawn(process.execPath, ["--eval", script], { stdio: ["ignore", "pipe", "inherit"] });
+  t.after(() => holder.kill("SIGKILL"));
+  assert.equal(String(await once(holder.stdout, "data")).trim(), "held");
+  assert.equal(await store.lock("job-a"), undefined);
+  holder.kill("SIGKILL");
+  await once(holder, "exit");
+  assert.notEqual(await store.lock("job-a"), undefined);
 });
 
 test("refuses to continue a damaged run, which doesn't hide the others", async (t) => {

@@ -2,7 +2,8 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { inTransaction } from "@quorate/chain/sqlite";
-import { FatalError, QuorateError } from "@quorate/core";
+import { FatalError } from "@quorate/core";
+import { explainSqliteError, lockWithSqlite } from "@quorate/core/node";
 import { emptyLog } from "./empty-log.ts";
 
 /** Settings of {@link openDatabase}. */
@@ -36,39 +37,6 @@ export class StateDatabase extends DatabaseSync {
   }
 }
 
-/** Another process holds the state. */
-export function alreadyRunning(path: string, cause?: unknown): FatalError {
-  return new FatalError(
-    "ALREADY_RUNNING",
-    `Another process is using ${path}. Stop it first. Two processes with the same state could vote or pay twice.`,
-    { cause, details: { path } },
-  );
-}
-
-/** What SQLite says about a file, for people. */
-function explain(path: string, cause: unknown): unknown {
-  if (cause instanceof QuorateError) return cause;
-  const { message } = cause as Error;
-  const options = { cause, details: { path } };
-  if (/malformed|not a database/i.test(message)) {
-    return new FatalError(
-      "STATE_CORRUPT",
-      `${path} is damaged. Restore it from a backup. Don't start without it.`,
-      options,
-    );
-  }
-  return /unable to open|readonly/i.test(message) ? notWritable(path, cause) : cause;
-}
-
-/** The folder of `path` can't be written. */
-export function notWritable(path: string, cause: unknown): FatalError {
-  return new FatalError(
-    "STATE_NOT_WRITABLE",
-    `Nothing can be written in ${dirname(path)}. Check that the disk is not read-only and that the folder belongs to this user, or choose another folder.`,
-    { cause, details: { path } },
-  );
-}
-
 /**
  * Takes the exclusive lock of a file. It is a lock of the operating system on a SQLite file beside it, which the kernel
  * releases when the process dies in whatever way: there are no stale locks.
@@ -78,16 +46,7 @@ export function notWritable(path: string, cause: unknown): FatalError {
  * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`.
  */
 export function lockState(path: string): DatabaseSync {
-  let lock: DatabaseSync | undefined;
-  try {
-    lock = new DatabaseSync(`${path}.lock`, { timeout: 0 });
-    // Exclusive mode keeps the file lock after the transaction; a rollback journal, since WAL would let readers in.
-    lock.exec("PRAGMA journal_mode = DELETE; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT;");
-  } catch (cause) {
-    lock?.close();
-    throw /locked|busy/i.test((cause as Error).message) ? alreadyRunning(path, cause) : explain(path, cause);
-  }
-  return lock;
+  return lockWithSqlite(DatabaseSync, path);
 }
 
 /**
@@ -114,7 +73,7 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
   } catch (error) {
     db?.close();
     if (lock.isOpen) lock.close();
-    throw explain(path, error);
+    throw explainSqliteError(path, error);
   }
 }
 

@@ -7,8 +7,8 @@ import { dirname, join } from "node:path";
 import { after, type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { lockFile } from "@quorate/core/node";
 import { lockState } from "../database/open.ts";
-import { lockFile } from "./lock.ts";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-lock-"));
 after(() => rmSync(root, { recursive: true, force: true }));

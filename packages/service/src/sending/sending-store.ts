@@ -2,7 +2,7 @@ import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { sleep } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
-import { type FileLock, lockFile } from "../files/lock.ts";
+import { type FileLock, lockFile } from "@quorate/core/node";
 import { replaceSecretFile } from "../keystore/files.ts";
 
 /** Between two tries for a turn, milliseconds. The kernel has no queue for these locks. */

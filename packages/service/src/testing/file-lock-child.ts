@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { isQuorateError } from "@quorate/core";
+import { type FileLock, lockFile } from "@quorate/core/node";
 import { lockState } from "../database/open.ts";
-import { type FileLock, lockFile } from "../files/lock.ts";
 
 const [kind, task, path = "", rounds] = process.argv.slice(2);
 if (kind === "without-sqlite") process.getBuiltinModule = (() => undefined) as never;

@@ -2,8 +2,8 @@
 // first is only suspended, or are native addons, which a bundle can't carry. So this asks each kernel directly.
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, fstatSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
-import { FatalError } from "@quorate/core";
-import { alreadyRunning, lockState, notWritable } from "../database/open.ts";
+import { FatalError, isQuorateError } from "./errors.ts";
+import { alreadyRunning, findSqlite, lockWithSqlite, notWritable } from "./sqlite-lock.ts";
 
 /** A held lock. */
 export type FileLock = {
@@ -22,9 +22,9 @@ const SQLITE_LOCK_OFFSET = 0x4000_0000;
 
 /**
  * Takes an exclusive lock without waiting. The kernel releases it when the process ends for any reason, so it never goes stale.
- * Unlike {@link lockState}, it needs no `node:sqlite`.
+ * It excludes other threads too, and needs no `node:sqlite`.
  *
- * Earlier releases call `lockState` for the same paths, so that lock is taken too where Node has SQLite. On Node 20, Linux shows
+ * Earlier releases take SQLite's lock for the same paths, so that one is taken too where Node has it. On Node 20, Linux shows
  * whether such a process holds it, but nothing keeps that process from taking it later.
  *
  * @param path File or directory to lock. The lock files are `<path>.os.lock` and `<path>.lock`.
@@ -32,7 +32,8 @@ const SQLITE_LOCK_OFFSET = 0x4000_0000;
  */
 export function lockFile(path: string): FileLock {
   const file = `${path}.os.lock`;
-  const legacy = process.getBuiltinModule("node:sqlite") === undefined ? undefined : lockState(path);
+  const sqlite = findSqlite();
+  const legacy = sqlite === undefined ? undefined : lockWithSqlite(sqlite, path);
   let fd: number | undefined;
   try {
     if (legacy === undefined && isLockedBySqlite(`${path}.lock`)) throw alreadyRunning(path);
@@ -50,13 +51,25 @@ export function lockFile(path: string): FileLock {
       isHeld = false;
       // Deleting after the release could delete the next holder's file. Windows refuses to delete a held file, so it's the reverse there.
       const isWindows = process.platform === "win32";
-      const files = remove ? [`${path}.lock-journal`, `${path}.lock`, file] : [];
+      // SQLite's lock alone doesn't notice that its file was deleted after opening, so its file has to stay.
+      const files = remove && fd !== undefined ? [`${path}.lock-journal`, `${path}.lock`, file] : [];
       if (!isWindows) removeQuietly(files);
       if (fd !== undefined) closeSync(fd);
       legacy?.close();
       if (isWindows) removeQuietly(files);
     },
   };
+}
+
+/** Like {@link lockFile}, but returns undefined if the path is locked. The returned function unlocks it and deletes the lock files. */
+export function tryLock(path: string): (() => Promise<void>) | undefined {
+  try {
+    const lock = lockFile(path);
+    return async () => lock.close({ remove: true });
+  } catch (error) {
+    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
+    throw error;
+  }
 }
 
 /** Returns the descriptor that holds the lock, or undefined if this system has no `flock` program. */
