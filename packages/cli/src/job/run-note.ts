@@ -3,12 +3,12 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, encodePackage, type Hex, type Package, utf8 } from "@quorate/core";
+import { tryLock } from "@quorate/core/node";
 import { findProgram, TYPED_SEED } from "@quorate/programs";
 import { identifyProgram } from "@quorate/sdk";
 import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
 import * as z from "zod";
 import { toJson } from "../output.ts";
-import { tryLock } from "../run-store.ts";
 import { asReleased } from "./as-released.ts";
 
 /** Later, the same command means a new job: a daily script mustn't get yesterday's. */
