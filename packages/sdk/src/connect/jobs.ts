@@ -18,7 +18,7 @@ import { findCautions } from "../load/packageFiles.ts";
 import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
-import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
+import { type Amount, formatAmount, requireToken, toBaseUnits, withFormattedAmounts } from "./amounts.ts";
 import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./jobRequest.ts";
@@ -63,6 +63,11 @@ export type JobCalls = {
 /** Binds the job workflows to a connection. */
 export function createJobCalls(context: ConnectionContext, client: JobClient): JobCalls {
   const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
+  // With every seat filled, a spare that nobody offers at this price isn't worth minutes of waiting.
+  const defaults = { diagnose, waitForSpares: false };
+  const rethrow = (error: unknown): never => {
+    throw withFormattedAmounts(error, diagnose.format);
+  };
   return {
     async estimateJob(request, options) {
       checkOptions("estimateJob", jobSchema, request);
@@ -78,7 +83,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       const parameters = { ...request, ...parsePricedTerms(context, request) };
       const { pkg, warnings } = await load(context, request);
       const seeded = await withSeed(context, client, pkg, request, options);
-      return { ...(await runJob(client, { ...parameters, package: seeded }, { diagnose, ...options })), warnings };
+      const running = runJob(client, { ...parameters, package: seeded }, { ...defaults, ...options });
+      return { ...(await running.catch(rethrow)), warnings };
     },
     async runBatch(request, options = {}) {
       checkOptions("runBatch", batchSchema, request);
@@ -98,7 +104,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
           ? undefined
           : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
       const parameters = { ...request, ...terms, package: pkg, tasks, perJob: request.perJob ?? fitting };
-      return { ...decodeResults(await runBatch(client, parameters, options)), warnings };
+      return { ...decodeResults(await runBatch(client, parameters, options).catch(rethrow)), warnings };
     },
     async runSeries(request, options) {
       checkOptions("runSeries", seriesSchema, request);
@@ -112,7 +118,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         const { manifest, files } = (await load(context, job, { rehearse: false })).pkg;
         return { ...job, ...terms, package: { manifest, files } };
       };
-      return runSeries(client, { ...request, budget, getJob }, { diagnose, ...options });
+      return runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options }).catch(rethrow);
     },
   };
 }

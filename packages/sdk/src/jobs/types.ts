@@ -183,7 +183,7 @@ export type RunOptions = {
   readonly offersTimeoutMs?: number | undefined;
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
-  /** Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true. */
+  /** Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true, but false on a connection. */
   readonly waitForSpares?: boolean | undefined;
   /** Runs the settled job's program here, unless this call has, and compares. For a job that was started without a local run. */
   readonly verify?: boolean | undefined;
