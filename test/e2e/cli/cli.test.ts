@@ -356,7 +356,6 @@ test("a job is requested, opened and watched by separate commands, each of them 
         jobs.map((job) => ({ jobId: job.jobId, label: job.label, stage: job.stage })),
         [{ jobId, label: "may's median", stage: "requested" }],
       );
-      // The command listens for as long as it's told to, however soon the offers come.
       const offers = await until(
         async () => {
           const shown = await ok(["job", "offers", jobId.slice(0, 8), "--wait", "2s"], user);

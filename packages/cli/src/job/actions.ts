@@ -23,6 +23,7 @@ export async function showOffers(context: Context, job: string, options: OfferOp
     signal,
     timeoutMs: parseDuration(options.wait, "--wait") * 1_000,
     minOffers: Number.POSITIVE_INFINITY,
+    waitForUntrusted: true,
     onOffer: (offer, selection) => showOffer(context, offer, selection, token),
   });
   const reasons = selection.complete ? [] : await diagnose(context, client.requester, jobId, received, token);

@@ -6,7 +6,7 @@ import type { Requester } from "../requester/createRequester.ts";
 import type { ReceivedOffer } from "../requester/examineOffer.ts";
 import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
 import { selectOffers } from "../trust/selectOffers.ts";
-import { gatherOffers } from "./gatherOffers.ts";
+import { type GatherOffersOptions, gatherOffers } from "./gatherOffers.ts";
 
 const jobId = testHash(1);
 
@@ -50,11 +50,12 @@ async function collectAll(
   t: TestContext,
   policy: Pick<TrustPolicy, "accept"> & Partial<TrustPolicy>,
   arrivals: Parameters<typeof requesterWith>[0],
+  options: GatherOffersOptions = {},
 ): ReturnType<typeof gatherOffers> {
   const client = { requester: requesterWith(arrivals), trustPolicy: parseTrustPolicy({ version: 1, ...policy }) };
   t.mock.timers.enable({ apis: ["setTimeout"] });
   let isOver = false;
-  const collecting = gatherOffers(client, jobId).finally(() => {
+  const collecting = gatherOffers(client, jobId, options).finally(() => {
     isOver = true;
   });
   while (!isOver) {
@@ -88,4 +89,18 @@ test("nobody waits for more once everybody on the allow list has answered", asyn
   ]);
   assert.equal(received.length, 2);
   assert.equal(selection.complete, false);
+});
+
+test("waitForUntrusted also reports an offer that arrives after the last trusted one", async (t) => {
+  const policy = { accept: "allow-list", allow: [{ provider: testAddress(1) }] } as const;
+  const arrivals = [
+    { afterMs: 0, offer: offerOf(1, 270n) },
+    { afterMs: 500, offer: offerOf(2, 100n) },
+    { afterMs: 9_000, offer: offerOf(3, 100n) },
+  ];
+  const { received } = await collectAll(t, policy, arrivals, { waitForUntrusted: true });
+  assert.deepEqual(
+    received.map(({ sender }) => sender),
+    [testAddress(1), testAddress(2)],
+  );
 });

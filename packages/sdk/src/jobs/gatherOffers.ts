@@ -30,6 +30,8 @@ export type GatherOffersOptions = PanelPreferences & {
   readonly minOffers?: number | undefined;
   /** With this many seats filled, it stops waiting for the rest after a long pause. The panel may then be incomplete. */
   readonly minSeats?: number | undefined;
+  /** Keeps listening briefly after everyone on the allow list has answered, to report the other providers' offers too. */
+  readonly waitForUntrusted?: boolean | undefined;
   readonly onOffer?: ((offer: ReceivedOffer, selection: Selection) => void) | undefined;
 };
 
@@ -67,9 +69,11 @@ export async function gatherOffers(
       const answered = getCandidates(received).filter((provider) => !hasAddress(exclude, provider));
       const isFull = selection.missing.length === 0;
       if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
-      if (trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider))) break;
+      const hasEveryone =
+        trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider));
+      if (hasEveryone && options.waitForUntrusted !== true) break;
       const seats = selection.chosen.filter(({ role }) => role === "seat").length;
-      if (isFull && minOffers === undefined) timer = setTimeout(() => quiet.abort(), LINGER_MS);
+      if (hasEveryone || (isFull && minOffers === undefined)) timer = setTimeout(() => quiet.abort(), LINGER_MS);
       else if (seats >= minSeats) timer = setTimeout(() => quiet.abort(), STRAGGLER_MS);
     }
   } finally {
