@@ -65,12 +65,12 @@ function pageSizes(): Readonly<Record<string, number>> {
   ];
   const sizes = apps.flatMap(([main = "", mark = ""]) => {
     const start = filesOf(main, new Set(entry));
-    const pages = names.filter((name) => name.endsWith(`Page.tsx${mark}`) && manifest[name]?.isDynamicEntry);
+    const pages = names.filter((name) => name.endsWith(`-page.tsx${mark}`) && manifest[name]?.isDynamicEntry);
     return [
       ["start", sum(start)] as const,
       ...pages.map((name) => {
         const files = [...filesOf(name)].filter((file) => !start.has(file));
-        return [basename(name, `Page.tsx${mark}`), sum(files)] as const;
+        return [basename(name, `-page.tsx${mark}`), sum(files)] as const;
       }),
     ];
   });

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { type Certificate, certificateLinkPart, checkCertificate, encodeCertificate } from "@quorate/sdk";
 import type { Browser } from "playwright-core";
 import { generatePrivateKey } from "viem/accounts";
-import { openResultPage } from "../../packages/sdk/src/testing/resultPage.ts";
+import { openResultPage } from "../../packages/sdk/src/testing/result-page.ts";
 import { quorate } from "../../test/e2e/cli/quorate.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { contextOptions } from "../../test/e2e/web/support/visitor.ts";
-import type { Said } from "../../test/integration/sdk/unfairJobs.ts";
+import type { Said } from "../../test/integration/sdk/unfair-jobs.ts";
 
 /** Somebody who trusts the local market and its providers, and requires nothing else. */
 export type Reader = {

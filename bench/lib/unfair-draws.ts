@@ -1,6 +1,6 @@
 // Ways to steer a draw with the real program and honest providers.
 import { type DrawSeedParameters, drawSeed, fixDraw, fixedDrawOf, type MarketClient, readDraw } from "@quorate/sdk";
-import { realDraw, type UnfairJob, unfair } from "../../test/integration/sdk/unfairJobs.ts";
+import { realDraw, type UnfairJob, unfair } from "../../test/integration/sdk/unfair-jobs.ts";
 
 /** The accounts of an organizer, and where the market's beacon is served. */
 export type Organizer = {

@@ -24,10 +24,10 @@ import {
 } from "@quorate/sdk";
 import { encodeFunctionData, type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { showPackage } from "../../packages/sdk/src/certificates/showPackage.ts";
+import { showPackage } from "../../packages/sdk/src/certificates/show-package.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { marketClient, seedRequester } from "../../test/e2e/web/support/seed.ts";
-import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integration/sdk/unfairJobs.ts";
+import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integration/sdk/unfair-jobs.ts";
 import type { Reader } from "./certificate-reader.ts";
 import { type Organizer, unfairDraws } from "./unfair-draws.ts";
 

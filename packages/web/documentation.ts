@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { Marked } from "marked";
 import type { Plugin } from "vite";
-import { helpPages } from "./app/lib/helpPages.ts";
+import { helpPages } from "./app/lib/help-pages.ts";
 
 /** Name of a heading in an address, as code hosts make it. */
 const nameOf = (heading: string): string =>

@@ -24,7 +24,7 @@ const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS]);
 /** Restricted names that a file may use. Each needs a reason. */
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // A person picks providers from a live table of offers, which has to outlast `gatherOffers`. The SDK selects again before it pays.
-  "packages/web/app/features/request/job/offers/useOffers.ts": ["collectOffers"],
+  "packages/web/app/features/request/job/offers/use-offers.ts": ["collectOffers"],
   "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
 };
 

@@ -24,7 +24,7 @@ const KEPT_MS = 86_400_000;
 /** The command line and the actors of its local market, by the name of their file without `.js`: actors look for each other beside themselves. */
 export const commandLine: Readonly<Record<string, string>> = {
   main: "packages/cli/src/main.ts",
-  previewThread: "packages/sdk/src/load/previewThread.ts",
+  previewThread: "packages/sdk/src/load/preview-thread.ts",
   devnet: "packages/devnet/src/index.ts",
   ...Object.fromEntries(
     [

@@ -16,11 +16,11 @@ import {
 import { type Address, FatalError } from "@quorate/core";
 import { deployDrawRegistry } from "@quorate/sdk";
 import { createPublicClient, createWalletClient, http, type PublicClient } from "viem";
-import developmentVerifiersModule from "./ignition/modules/DevelopmentVerifiers.ts";
-import jobMarketModule from "./ignition/modules/JobMarket.ts";
-import mortgageDeskModule from "./ignition/modules/MortgageDesk.ts";
-import queryMarketModule from "./ignition/modules/QueryMarket.ts";
-import testTokenModule from "./ignition/modules/TestToken.ts";
+import developmentVerifiersModule from "./ignition/modules/development-verifiers.ts";
+import jobMarketModule from "./ignition/modules/job-market.ts";
+import mortgageDeskModule from "./ignition/modules/mortgage-desk.ts";
+import queryMarketModule from "./ignition/modules/query-market.ts";
+import testTokenModule from "./ignition/modules/test-token.ts";
 import { DECIMALS, TEST_TOKENS } from "./organizations.ts";
 
 /** Where the contracts of a local market are. */

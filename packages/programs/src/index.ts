@@ -1,9 +1,9 @@
 export { findProgram, newestPrograms, programOfHash, programs } from "./catalogue.ts";
-export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./drawNote.ts";
+export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./draw-note.ts";
 export { extraFiles, nativeFormat, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey } from "./names.ts";
 export { argumentsOf, markTypedSeed, numberFromElsewhere, settingsOf, settingsProblem, TYPED_SEED } from "./options.ts";
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
-export { type Reward, rewardOf } from "./rewardOf.ts";
-export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seedSource.ts";
+export { type Reward, rewardOf } from "./reward-of.ts";
+export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { type ResultSummary, summarizeResult } from "./summaries.ts";

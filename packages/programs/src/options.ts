@@ -1,6 +1,6 @@
-import { readDrawSource } from "./drawNote.ts";
+import { readDrawSource } from "./draw-note.ts";
 import type { ProgramDescription } from "./program.ts";
-import { parseSeedSource } from "./seedSource.ts";
+import { parseSeedSource } from "./seed-source.ts";
 
 /**
  * Says what is wrong with the settings of a program, before it runs.

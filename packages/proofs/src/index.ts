@@ -1,8 +1,8 @@
 export * from "@quorate/receipt-check/questions";
-export * from "./asOfDay.ts";
+export * from "./as-of-day.ts";
 export * from "./changes.ts";
 export * from "./consent.ts";
-export * from "./createReceipt.ts";
+export * from "./create-receipt.ts";
 export * from "./inputs.ts";
 export type { AnsweredQuestion } from "./internal/told.ts";
 export { ALL_VALUES, countValues, type Interval, type KnownAnswer, remainingValues } from "./knowledge.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { checkChallengeDestination, drawChallenge, getChallengeAddress, partyOfChallenge } from "./challenge.ts";
-import { checkReceipt } from "./checkReceipt.ts";
+import { checkReceipt } from "./check-receipt.ts";
 import { receiptLink, returnedReceipt } from "./links.ts";
 import { mockQueryMarket } from "./mock/index.ts";
 

@@ -1,7 +1,7 @@
 // A challenge is a random phrase that the asker of a receipt signs, to show that the receipt isn't a copy.
 import { FatalError } from "@quorate/core";
 import { isUnixTime } from "./internal/json.ts";
-import { belongsTo, checkReturnAddress, isLoopback } from "./returnAddress.ts";
+import { belongsTo, checkReturnAddress, isLoopback } from "./return-address.ts";
 
 /** Options of {@link drawChallenge}. */
 export type ChallengeOptions = {

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
-import { type CheckElementProps, element, makeCheckElement } from "./checkElement.ts";
-import { type CheckedReceipt, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./checkReceipt.ts";
+import { type CheckElementProps, element, makeCheckElement } from "./check-element.ts";
+import { type CheckedReceipt, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./check-receipt.ts";
 import { describeSource } from "./receipt.ts";
 import { type CheckVerdict, judgeReceipt, type ReceiptFacts } from "./verdict.ts";
 

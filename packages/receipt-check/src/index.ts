@@ -1,12 +1,12 @@
 /** For relying parties: a receipt is checked by a call, or by the element `<quorate-receipt>`. Free of frameworks. */
 
 export { type ChallengeOptions, drawChallenge } from "./challenge.ts";
-export * from "./checkReceipt.ts";
+export * from "./check-receipt.ts";
 export * from "./element.ts";
 export type { ExpectedStatement } from "./internal/accepts.ts";
 export { type LinkParameters, type ReceiptWish, type ReturnedReceipt, receiptLink, returnedReceipt } from "./links.ts";
 export { type Papers, personOf } from "./person.ts";
-export { personLike } from "./personLike.ts";
+export { personLike } from "./person-like.ts";
 export { challengeMessage, parseReceipt, type Receipt } from "./receipt.ts";
 export * from "./verdict.ts";
 export { developmentVerifiers, type KnownVerifiers, parseVerificationKey, type VerificationKeys } from "./verifiers.ts";

@@ -5,10 +5,10 @@ import * as z from "zod/mini";
 import { checkChallengeDestination } from "./challenge.ts";
 import type { ExpectedStatement } from "./internal/accepts.ts";
 import { parseWith } from "./internal/json.ts";
-import { checkReturnAddress, MAX_ADDRESS_LENGTH } from "./returnAddress.ts";
+import { checkReturnAddress, MAX_ADDRESS_LENGTH } from "./return-address.ts";
 import { parseStatement } from "./statement.ts";
 
-export { checkReturnAddress } from "./returnAddress.ts";
+export { checkReturnAddress } from "./return-address.ts";
 
 const RECEIPT = "#quorate-receipt=";
 

@@ -6,7 +6,7 @@ export {
   getChallengeAddress,
   partyOfChallenge,
 } from "./challenge.ts";
-export * from "./comparePapers.ts";
+export * from "./compare-papers.ts";
 export * from "./dataset.ts";
 export * from "./describe.ts";
 export { assertField, FIELD_MODULUS, hash } from "./field.ts";
@@ -20,10 +20,10 @@ export {
 export { toJson } from "./internal/json.ts";
 export type { VerificationKey, VerificationPoints } from "./internal/verification-key.ts";
 export * from "./person.ts";
-export * from "./personLike.ts";
+export * from "./person-like.ts";
 export * from "./query.ts";
 export * from "./receipt.ts";
-export * from "./sealedPapers.ts";
+export * from "./sealed-papers.ts";
 export * from "./statement.ts";
 export * from "./value.ts";
 export * from "./verdict.ts";

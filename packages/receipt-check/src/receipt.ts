@@ -8,7 +8,7 @@ import { assertField } from "./field.ts";
 import { answersAbi } from "./internal/abi.ts";
 import { type CheckedAccepts, checkAccepts, type VerifyReceiptParameters } from "./internal/accepts.ts";
 import { address, decimalBelow, fieldElement, hash32, parseWith, toJson, word } from "./internal/json.ts";
-import { readContract } from "./internal/readContract.ts";
+import { readContract } from "./internal/read-contract.ts";
 import { isSignedBy } from "./internal/signature.ts";
 import { contextOf, keyHashOf, NONCE_BITS, openCipher, queryOf, SECRET_BITS } from "./query.ts";
 import {

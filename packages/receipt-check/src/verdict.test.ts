@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { createClient, custom } from "viem";
-import { type AcceptedReceipts, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./checkReceipt.ts";
+import { type AcceptedReceipts, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./check-receipt.ts";
 import { type MockReceiptParameters, mockQueryMarket } from "./mock/index.ts";
 import { personOf } from "./person.ts";
 import { parseReceipt, verifyReceipt } from "./receipt.ts";

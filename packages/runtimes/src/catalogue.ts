@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { described, locations } from "./generated/runtimes.ts";
 import type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
-import { unpackFile } from "./unpackFile.ts";
+import { unpackFile } from "./unpack-file.ts";
 
 /** Every interpreter that comes with this package. */
 export const runtimes: readonly Runtime[] = described;

@@ -1,6 +1,6 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { findPythonCautions } from "./pythonCautions.ts";
-import { findScriptCautions } from "./scriptCautions.ts";
+import { findPythonCautions } from "./python-cautions.ts";
+import { findScriptCautions } from "./script-cautions.ts";
 
 /**
  * What works differently than at home, where the script's own run wouldn't tell why.

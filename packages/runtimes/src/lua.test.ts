@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scriptsOf.ts";
+import { scriptsOf } from "./testing/scripts-of.ts";
 
 const { output, failure } = scriptsOf("analysis.lua");
 

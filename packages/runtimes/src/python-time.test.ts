@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeWheel } from "./testing/makeWheel.ts";
-import { scriptsOf } from "./testing/scriptsOf.ts";
+import { makeWheel } from "./testing/make-wheel.ts";
+import { scriptsOf } from "./testing/scripts-of.ts";
 
 const { output, failure } = scriptsOf("analysis.py");
 

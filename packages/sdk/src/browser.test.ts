@@ -16,9 +16,9 @@ test("the main entry bundles for browsers: nothing of Node is in it", async () =
     logLevel: "silent",
   });
   const inputs = Object.keys(result.metafile.inputs);
-  assert.ok(inputs.some((name) => name.endsWith("createRequester.ts")));
+  assert.ok(inputs.some((name) => name.endsWith("create-requester.ts")));
   assert.deepEqual(
-    inputs.filter((name) => name.startsWith("node:") || name.endsWith("fileKeyStore.ts")),
+    inputs.filter((name) => name.startsWith("node:") || name.endsWith("file-key-store.ts")),
     [],
   );
 });

@@ -1,6 +1,6 @@
 import type { MarketDomain } from "@quorate/core";
 import type { Account, Address, PublicClient, WalletClient } from "viem";
-import type { SendingStore } from "./sendingStore.ts";
+import type { SendingStore } from "./sending-store.ts";
 
 /** What an action needs to reach one market: a node to read from and, for writes, a wallet with an account. */
 export type MarketClient = {

@@ -2,8 +2,8 @@ import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { quorateErrorIn, revertDataIn } from "@quorate/chain";
 import { FatalError, OfferFault, QuorateError, RetryableError } from "@quorate/core";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
-import { type ContractErrorRow, contractErrors, tokenErrors } from "./contractErrors.ts";
-import { queryContractErrors } from "./queryContractErrors.ts";
+import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
+import { queryContractErrors } from "./query-contract-errors.ts";
 
 const errorAbi: Abi = [
   ...jobMarketAbi,

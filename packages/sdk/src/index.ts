@@ -1,17 +1,17 @@
 export { type ProgramResult, readProgramResult } from "@quorate/core";
-export * from "./actions/announceJob.ts";
+export * from "./actions/announce-job.ts";
 export * from "./actions/answer.ts";
-export * from "./actions/answerBatch.ts";
-export * from "./actions/approveToken.ts";
+export * from "./actions/answer-batch.ts";
+export * from "./actions/approve-token.ts";
 export * from "./actions/ask.ts";
-export * from "./actions/askWithPermit.ts";
-export * from "./actions/authorizeAgent.ts";
-export * from "./actions/checkOffers.ts";
-export * from "./actions/claimQuarantine.ts";
-export * from "./actions/commitJob.ts";
-export * from "./actions/commitJobBySig.ts";
-export * from "./actions/declineSeat.ts";
-export * from "./actions/deployContract.ts";
+export * from "./actions/ask-with-permit.ts";
+export * from "./actions/authorize-agent.ts";
+export * from "./actions/check-offers.ts";
+export * from "./actions/claim-quarantine.ts";
+export * from "./actions/commit-job.ts";
+export * from "./actions/commit-job-by-sig.ts";
+export * from "./actions/decline-seat.ts";
+export * from "./actions/deploy-contract.ts";
 export {
   type DepositErrorType,
   type DepositParameters,
@@ -19,68 +19,68 @@ export {
   deposit,
   encodeDeposit,
 } from "./actions/deposit.ts";
-export * from "./actions/depositTokens.ts";
-export * from "./actions/depositWithPermit.ts";
-export * from "./actions/emptyAccount.ts";
+export * from "./actions/deposit-tokens.ts";
+export * from "./actions/deposit-with-permit.ts";
+export * from "./actions/empty-account.ts";
 export * from "./actions/expire.ts";
-export * from "./actions/finishTransaction.ts";
-export * from "./actions/fundAccount.ts";
-export * from "./actions/getAccount.ts";
-export * from "./actions/getAgentReserve.ts";
-export * from "./actions/getAuthorization.ts";
-export * from "./actions/getFunds.ts";
-export * from "./actions/getJob.ts";
-export * from "./actions/getQuarantine.ts";
-export * from "./actions/getStanding.ts";
-export * from "./actions/getToken.ts";
-export * from "./actions/listAgents.ts";
-export * from "./actions/openJob.ts";
-export * from "./actions/openJobWithPermit.ts";
-export * from "./actions/promoteSpares.ts";
-export * from "./actions/publishRoot.ts";
-export * from "./actions/readAnswer.ts";
-export * from "./actions/readAnswerTo.ts";
-export * from "./actions/readDataset.ts";
-export * from "./actions/readQueryRecord.ts";
-export * from "./actions/readQuestion.ts";
-export * from "./actions/readRoot.ts";
-export * from "./actions/registerDataset.ts";
-export * from "./actions/retryCallback.ts";
-export * from "./actions/revealJob.ts";
-export * from "./actions/revealSet.ts";
-export * from "./actions/revokeAgent.ts";
-export * from "./actions/revokeRoot.ts";
-export * from "./actions/sendGasMoney.ts";
-export * from "./actions/setAgentReserve.ts";
-export * from "./actions/setPublisher.ts";
-export * from "./actions/settleJob.ts";
-export * from "./actions/signPermit.ts";
+export * from "./actions/finish-transaction.ts";
+export * from "./actions/fund-account.ts";
+export * from "./actions/get-account.ts";
+export * from "./actions/get-agent-reserve.ts";
+export * from "./actions/get-authorization.ts";
+export * from "./actions/get-funds.ts";
+export * from "./actions/get-job.ts";
+export * from "./actions/get-quarantine.ts";
+export * from "./actions/get-standing.ts";
+export * from "./actions/get-token.ts";
+export * from "./actions/list-agents.ts";
+export * from "./actions/open-job.ts";
+export * from "./actions/open-job-with-permit.ts";
+export * from "./actions/promote-spares.ts";
+export * from "./actions/publish-root.ts";
+export * from "./actions/read-answer.ts";
+export * from "./actions/read-answer-to.ts";
+export * from "./actions/read-dataset.ts";
+export * from "./actions/read-query-record.ts";
+export * from "./actions/read-question.ts";
+export * from "./actions/read-root.ts";
+export * from "./actions/register-dataset.ts";
+export * from "./actions/retry-callback.ts";
+export * from "./actions/reveal-job.ts";
+export * from "./actions/reveal-set.ts";
+export * from "./actions/revoke-agent.ts";
+export * from "./actions/revoke-root.ts";
+export * from "./actions/send-gas-money.ts";
+export * from "./actions/set-agent-reserve.ts";
+export * from "./actions/set-publisher.ts";
+export * from "./actions/settle-job.ts";
+export * from "./actions/sign-permit.ts";
 export type * from "./actions/types.ts";
-export * from "./actions/verifyResult.ts";
+export * from "./actions/verify-result.ts";
 export * from "./actions/withdraw.ts";
-export * from "./actions/writeNote.ts";
+export * from "./actions/write-note.ts";
 export type { CertificateAccepts } from "./certificates/accepts.ts";
 export type { CertificateCaveat } from "./certificates/caveats.ts";
 export * from "./certificates/certificate.ts";
-export type { CertifyOptions } from "./certificates/certifyJob.ts";
-export * from "./certificates/checkCertificate.ts";
+export type { CertifyOptions } from "./certificates/certify-job.ts";
+export * from "./certificates/check-certificate.ts";
 export type { CertificateFact } from "./certificates/facts.ts";
-export * from "./certificates/identifyProgram.ts";
-export type { CertificateProvider, Settlement } from "./certificates/readSettlement.ts";
+export * from "./certificates/identify-program.ts";
+export type { CertificateProvider, Settlement } from "./certificates/read-settlement.ts";
 export * from "./client.ts";
-export { type ContractErrorRow, contractErrors, tokenErrors } from "./contractErrors.ts";
+export { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
 export { type Beacon, quicknet, testBeacon } from "./draws/beacons.ts";
-export { type CheckDrawParameters, checkDraw, type DrawnByBlock, drawnByBlock } from "./draws/checkDraw.ts";
-export * from "./draws/checkSeed.ts";
-export { type DeployDrawRegistryErrorType, deployDrawRegistry } from "./draws/deployDrawRegistry.ts";
-export { parseDrawName } from "./draws/drawName.ts";
-export type * from "./draws/drawOptions.ts";
-export * from "./draws/drawSeed.ts";
-export * from "./draws/fixDraw.ts";
-export { fixedDrawOf } from "./draws/fixedDrawOf.ts";
-export * from "./draws/readDraw.ts";
+export { type CheckDrawParameters, checkDraw, type DrawnByBlock, drawnByBlock } from "./draws/check-draw.ts";
+export * from "./draws/check-seed.ts";
+export { type DeployDrawRegistryErrorType, deployDrawRegistry } from "./draws/deploy-draw-registry.ts";
+export { parseDrawName } from "./draws/draw-name.ts";
+export type * from "./draws/draw-options.ts";
+export * from "./draws/draw-seed.ts";
+export * from "./draws/fix-draw.ts";
+export { fixedDrawOf } from "./draws/fixed-draw-of.ts";
+export * from "./draws/read-draw.ts";
 export { DRAW_REGISTRY } from "./draws/registry.ts";
-export * from "./draws/verifyDraw.ts";
+export * from "./draws/verify-draw.ts";
 export {
   type ContractErrorArguments,
   ContractRefused,
@@ -91,29 +91,29 @@ export {
   toContractError,
 } from "./errors.ts";
 export * from "./ethers.ts";
-export type { ProviderSigner } from "./internal/judgeSigner.ts";
-export { canBatchCalls } from "./internal/sendBatch.ts";
-export { isContractAccount } from "./isContractAccount.ts";
+export type { ProviderSigner } from "./internal/judge-signer.ts";
+export { canBatchCalls } from "./internal/send-batch.ts";
+export { isContractAccount } from "./is-contract-account.ts";
 export * from "./network.ts";
-export { findPrograms, publishProgram } from "./programs/programRelays.ts";
-export * from "./programs/publishedProgram.ts";
-export { queryContractErrors } from "./queryContractErrors.ts";
-export { decodeQueryMarketLog, type QueryMarketEvent } from "./queryLogs.ts";
-export { browserKeyStore } from "./requester/browserKeyStore.ts";
-export * from "./requester/buildRequest.ts";
-export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/collectOffers.ts";
-export * from "./requester/compareTerms.ts";
+export { findPrograms, publishProgram } from "./programs/program-relays.ts";
+export * from "./programs/published-program.ts";
+export { queryContractErrors } from "./query-contract-errors.ts";
+export { decodeQueryMarketLog, type QueryMarketEvent } from "./query-logs.ts";
+export { browserKeyStore } from "./requester/browser-key-store.ts";
+export * from "./requester/build-request.ts";
+export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/collect-offers.ts";
+export * from "./requester/compare-terms.ts";
 export type { SelfHelp } from "./requester/context.ts";
 export {
   type CallOptions,
   createRequester,
   type Requester,
   type RequesterOptions,
-} from "./requester/createRequester.ts";
+} from "./requester/create-requester.ts";
 export type { DeliveryProblem, JobResult } from "./requester/deliveries.ts";
-export * from "./requester/deriveJobKeys.ts";
-export type { ProviderFacts, ReceivedOffer } from "./requester/examineOffer.ts";
-export type { FetchResultOptions } from "./requester/fetchResult.ts";
+export * from "./requester/derive-job-keys.ts";
+export type { ProviderFacts, ReceivedOffer } from "./requester/examine-offer.ts";
+export type { FetchResultOptions } from "./requester/fetch-result.ts";
 export {
   type HelpView,
   type JobView,
@@ -122,17 +122,17 @@ export {
   type SeatState,
   type SeatView,
   statusNames,
-} from "./requester/jobView.ts";
-export { memoryKeyStore, type RequesterKeyStore } from "./requester/keyStore.ts";
-export * from "./requester/listProviders.ts";
-export * from "./requester/makePackage.ts";
-export type { MapOptions, MapParameters, MappedJob } from "./requester/mapTasks.ts";
-export * from "./requester/measureLimits.ts";
-export * from "./requester/openResult.ts";
-export type { OpenedJob, OpenSelectedJobOptions } from "./requester/openSelectedJob.ts";
-export * from "./requester/previewPackage.ts";
+} from "./requester/job-view.ts";
+export { memoryKeyStore, type RequesterKeyStore } from "./requester/key-store.ts";
+export * from "./requester/list-providers.ts";
+export * from "./requester/make-package.ts";
+export type { MapOptions, MapParameters, MappedJob } from "./requester/map-tasks.ts";
+export * from "./requester/measure-limits.ts";
+export * from "./requester/open-result.ts";
+export type { OpenedJob, OpenSelectedJobOptions } from "./requester/open-selected-job.ts";
+export * from "./requester/preview-package.ts";
 export type { PublishVia } from "./requester/publish.ts";
-export { type ReadJobsParameters, readJobs } from "./requester/readJobs.ts";
+export { type ReadJobsParameters, readJobs } from "./requester/read-jobs.ts";
 export {
   decodeJobRecord,
   encodeJobRecord,
@@ -141,15 +141,15 @@ export {
   type SentTransaction,
   type StoredSelection,
 } from "./requester/record.ts";
-export type { RequestedJob, RequestJobParameters } from "./requester/requestJob.ts";
-export type { ResumedJob } from "./requester/resumeJob.ts";
-export type { WatchJobOptions } from "./requester/watchJob.ts";
-export * from "./rewards/checkRewardJob.ts";
-export * from "./rewards/previewRewardClaim.ts";
-export { memorySendingStore, type SendingStore } from "./sendingStore.ts";
-export type { MapTask } from "./tasks/packageOfTasks.ts";
+export type { RequestedJob, RequestJobParameters } from "./requester/request-job.ts";
+export type { ResumedJob } from "./requester/resume-job.ts";
+export type { WatchJobOptions } from "./requester/watch-job.ts";
+export * from "./rewards/check-reward-job.ts";
+export * from "./rewards/preview-reward-claim.ts";
+export { memorySendingStore, type SendingStore } from "./sending-store.ts";
+export type { MapTask } from "./tasks/package-of-tasks.ts";
 export * from "./trust/history.ts";
-export * from "./trust/judgeOffer.ts";
-export * from "./trust/planReplication.ts";
+export * from "./trust/judge-offer.ts";
+export * from "./trust/plan-replication.ts";
 export * from "./trust/policy.ts";
-export * from "./trust/selectOffers.ts";
+export * from "./trust/select-offers.ts";

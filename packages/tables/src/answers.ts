@@ -1,6 +1,6 @@
 import { shellWord } from "@quorate/core";
 import type { ColumnChoice } from "./columns.ts";
-import { toRanges } from "./internal/lineNumbers.ts";
+import { toRanges } from "./internal/line-numbers.ts";
 import type { ReadOptions, TableDoubt } from "./types.ts";
 
 /** Everything that somebody has said about a table. */

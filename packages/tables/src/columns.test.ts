@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { doubtfulColumns, matchColumns } from "./columns.ts";
-import { readTable } from "./readTable.ts";
+import { readTable } from "./read-table.ts";
 
 const table = (text: string): ReturnType<typeof readTable> => readTable(Buffer.from(text));
 const needed = [{ name: "name" }, { name: "amount", isOptional: true }];

@@ -1,6 +1,6 @@
-import { isSameColumn } from "./internal/cellShapes.ts";
+import { isSameColumn } from "./internal/cell-shapes.ts";
 import type { Table } from "./types.ts";
-import { writeTable } from "./writeTable.ts";
+import { writeTable } from "./write-table.ts";
 
 /** A column that a program reads. */
 export type NeededColumn = {

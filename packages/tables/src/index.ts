@@ -7,14 +7,14 @@ export {
   sentColumns,
   tableFor,
 } from "./columns.ts";
-export { isSameColumn } from "./internal/cellShapes.ts";
+export { isSameColumn } from "./internal/cell-shapes.ts";
 export { type DateOrder, type DateReadings, dateReadings, hasDots } from "./internal/dates.ts";
 export { createEvidence, type Notation } from "./internal/evidence.ts";
 export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./internal/numbers.ts";
 export type { Bytes } from "./internal/source.ts";
-export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/splitCsv.ts";
+export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/split-csv.ts";
 export { type OpenText, openText } from "./internal/text.ts";
-export { inspectTable, type OpenTable, openTable } from "./openTable.ts";
+export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {
   expectTable,
   neededColumns,
@@ -22,11 +22,11 @@ export {
   type PrepareOptions,
   prepareTable,
   type TableProgram,
-} from "./prepareTable.ts";
-export { readOfficeTable } from "./readOfficeTable.ts";
-export { type Cells, interpretCells, readCells, readTable } from "./readTable.ts";
+} from "./prepare-table.ts";
+export { readOfficeTable } from "./read-office-table.ts";
+export { type Cells, interpretCells, readCells, readTable } from "./read-table.ts";
 export { describeReport, type TableReport } from "./report.ts";
-export { selectColumns } from "./selectColumns.ts";
+export { selectColumns } from "./select-columns.ts";
 export type {
   ColumnKind,
   DecidingOption,
@@ -40,4 +40,4 @@ export type {
   Tally,
   Understood,
 } from "./types.ts";
-export { writeForSpreadsheets, writeTable } from "./writeTable.ts";
+export { writeForSpreadsheets, writeTable } from "./write-table.ts";

@@ -1,5 +1,5 @@
-import { nameLines } from "./internal/lineNumbers.ts";
-import type { Cells } from "./readTable.ts";
+import { nameLines } from "./internal/line-numbers.ts";
+import type { Cells } from "./read-table.ts";
 import type { InterpretedTable, LeftOut, Tally, Understood } from "./types.ts";
 
 /** What was read of a file. Each of its lines is the heading, one of `rows`, blank, or in `leftOut`. */

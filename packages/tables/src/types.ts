@@ -1,6 +1,6 @@
 import type { DateOrder } from "./internal/dates.ts";
 import type { DecimalMark } from "./internal/numbers.ts";
-import type { RawRow } from "./internal/splitCsv.ts";
+import type { RawRow } from "./internal/split-csv.ts";
 
 /** What is known of a table before it's read. Whatever is left out is found out. */
 export type ReadOptions = {

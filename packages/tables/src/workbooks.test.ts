@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { strToU8, zipSync } from "fflate";
-import { inspectTable } from "./openTable.ts";
-import { readCells, readTable } from "./readTable.ts";
+import { inspectTable } from "./open-table.ts";
+import { readCells, readTable } from "./read-table.ts";
 
 const zip = (parts: Record<string, string>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));

@@ -1,5 +1,5 @@
 import type { Address, Hex } from "viem";
-import type { HelpPageName } from "./lib/helpPages.ts";
+import type { HelpPageName } from "./lib/help-pages.ts";
 
 /** Addresses of pages: in the fragment, so that any static host serves all of them and sees none. */
 export const routes = {

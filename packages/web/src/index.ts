@@ -7,4 +7,4 @@ export {
   type SiteConfig,
   type TokenConfig,
 } from "./config.ts";
-export { type RunningWeb, siteFolder, startWeb, type WebOptions } from "./serve/startWeb.ts";
+export { type RunningWeb, siteFolder, startWeb, type WebOptions } from "./serve/start-web.ts";

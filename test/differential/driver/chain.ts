@@ -18,8 +18,8 @@ import {
   toFunctionSelector,
 } from "viem";
 import type { Job } from "../model/job.ts";
-import { createJobMarket, type ModelOffer } from "../model/jobMarket.ts";
-import { createQueryMarket } from "../model/queryMarket.ts";
+import { createJobMarket, type ModelOffer } from "../model/job-market.ts";
+import { createQueryMarket } from "../model/query-market.ts";
 import { createToken } from "../model/tokens.ts";
 import {
   type Address,

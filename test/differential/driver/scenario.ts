@@ -28,9 +28,9 @@ import {
   vacantSeats,
   windowStart,
 } from "../model/job.ts";
-import { domainOf, type ModelCommitment, type ModelOffer } from "../model/jobMarket.ts";
+import { domainOf, type ModelCommitment, type ModelOffer } from "../model/job-market.ts";
 import { accountOf } from "../model/ledger.ts";
-import { type ModelAnswer, Mood, QuestionStatus, queryDomainOf, questionOf } from "../model/queryMarket.ts";
+import { type ModelAnswer, Mood, QuestionStatus, queryDomainOf, questionOf } from "../model/query-market.ts";
 import { actsFor, Manner } from "../model/signers.ts";
 import { onProbation, PROBATION_SECONDS, standingOf } from "../model/standing.ts";
 import { balanceOf, permitDigest } from "../model/tokens.ts";

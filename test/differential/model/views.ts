@@ -2,9 +2,9 @@
 // job, question and root that it knows.
 import { chainCommitments, hashTerms } from "@quorate/core";
 import { committedPlaces, type Job, phaseOf, revealAt, revealEnd, Status, statusAt } from "./job.ts";
-import { bitmap } from "./jobMarket.ts";
+import { bitmap } from "./job-market.ts";
 import { accountOf, amountOf } from "./ledger.ts";
-import { answerOf, answerTo, datasetOf, type Question, questionOf, recordOf, rootOf } from "./queryMarket.ts";
+import { answerOf, answerTo, datasetOf, type Question, questionOf, recordOf, rootOf } from "./query-market.ts";
 import { authorizationOf } from "./signers.ts";
 import { onProbation, quarantineOf, standingOf } from "./standing.ts";
 import { balanceOf } from "./tokens.ts";

@@ -1,9 +1,9 @@
 // Both markets and what surrounds them, and the one function that says what a call does: (world, call, time) → world, result, events.
 import type { Hex, Opening, PlacedCommitment, Quote, Request, Terms } from "@quorate/core";
 import type { Job } from "./job.ts";
-import * as jobMarket from "./jobMarket.ts";
+import * as jobMarket from "./job-market.ts";
 import { assertConserved, deposit, type Ledger, withdraw } from "./ledger.ts";
-import * as queryMarket from "./queryMarket.ts";
+import * as queryMarket from "./query-market.ts";
 import { authorize, type ContractAccount, setReserve } from "./signers.ts";
 import { claimQuarantine } from "./standing.ts";
 import { approve, copyToken, mint, shrink, type Token, tryPermit } from "./tokens.ts";

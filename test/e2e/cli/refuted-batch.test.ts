@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { PRICE } from "../../integration/sdk/fixture.ts";
-import { startRelayMarket } from "../../integration/sdk/relayMarket.ts";
+import { startRelayMarket } from "../../integration/sdk/relay-market.ts";
 import { fails, ok } from "./quorate.ts";
 
 test("job map drops results that a later check refutes, also while their second panel can't be paid for", async (t) => {

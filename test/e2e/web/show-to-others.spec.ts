@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { realDraw } from "../../integration/sdk/unfairJobs.ts";
+import { realDraw } from "../../integration/sdk/unfair-jobs.ts";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { readCode } from "./support/read-code.ts";

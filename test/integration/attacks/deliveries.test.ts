@@ -5,9 +5,9 @@ import { type Address, blocksOf, type Hex, openingOf, termsOf, utf8, type Vote }
 import { type Requester, revealJob } from "@quorate/sdk";
 import type { Envelope } from "@quorate/wire";
 import { hexToBytes, numberToHex } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "../sdk/fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "../sdk/scriptedProvider.ts";
+import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "../sdk/scripted-provider.ts";
 
 const FLOOD = 600;
 

@@ -5,7 +5,7 @@ import { type Address, escrowOf, type Hex, OfferFault, Outcome } from "@quorate/
 import { testHash } from "@quorate/testkit";
 import { Signature, Wallet } from "ethers";
 import { network } from "hardhat";
-import jobMarketModule from "../../../packages/devnet/src/ignition/modules/JobMarket.ts";
+import jobMarketModule from "../../../packages/devnet/src/ignition/modules/job-market.ts";
 import type { ContractAccount, JobMarket } from "../../../types/ethers-contracts/index.js";
 import { actorKey, errorOf, FUNDS, mined, plain, TestMarket } from "./support/market.ts";
 

@@ -18,7 +18,7 @@ import { saveResult } from "../../../packages/cli/src/job/save-result.ts";
 import { preview, previewApart } from "../../../packages/cli/src/preview.ts";
 import { writeWhole } from "../../../packages/cli/src/write-whole.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
-import { sealedFiles } from "../../../packages/sdk/src/internal/sealedFiles.ts";
+import { sealedFiles } from "../../../packages/sdk/src/internal/sealed-files.ts";
 import { repositoryFiles } from "../../../scripts/lib/files.ts";
 import { pretendPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
 import { network } from "hardhat";
-import verifiersModule from "../../../packages/devnet/src/ignition/modules/DevelopmentVerifiers.ts";
-import deskModule from "../../../packages/devnet/src/ignition/modules/MortgageDesk.ts";
-import queryMarketModule from "../../../packages/devnet/src/ignition/modules/QueryMarket.ts";
+import verifiersModule from "../../../packages/devnet/src/ignition/modules/development-verifiers.ts";
+import deskModule from "../../../packages/devnet/src/ignition/modules/mortgage-desk.ts";
+import queryMarketModule from "../../../packages/devnet/src/ignition/modules/query-market.ts";
 import type { MortgageDesk, QueryMarket, SealedAnswerVerifier } from "../../../types/ethers-contracts/index.js";
 import { proven } from "./support/market.ts";
 

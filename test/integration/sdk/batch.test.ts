@@ -24,9 +24,9 @@ import {
   http,
   numberToHex,
 } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { type ScriptedProvider, scriptedProvider } from "./scriptedProvider.ts";
+import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 type Call = { readonly to: Address; readonly data: Hex };
 

@@ -26,11 +26,11 @@ import {
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, http, type PublicClient, toHex } from "viem";
 import { forgeriesOf } from "../../../packages/sdk/src/testing/forgeries.ts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
-import { openResultPage } from "../../../packages/sdk/src/testing/resultPage.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
+import { openResultPage } from "../../../packages/sdk/src/testing/result-page.ts";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProviders } from "./scriptedProvider.ts";
+import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 const SECRET = "Ada,104250";
 

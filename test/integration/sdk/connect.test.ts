@@ -10,7 +10,7 @@ import { createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
 import { foundry, sepolia } from "viem/chains";
 import { temporaryFolder } from "./fixture.ts";
-import { type RelayMarket, startRelayMarket } from "./relayMarket.ts";
+import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 
 const job = { program: "main.js", files: { "main.js": "print(6 * 7)" }, maxPrice: "1" };
 

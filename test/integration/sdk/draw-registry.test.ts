@@ -29,11 +29,11 @@ import { mockJobMarket } from "@quorate/sdk/testing";
 import { assertCode } from "@quorate/testkit";
 import { type Address, createPublicClient, createWalletClient, custom, type PublicClient, sha256 } from "viem";
 import { serveTestBeacon, signTestRound } from "../../../packages/devnet/src/beacon.ts";
-import { CREATE2_PROXY } from "../../../packages/sdk/src/draws/deployDrawRegistry.ts";
-import { getNameKey } from "../../../packages/sdk/src/draws/drawName.ts";
+import { CREATE2_PROXY } from "../../../packages/sdk/src/draws/deploy-draw-registry.ts";
+import { getNameKey } from "../../../packages/sdk/src/draws/draw-name.ts";
 import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
 import { startChain } from "./fixture.ts";
-import { realDraw } from "./unfairJobs.ts";
+import { realDraw } from "./unfair-jobs.ts";
 
 const program = findProgram("draw") as Program;
 const draw: FixedDraw = { list: "ab".repeat(32), program: program.sha256, settings: ["seats=1"] };

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { promisify } from "node:util";
 import { fileKeyStore } from "@quorate/sdk/node";
-import { startRelayMarket } from "./relayMarket.ts";
+import { startRelayMarket } from "./relay-market.ts";
 
 const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/guides/${name}`, import.meta.url));
 

@@ -5,7 +5,7 @@ import { interpretedBy, runtimes } from "@quorate/runtimes";
 import { newestEngine } from "@quorate/sandbox";
 import { identifyProgram } from "@quorate/sdk";
 import { buildPackage } from "@quorate/testkit";
-import { listShownShared } from "../../../packages/sdk/src/certificates/showPackage.ts";
+import { listShownShared } from "../../../packages/sdk/src/certificates/show-package.ts";
 
 test("a script isn't identified where Ruby would run a file of its own library in its place", () => {
   const ruby = runtimes.find(({ name }) => name === "ruby");

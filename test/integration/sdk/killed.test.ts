@@ -8,9 +8,9 @@ import { getJob, type MarketClient } from "@quorate/sdk";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, temporaryFolder, wishes } from "./fixture.ts";
-import { scriptedProviders } from "./scriptedProvider.ts";
+import { scriptedProviders } from "./scripted-provider.ts";
 
 const FUNDS = 1_000_000_000n;
 
@@ -36,7 +36,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     const child = spawn(
       process.execPath,
       [
-        fileURLToPath(new URL("./killedRequester.ts", import.meta.url)),
+        fileURLToPath(new URL("./killed-requester.ts", import.meta.url)),
         chain.rpcUrl,
         chain.domain.market,
         chain.token,

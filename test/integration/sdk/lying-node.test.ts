@@ -30,9 +30,9 @@ import {
   toFunctionSelector,
 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, smallPackage, startChain, wishes } from "./fixture.ts";
-import { placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scriptedProvider.ts";
+import { placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 const selectorOf = (name: "open" | "checkOffers" | "authorizationOf" | "jobState"): Hex =>
   toFunctionSelector(jobMarketAbi.find((item) => item.type === "function" && item.name === name) as never);

@@ -9,10 +9,10 @@ import {
   type Requester,
   type RequesterOptions,
 } from "@quorate/sdk";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, PRICE, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { serveSideBySide } from "./honestProvider.ts";
-import { scriptedProvider, scriptedProviders } from "./scriptedProvider.ts";
+import { serveSideBySide } from "./honest-provider.ts";
+import { scriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 describe("one program over many tasks", { timeout: 120_000 }, () => {
   let chain: Chain;

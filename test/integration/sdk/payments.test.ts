@@ -22,9 +22,9 @@ import { fileSendingStore } from "@quorate/service";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http, parseTransaction } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, temporaryFolder, wishes } from "./fixture.ts";
-import { type ScriptedProvider, scriptedProvider } from "./scriptedProvider.ts";
+import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 const GWEI = 10n ** 9n;
 

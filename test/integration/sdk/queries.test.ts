@@ -32,7 +32,7 @@ import {
 } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, type Hex, type PublicClient } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, startChain, temporaryFolder } from "./fixture.ts";
 import {
   ANSWER_WINDOW,
@@ -46,7 +46,7 @@ import {
   type ScriptedDomain,
   scriptedDomain,
   YES_CODE_HASH,
-} from "./queryFixture.ts";
+} from "./query-fixture.ts";
 
 const FUNDS = 100_000_000n;
 const verifiers = { "sealed-answer": [YES_CODE_HASH], scorecard: [] };

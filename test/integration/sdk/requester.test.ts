@@ -53,7 +53,7 @@ import {
   type PublicClient,
   toHex,
 } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { lazy } from "../../support/fixtures.ts";
 import {
   type Chain,
@@ -66,7 +66,7 @@ import {
   watchUntil,
   wishes,
 } from "./fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scriptedProvider.ts";
+import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   let chain: Chain;

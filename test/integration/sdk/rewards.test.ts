@@ -16,9 +16,9 @@ import {
 } from "@quorate/sdk";
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, startChain, wishes } from "./fixture.ts";
-import { placed, placeOf, type ScriptedProvider, scriptedProviders } from "./scriptedProvider.ts";
+import { placed, placeOf, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 /** Accounts of the chain. The providers have 2 to 7. */
 const [SPONSOR, OBJECTOR, ANYBODY] = [8, 9, 10];

@@ -15,10 +15,10 @@ import {
   memoryRunStore,
   runBatch,
 } from "@quorate/sdk/jobs";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
-import { type Misbehave, serveSideBySide } from "./honestProvider.ts";
-import { scriptedProviders } from "./scriptedProvider.ts";
+import { type Misbehave, serveSideBySide } from "./honest-provider.ts";
+import { scriptedProviders } from "./scripted-provider.ts";
 
 const PROGRAM = `export default ({ args }) => (args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : args[0])`;
 

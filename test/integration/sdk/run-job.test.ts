@@ -22,10 +22,10 @@ import {
   startRun,
 } from "@quorate/sdk/jobs";
 import { getAbiItem } from "viem";
-import { memoryRelays } from "../../../packages/sdk/src/testing/memoryRelays.ts";
-import { type Behavior, serveWithFaults } from "./faultyMarket.ts";
+import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
+import { type Behavior, serveWithFaults } from "./faulty-market.ts";
 import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
-import { scriptedProviders } from "./scriptedProvider.ts";
+import { scriptedProviders } from "./scripted-provider.ts";
 
 const RIGHT = "forty-two\n";
 

@@ -8,7 +8,7 @@ import {
   previewPackage,
 } from "@quorate/sdk";
 import { mockJobMarket } from "@quorate/sdk/testing";
-import { findMisleading, unfairJobs } from "./unfairJobs.ts";
+import { findMisleading, unfairJobs } from "./unfair-jobs.ts";
 
 describe("the first sentence names the flaw of a job where", () => {
   for (const job of unfairJobs) {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { testAddress, until } from "@quorate/testkit";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
-import { startWeb } from "../../../packages/web/src/serve/startWeb.ts";
+import { startWeb } from "../../../packages/web/src/serve/start-web.ts";
 
 test("the web app is served to others while one address opens every connection it can", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-site-"));

@@ -7,7 +7,7 @@ import { Command } from "commander";
 import { withPackageOptions } from "../../../packages/cli/src/job/options.ts";
 import { FLAG_SPELLING } from "../../../packages/cli/src/job-files.ts";
 import { readingOf } from "../../../packages/cli/src/table-options.ts";
-import { withPreparedTables } from "../../../packages/sdk/src/load/readyTables.ts";
+import { withPreparedTables } from "../../../packages/sdk/src/load/ready-tables.ts";
 
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
 

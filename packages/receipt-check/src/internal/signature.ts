@@ -12,7 +12,7 @@ import {
   parseErc6492Signature,
 } from "viem";
 import { publicKeyToAddress } from "viem/utils";
-import { callContract } from "./readContract.ts";
+import { callContract } from "./read-contract.ts";
 
 const accountAbi = [
   {

@@ -5,4 +5,4 @@ export {
   type MockReceiptKind,
   type MockReceiptParameters,
   mockQueryMarket,
-} from "./queryMarket.ts";
+} from "./query-market.ts";

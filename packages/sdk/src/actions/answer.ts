@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/writeAction.ts";
+import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** A Groth16 proof as the contract takes it: a (2), b (4), c (2), in the order of snarkjs' Solidity calldata. */

@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/writeAction.ts";
+import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link ask}. */

@@ -3,8 +3,8 @@ import { RetryableError } from "@quorate/core";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
 import { type ContractRefused, toContractError } from "../errors.ts";
-import { accountOf, sendCall } from "../internal/sendCall.ts";
-import { type Encode, encoderOf } from "../internal/writeAction.ts";
+import { accountOf, sendCall } from "../internal/send-call.ts";
+import { type Encode, encoderOf } from "../internal/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deposit}. */

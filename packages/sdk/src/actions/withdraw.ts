@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/writeAction.ts";
+import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link withdraw}. */

@@ -1,8 +1,8 @@
 import { FatalError, type MarketDomain, type Package, type Request } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { type Address, isAddress } from "viem";
-import type { IdentifiedProgram } from "./identifyProgram.ts";
-import { agreeingProviders, type CertificateProvider } from "./readSettlement.ts";
+import type { IdentifiedProgram } from "./identify-program.ts";
+import { agreeingProviders, type CertificateProvider } from "./read-settlement.ts";
 
 /** What a reader requires of a certificate. A requirement that can't be checked is never met. */
 export type CertificateAccepts = MarketDomain & {

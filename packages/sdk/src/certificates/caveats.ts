@@ -1,9 +1,9 @@
 import { type Package, Verdict } from "@quorate/core";
-import type { VerifiedDraw } from "../draws/verifyDraw.ts";
+import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import type { CertificateShows } from "./certificate.ts";
-import type { IdentifiedProgram } from "./identifyProgram.ts";
-import { agreeingProviders, type Settlement } from "./readSettlement.ts";
+import type { IdentifiedProgram } from "./identify-program.ts";
+import { agreeingProviders, type Settlement } from "./read-settlement.ts";
 import type { CaveatWords, CertificateWording } from "./wording.ts";
 
 /** Something that a check couldn't establish, and that a reader has to know before relying on the result. */

@@ -5,8 +5,8 @@ import { runPackage } from "@quorate/sandbox";
 import { assertCode } from "@quorate/testkit";
 import { getAddress, keccak256, toHex } from "viem";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/makePackage.ts";
-import { examplePackage } from "../testing/examplePackage.ts";
+import { makePackage } from "../requester/make-package.ts";
+import { examplePackage } from "../testing/example-package.ts";
 import {
   type Certificate,
   certificateLinkPart,
@@ -14,7 +14,7 @@ import {
   parseCertificate,
   parseCertificateTitle,
 } from "./certificate.ts";
-import { checkCertificate } from "./checkCertificate.ts";
+import { checkCertificate } from "./check-certificate.ts";
 
 const draw = findProgram("draw") as Program;
 const market = mockJobMarket();

@@ -1,6 +1,6 @@
 import { type Package, type Request, visibleText } from "@quorate/core";
 import { getAddress } from "viem";
-import type { IdentifiedProgram } from "./identifyProgram.ts";
+import type { IdentifiedProgram } from "./identify-program.ts";
 import type { CertificateWording } from "./wording.ts";
 
 /** One line about the job. `text` can quote the certificate, so show it as text. */

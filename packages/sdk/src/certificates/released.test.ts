@@ -15,7 +15,7 @@ import {
   stringToHex,
 } from "viem";
 import { type Certificate, encodeCertificate, parseCertificate } from "./certificate.ts";
-import { checkCertificate } from "./checkCertificate.ts";
+import { checkCertificate } from "./check-certificate.ts";
 
 const released = JSON.parse(
   readFileSync(new URL("../../../../test/vectors/released-certificates.json", import.meta.url), "utf8"),

@@ -1,8 +1,8 @@
 import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { BatchOutput } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
-import { requireSuccess, runLocally } from "../jobs/localRun.ts";
-import type { MapTask } from "../tasks/packageOfTasks.ts";
+import { requireSuccess, runLocally } from "../jobs/local-run.ts";
+import type { MapTask } from "../tasks/package-of-tasks.ts";
 import { fitTasks, readTried, reasonIn, sampleOf, trialOf } from "../tasks/trial.ts";
 
 /** A task's result. `text` is its standard output, decoded as UTF-8. */

@@ -3,22 +3,22 @@ import { viemBlockSource } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
-import type { CertifyOptions } from "../certificates/certifyJob.ts";
+import type { CertifyOptions } from "../certificates/certify-job.ts";
 import { domainOf } from "../client.ts";
-import { accountOf } from "../internal/sendCall.ts";
+import { accountOf } from "../internal/send-call.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
 import { previewApart, previewOwn } from "../load/preview.ts";
 import type { Network } from "../network.ts";
-import { fileQueryStore } from "../queries/fileQueryStore.ts";
+import { fileQueryStore } from "../queries/file-query-store.ts";
 import type { QueryClient } from "../queries/types.ts";
-import { fileKeyStore } from "../requester/fileKeyStore.ts";
-import type { PackageRunner } from "../requester/previewPackage.ts";
-import { readJobs } from "../requester/readJobs.ts";
+import { fileKeyStore } from "../requester/file-key-store.ts";
+import type { PackageRunner } from "../requester/preview-package.ts";
+import { readJobs } from "../requester/read-jobs.ts";
 import { buildHistory } from "../trust/history.ts";
 import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
-import { toSendingStore } from "./sendingStore.ts";
+import { toSendingStore } from "./sending-store.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls & {

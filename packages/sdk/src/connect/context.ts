@@ -15,17 +15,17 @@ import { createRelayClient, type RelayClient } from "@quorate/wire";
 import * as z from "zod";
 import { domainOf, type MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
-import { accountOf } from "../internal/sendCall.ts";
-import { fileRunStore } from "../jobs/fileRunStore.ts";
-import type { RunStore } from "../jobs/runStore.ts";
+import { accountOf } from "../internal/send-call.ts";
+import { fileRunStore } from "../jobs/file-run-store.ts";
+import type { RunStore } from "../jobs/run-store.ts";
 import type { Network } from "../network.ts";
-import { deriveRequesterSecrets } from "../requester/deriveJobKeys.ts";
+import { deriveRequesterSecrets } from "../requester/derive-job-keys.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { loadToken, type Token } from "./amounts.ts";
-import { findNetwork, getDefaultHome } from "./findNetwork.ts";
-import { createMarketClient, type Wallet } from "./marketClient.ts";
+import { findNetwork, getDefaultHome } from "./find-network.ts";
+import { createMarketClient, type Wallet } from "./market-client.ts";
 import { checkOptions } from "./options.ts";
-import { toSendingStore } from "./sendingStore.ts";
+import { toSendingStore } from "./sending-store.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
 
 /** Options of `connect`. */

@@ -1,27 +1,27 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, type Package, programHashOf } from "@quorate/core";
 import { numberFromElsewhere, programOfHash } from "@quorate/programs";
-import { drawSeed } from "../draws/drawSeed.ts";
-import { fixedDrawOf } from "../draws/fixedDrawOf.ts";
+import { drawSeed } from "../draws/draw-seed.ts";
+import { fixedDrawOf } from "../draws/fixed-draw-of.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
-import { runBatch } from "../jobs/batch/runBatch.ts";
+import { runBatch } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
-import { requireSuccess, runLocally } from "../jobs/localRun.ts";
+import { requireSuccess, runLocally } from "../jobs/local-run.ts";
 import type { JobOptions } from "../jobs/options.ts";
-import { runJob } from "../jobs/runJob.ts";
-import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/runSeries.ts";
+import { runJob } from "../jobs/run-job.ts";
+import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/run-series.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
-import { loadProgram } from "../load/loadProgram.ts";
-import { findCautions } from "../load/packageFiles.ts";
+import { loadProgram } from "../load/load-program.ts";
+import { findCautions } from "../load/package-files.ts";
 import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits, withFormattedAmounts } from "./amounts.ts";
 import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./jobRequest.ts";
+import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./job-request.ts";
 import { checkOptions } from "./options.ts";
 import {
   batchOptionsSchema,
@@ -32,7 +32,7 @@ import {
   seriesOptionsSchema,
   seriesSchema,
   TERM_NAMES,
-} from "./requestSchema.ts";
+} from "./request-schema.ts";
 import { requireTrust } from "./trust.ts";
 
 /** The calls of a connection that take a program and its files. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
 import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
-import { type FoundNetwork, readJsonFile } from "./findNetwork.ts";
+import { type FoundNetwork, readJsonFile } from "./find-network.ts";
 
 /** Addresses of providers, a trust policy, or the path of its file. */
 export type Trust = readonly Address[] | string | { readonly version: 1; readonly [member: string]: unknown };

@@ -3,7 +3,7 @@ import { askNodes } from "@quorate/chain";
 import type { BeaconName, DrawId, FixedDraw } from "@quorate/programs";
 import { type Address, type Hex, keccak256, type PublicClient, stringToHex } from "viem";
 import { read } from "../internal/read.ts";
-import { getNameKey } from "./drawName.ts";
+import { getNameKey } from "./draw-name.ts";
 
 /** The address of `DrawRegistry` on every chain. It's never taken from a certificate: each copy of the contract would be another try. */
 export const DRAW_REGISTRY: Address = "0x7a40666f6556736fcF73Df29A9Fb0b1640BDb95E";

@@ -11,9 +11,9 @@ import {
 import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
-import { feeLimitOf, leastTipOf, modestTipOf } from "./feeLimit.ts";
+import { feeLimitOf, leastTipOf, modestTipOf } from "./fee-limit.ts";
 import type { Outgoing, Turn } from "./turn.ts";
-import { declined, isOneOf, requireWalletChain, unanswered } from "./walletErrors.ts";
+import { declined, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
 
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const smaller = (a: bigint, b: bigint): bigint => (a < b ? a : b);

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { type Address, encodeFunctionData, type Hex, parseAbi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { accountOf } from "./sendCall.ts";
+import { accountOf } from "./send-call.ts";
 
 const abi = parseAbi([
   "function nonces(address owner) view returns (uint256)",

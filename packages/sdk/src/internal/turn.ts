@@ -1,7 +1,7 @@
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import type { MarketClient } from "../client.ts";
-import { memorySendingStore, type SendingStore } from "../sendingStore.ts";
+import { memorySendingStore, type SendingStore } from "../sending-store.ts";
 import { read } from "./read.ts";
 
 /** Money that a transaction takes out of its sender's free balance in a market. */

@@ -1,5 +1,5 @@
 import { leastQuorum } from "@quorate/core";
-import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/buildRequest.ts";
+import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/build-request.ts";
 
 /** Seats, spares and shadows that the contract takes for one job. */
 const MAX_PANEL = 16;

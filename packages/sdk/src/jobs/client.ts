@@ -1,6 +1,6 @@
-import { createRequester, type Requester, type RequesterOptions } from "../requester/createRequester.ts";
-import type { PackageRunner } from "../requester/previewPackage.ts";
-import type { RunStore } from "./runStore.ts";
+import { createRequester, type Requester, type RequesterOptions } from "../requester/create-requester.ts";
+import type { PackageRunner } from "../requester/preview-package.ts";
+import type { RunStore } from "./run-store.ts";
 
 /** Options of {@link createJobClient}. */
 export type JobClientOptions = RequesterOptions & {

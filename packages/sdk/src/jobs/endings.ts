@@ -7,7 +7,7 @@ import {
   termsOf,
   ZERO_ADDRESS,
 } from "@quorate/core";
-import { completeWishes } from "../requester/buildRequest.ts";
+import { completeWishes } from "../requester/build-request.ts";
 import type { JobOptions } from "./options.ts";
 
 /** One way for a job to end, with every provider at the maximum price. Amounts are in base units. */

@@ -1,8 +1,8 @@
 import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
-import { filesOf } from "../internal/filesOf.ts";
-import { compareTerms, type PlannedJob, type TermsComparison } from "../requester/compareTerms.ts";
-import { type KnownProvider, listProviders, trustedAmong } from "../requester/listProviders.ts";
+import { filesOf } from "../internal/files-of.ts";
+import { compareTerms, type PlannedJob, type TermsComparison } from "../requester/compare-terms.ts";
+import { type KnownProvider, listProviders, trustedAmong } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { JobClient } from "./client.ts";
 import { getDefaultWindows } from "./options.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Flag } from "@quorate/core";
 import { testAddress } from "@quorate/testkit";
-import { completeWishes } from "../requester/buildRequest.ts";
+import { completeWishes } from "../requester/build-request.ts";
 import { type JobOptions, resolveJobOptions } from "./options.ts";
 
 const options = { token: testAddress(0x70ce), priceCeiling: 200n };

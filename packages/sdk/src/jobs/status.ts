@@ -1,6 +1,6 @@
 import { escrowOf, type JobFacts, nameOf, Outcome, Verdict } from "@quorate/core";
-import type { GetJobReturnType } from "../actions/getJob.ts";
-import type { JobView, SeatView } from "../requester/jobView.ts";
+import type { GetJobReturnType } from "../actions/get-job.ts";
+import type { JobView, SeatView } from "../requester/job-view.ts";
 import type { JobRecord } from "../requester/record.ts";
 
 /** Where a job stands for its requester. `opening`: the payment may be under way, but the chain doesn't have it yet. */

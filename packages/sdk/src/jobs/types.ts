@@ -1,14 +1,14 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
-import type { JobWishes } from "../requester/buildRequest.ts";
-import type { DiagnoseOffersOptions } from "../requester/collectOffers.ts";
-import type { ReceivedOffer } from "../requester/examineOffer.ts";
-import type { JobView } from "../requester/jobView.ts";
-import type { MakePackageParameters } from "../requester/makePackage.ts";
-import type { OpenedJob, OpenSelectedJobOptions } from "../requester/openSelectedJob.ts";
+import type { JobWishes } from "../requester/build-request.ts";
+import type { DiagnoseOffersOptions } from "../requester/collect-offers.ts";
+import type { ReceivedOffer } from "../requester/examine-offer.ts";
+import type { JobView } from "../requester/job-view.ts";
+import type { MakePackageParameters } from "../requester/make-package.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-selected-job.ts";
 import type { PublishVia } from "../requester/publish.ts";
-import type { Selection } from "../trust/selectOffers.ts";
+import type { Selection } from "../trust/select-offers.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {

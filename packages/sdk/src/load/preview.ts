@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { isQuorateError, type Package, ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
-import { cacheFolder } from "./cacheFolder.ts";
+import { cacheFolder } from "./cache-folder.ts";
 
 /** A thread has to load the engine and compile the interpreter, which providers have ready. */
 const THREAD_START_MS = 5_000;
@@ -48,7 +48,7 @@ export async function previewOwn(
 
 /** A thread can have as much stack as a provider's process, and can be ended. */
 async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
-  const entry = new URL("./previewThread.ts", import.meta.url);
+  const entry = new URL("./preview-thread.ts", import.meta.url);
   const { engine, limits } = pkg.manifest;
   const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
   // The caller's own flags, such as --input-type, may be invalid for a thread.

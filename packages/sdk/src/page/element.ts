@@ -5,7 +5,7 @@ import {
   type CheckCertificateOptions,
   type CheckedCertificate,
   checkCertificate,
-} from "../certificates/checkCertificate.ts";
+} from "../certificates/check-certificate.ts";
 
 /** Name of the element. */
 export const RESULT_ELEMENT = "quorate-result";

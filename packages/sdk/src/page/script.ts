@@ -1,5 +1,5 @@
 // For pages without a bundler: `scripts/pack.ts` makes one file of it, `quorate-result.js`.
-import { checkCertificate } from "../certificates/checkCertificate.ts";
+import { checkCertificate } from "../certificates/check-certificate.ts";
 import { defineResultElement } from "./element.ts";
 
 defineResultElement();

@@ -3,7 +3,7 @@ import { isPublicKey } from "@quorate/proofs";
 import { isAddressEqual, numberToHex } from "viem";
 import * as z from "zod";
 import { addressSchema, bigSchema, hexSchema } from "./schemas.ts";
-import type { SealedConsent, SubjectCard } from "./subjectClient.ts";
+import type { SealedConsent, SubjectCard } from "./subject-client.ts";
 
 const cardSchema = z.object({
   version: z.literal(1),

@@ -1,17 +1,17 @@
-export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./askQuery.ts";
-export { browserQueryStore } from "./browserQueryStore.ts";
-export * from "./buildStatement.ts";
+export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./ask-query.ts";
+export { browserQueryStore } from "./browser-query-store.ts";
+export * from "./build-statement.ts";
 export { getAsker, getTrustedProofs } from "./client.ts";
-export * from "./createAsker.ts";
-export * from "./createSubject.ts";
-export { readEnrolmentCode } from "./enrolmentCode.ts";
-export { type FetchDatasetParameters, type FetchedDataset, fetchDataset, offerFor } from "./fetchDataset.ts";
-export type { QueryStage, QueryView, WaitForQueryOptions } from "./followQuery.ts";
+export * from "./create-asker.ts";
+export * from "./create-subject.ts";
+export { readEnrolmentCode } from "./enrolment-code.ts";
+export { type FetchDatasetParameters, type FetchedDataset, fetchDataset, offerFor } from "./fetch-dataset.ts";
+export type { QueryStage, QueryView, WaitForQueryOptions } from "./follow-query.ts";
 export * from "./handover.ts";
 export * from "./links.ts";
-export type { OpenAnswerOptions, OpenedAnswer } from "./openAnswer.ts";
-export type { OwnRecordView } from "./ownRecords.ts";
-export type { PreparedQuery, PrepareQueryParameters } from "./prepareQuery.ts";
+export type { OpenAnswerOptions, OpenedAnswer } from "./open-answer.ts";
+export type { OwnRecordView } from "./own-records.ts";
+export type { PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
 export {
   decodeQueryRecord,
   encodeQueryRecord,
@@ -19,12 +19,12 @@ export {
   type QueryPurpose,
   type QueryRecord,
 } from "./record.ts";
-export * from "./requestConsent.ts";
-export * from "./runQuery.ts";
-export { receiveRequest, type ShortLinkParameters, sendConsent } from "./shortLink.ts";
+export * from "./request-consent.ts";
+export * from "./run-query.ts";
+export { receiveRequest, type ShortLinkParameters, sendConsent } from "./short-link.ts";
 export * from "./status.ts";
 export { memoryQueryStore, type QueryStore } from "./store.ts";
-export type * from "./subjectClient.ts";
+export type * from "./subject-client.ts";
 export {
   decodeSubjectState,
   encodeSubjectState,
@@ -34,5 +34,5 @@ export {
   type SubjectState,
   type SubjectStore,
   subjectStateId,
-} from "./subjectStore.ts";
+} from "./subject-store.ts";
 export type * from "./types.ts";

@@ -13,7 +13,7 @@ import {
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import type { ProofWords } from "../actions/answer.ts";
-import type { AskedBatch, SentTransaction } from "../internal/sendJournal.ts";
+import type { AskedBatch, SentTransaction } from "../internal/send-journal.ts";
 import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "./schemas.ts";
 
 /** What an asker sends for a query. */

@@ -7,11 +7,11 @@ import { fileURLToPath } from "node:url";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { build } from "esbuild";
 import { getAddress } from "viem";
-import { fileQueryStore } from "./fileQueryStore.ts";
-import { fileSubjectStore } from "./fileSubjectStore.ts";
+import { fileQueryStore } from "./file-query-store.ts";
+import { fileSubjectStore } from "./file-subject-store.ts";
 import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
 import { memoryQueryStore, type QueryStore } from "./store.ts";
-import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateId } from "./subjectStore.ts";
+import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateId } from "./subject-store.ts";
 
 const SECRET = 0x5ec4e75ec4e75ec4e7n;
 const address = (index: number): `0x${string}` => getAddress(testAddress(index));
@@ -183,10 +183,10 @@ test("the entry for queries bundles for browsers, and the main entry holds nothi
     return Object.keys(metafile.inputs);
   };
   const queries = await inputsOf("./index.ts");
-  assert.ok(queries.some((name) => name.endsWith("createAsker.ts")));
+  assert.ok(queries.some((name) => name.endsWith("create-asker.ts")));
   assert.ok(queries.some((name) => name.includes("packages/proofs/")));
   assert.deepEqual(
-    queries.filter((name) => name.startsWith("node:") || name.endsWith("sealedFiles.ts")),
+    queries.filter((name) => name.startsWith("node:") || name.endsWith("sealed-files.ts")),
     [],
   );
   assert.deepEqual(

@@ -1,4 +1,4 @@
-import type { QueryStage } from "./followQuery.ts";
+import type { QueryStage } from "./follow-query.ts";
 
 /** What a stage means for the asker. */
 export type QueryStatus = {

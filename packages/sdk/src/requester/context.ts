@@ -4,9 +4,9 @@ import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { MarketClient } from "../client.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
-import type { RequesterKeyStore } from "./keyStore.ts";
-import type { PackageMaker } from "./makePackage.ts";
-import type { OpenedResult, SealedResult } from "./openResult.ts";
+import type { RequesterKeyStore } from "./key-store.ts";
+import type { PackageMaker } from "./make-package.ts";
+import type { OpenedResult, SealedResult } from "./open-result.ts";
 
 /** When the requester does what is others' duty: carry commitments and openings, promote, settle. */
 export type SelfHelp = "off" | "late" | "always";

@@ -1,7 +1,7 @@
 import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core";
 import { type EnvelopeDraft, type EnvelopeSigner, REQUESTS_TOPIC, signEnvelope } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { announceJob } from "../actions/announceJob.ts";
+import { announceJob } from "../actions/announce-job.ts";
 import type { RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 

@@ -9,7 +9,7 @@ import {
 import { requestSchema } from "@quorate/wire";
 import { type Address, type Hex, isAddress } from "viem";
 import * as z from "zod";
-import type { AskedBatch, SentTransaction as JournaledTransaction } from "../internal/sendJournal.ts";
+import type { AskedBatch, SentTransaction as JournaledTransaction } from "../internal/send-journal.ts";
 import { hexSchema as hex } from "../queries/schemas.ts";
 
 /** Characters of a job's label. */

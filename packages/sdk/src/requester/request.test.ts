@@ -15,10 +15,10 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import type { MarketClient } from "../client.ts";
-import { buildRequest, escrowBoundOf, type JobWishes } from "./buildRequest.ts";
-import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "./deriveJobKeys.ts";
-import { makePackage } from "./makePackage.ts";
-import { previewPackage } from "./previewPackage.ts";
+import { buildRequest, escrowBoundOf, type JobWishes } from "./build-request.ts";
+import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "./derive-job-keys.ts";
+import { makePackage } from "./make-package.ts";
+import { previewPackage } from "./preview-package.ts";
 
 const prepared = makePackage({ manifest: buildManifest(), files: { "main.js": 'print("42")' } });
 

@@ -1,5 +1,5 @@
-export { findStoppers } from "./findStoppers.ts";
-export { packageOfTasks } from "./packageOfTasks.ts";
-export * from "./readTasks.ts";
-export * from "./taskTable.ts";
+export { findStoppers } from "./find-stoppers.ts";
+export { packageOfTasks } from "./package-of-tasks.ts";
+export * from "./read-tasks.ts";
+export * from "./task-table.ts";
 export * from "./trial.ts";

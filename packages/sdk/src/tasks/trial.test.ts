@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
-import { scriptPackage } from "../testing/scriptPackage.ts";
+import { scriptPackage } from "../testing/script-package.ts";
 import { fitTasks, readTried, trialOf } from "./trial.ts";
 
 test("tasks that each need most of a job pass their trial, and get a job each", async () => {

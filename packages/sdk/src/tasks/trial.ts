@@ -9,8 +9,8 @@ import {
   type TaskResult,
 } from "@quorate/core";
 import type { RunResult, Usage } from "@quorate/sandbox";
-import { filesOf } from "../internal/filesOf.ts";
-import { type MapTask, packageOfTasks } from "./packageOfTasks.ts";
+import { filesOf } from "../internal/files-of.ts";
+import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
 
 /** Most tasks of one job unless told: each further one saves less, and a job that fails takes more along. */
 export const MOST_PER_JOB = 100;

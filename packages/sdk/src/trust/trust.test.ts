@@ -4,10 +4,10 @@ import { Flag, type JobFacts, JobStatus, OfferFault, Role, type SignedOffer, Ver
 import { assertCode, buildRequest, buildSignedOffer, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { buildHistory, historyOf, type ProviderHistory, type TrustedHistory } from "./history.ts";
-import { judgeOffer, type OfferFacts } from "./judgeOffer.ts";
-import { planReplication } from "./planReplication.ts";
+import { judgeOffer, type OfferFacts } from "./judge-offer.ts";
+import { planReplication } from "./plan-replication.ts";
 import { parseTrustPolicy, type TrustPolicy } from "./policy.ts";
-import { type JudgedOffer, selectOffers } from "./selectOffers.ts";
+import { type JudgedOffer, selectOffers } from "./select-offers.ts";
 
 const ALL = Role.Seat | Role.Spare | Role.Shadow;
 const provider = (index: number): `0x${string}` => testAddress(0x1000 + index);

@@ -1,4 +1,4 @@
-import type { RawRow } from "./splitCsv.ts";
+import type { RawRow } from "./split-csv.ts";
 
 /**
  * Tells whether a text is a list as SAP prints it: each row stands between bars, with rules of dashes above and below.

@@ -1,10 +1,10 @@
 import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../types.ts";
 import { type Layout, lineAfter } from "./heading.ts";
 import { filledIn } from "./layout.ts";
-import { nameLines } from "./lineNumbers.ts";
-import { createRowJudge, type Role, type Verdict } from "./rowJudge.ts";
-import { type RawRow, TableProblem } from "./splitCsv.ts";
-import { createSummaryFinder } from "./summaryRows.ts";
+import { nameLines } from "./line-numbers.ts";
+import { createRowJudge, type Role, type Verdict } from "./row-judge.ts";
+import { type RawRow, TableProblem } from "./split-csv.ts";
+import { createSummaryFinder } from "./summary-rows.ts";
 
 const MAX_ASIDES = 1_000;
 /** Rows that wait to see whether the table goes on. A footer has fewer. */

@@ -1,6 +1,6 @@
 import { DOS, EBCDIC } from "./codepages.ts";
-import { findEastAsian } from "./eastAsian.ts";
-import { TableProblem } from "./splitCsv.ts";
+import { findEastAsian } from "./east-asian.ts";
+import { TableProblem } from "./split-csv.ts";
 
 /** Turns bytes into text as they come. */
 export type Decoder = {

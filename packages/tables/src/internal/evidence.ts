@@ -1,7 +1,7 @@
 import type { ColumnKind, Doubt } from "../types.ts";
 import { type DateOrder, dateReadings, hasDots } from "./dates.ts";
 import { type DecimalMark, numberIn } from "./numbers.ts";
-import type { RawRow } from "./splitCsv.ts";
+import type { RawRow } from "./split-csv.ts";
 
 type Place = { readonly line: number; readonly text: string };
 

@@ -7,9 +7,9 @@ import {
   rankOf,
   type Shape,
   shapeOf,
-} from "./cellShapes.ts";
+} from "./cell-shapes.ts";
 import { filledIn } from "./layout.ts";
-import { type RawRow, TableProblem } from "./splitCsv.ts";
+import { type RawRow, TableProblem } from "./split-csv.ts";
 
 /** Where the table stands in a file. */
 export type Layout = {

@@ -1,6 +1,6 @@
 import type { Expected } from "../types.ts";
-import { isHeadingWord, isSameColumn, shapeOf } from "./cellShapes.ts";
-import { CsvSplitter, type RawRow, TableProblem } from "./splitCsv.ts";
+import { isHeadingWord, isSameColumn, shapeOf } from "./cell-shapes.ts";
+import { CsvSplitter, type RawRow, TableProblem } from "./split-csv.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
 /** One column whose numbers may have decimal commas: spreadsheets put no quotes around them. */

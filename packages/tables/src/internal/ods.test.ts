@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertFlaws, assertRefused, readCells, readRows, zip } from "../testing/sheets.ts";
-import { openSheet } from "./sheetSource.ts";
+import { openSheet } from "./sheet-source.ts";
 
 const content = (body: string, styles = ""): string =>
   `<office:document-content><office:automatic-styles>${styles}</office:automatic-styles><office:body><office:spreadsheet>${body}</office:spreadsheet></office:body></office:document-content>`;

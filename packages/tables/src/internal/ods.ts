@@ -1,5 +1,5 @@
-import { isoDateCell, isStoredNumber, numberCell, parseDuration, timeCell } from "./cellValues.ts";
-import { TableProblem } from "./splitCsv.ts";
+import { isoDateCell, isStoredNumber, numberCell, parseDuration, timeCell } from "./cell-values.ts";
+import { TableProblem } from "./split-csv.ts";
 import { type Cell, HEAD_ROWS, RowBuilder, type Usage, type Workbook } from "./workbook.ts";
 import { type Attributes, getAttribute, isTrue, parseXml, streamXml, type XmlHandler } from "./xml.ts";
 import { type Archive, damaged } from "./zip.ts";

@@ -1,5 +1,5 @@
 import type { Doubt, Understood } from "../types.ts";
-import type { RawRow } from "./splitCsv.ts";
+import type { RawRow } from "./split-csv.ts";
 
 /** Opens a file anew each time. */
 export type Bytes = () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;

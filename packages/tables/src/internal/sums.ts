@@ -1,5 +1,5 @@
 import { numberIn } from "./numbers.ts";
-import type { RawRow } from "./splitCsv.ts";
+import type { RawRow } from "./split-csv.ts";
 
 /** A number with a decimal point, and with a decimal comma: the mark may not be known yet. */
 type Pair = [point: number, comma: number];

@@ -1,4 +1,4 @@
-import type { CellFlaw, RawRow } from "./splitCsv.ts";
+import type { CellFlaw, RawRow } from "./split-csv.ts";
 import { damaged, tooLarge } from "./zip.ts";
 
 /** A spreadsheet file. */

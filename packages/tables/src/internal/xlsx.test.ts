@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertFlaws, assertRefused, readCells, readRows, xlsx, xlsxParts, zip } from "../testing/sheets.ts";
-import { openSheet } from "./sheetSource.ts";
+import { openSheet } from "./sheet-source.ts";
 
 const SHEET = "xl/worksheets/sheet1.xml";
 const text = (value: string, place = ""): string =>

@@ -1,7 +1,7 @@
-import { TableProblem } from "./splitCsv.ts";
+import { TableProblem } from "./split-csv.ts";
 import { HEAD_ROWS, type Merge, RowBuilder, type Sheet, type Usage, type Workbook } from "./workbook.ts";
-import { readFormats } from "./xlsxFormats.ts";
-import { readMerges, readRows, readSharedStrings, type Shared, unescapeText } from "./xlsxSheet.ts";
+import { readFormats } from "./xlsx-formats.ts";
+import { readMerges, readRows, readSharedStrings, type Shared, unescapeText } from "./xlsx-sheet.ts";
 import { getAttribute, isTrue, parseXml } from "./xml.ts";
 import { type Archive, damaged } from "./zip.ts";
 

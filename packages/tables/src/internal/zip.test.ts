@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { assertRefused, readCells, xlsxParts, zip } from "../testing/sheets.ts";
-import { TableProblem } from "./splitCsv.ts";
+import { TableProblem } from "./split-csv.ts";
 
 const SHEET = "xl/worksheets/sheet1.xml";
 const parts = xlsxParts("<row><c><v>1250</v></c></row><row><c><v>980</v></c></row>");

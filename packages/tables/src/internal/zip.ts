@@ -1,5 +1,5 @@
 import { Inflate } from "fflate";
-import { TableProblem } from "./splitCsv.ts";
+import { TableProblem } from "./split-csv.ts";
 
 /** The parts of a ZIP archive. Names are compared without regard to capitals or the kind of slash, as spreadsheets do. */
 export type Archive = {

@@ -4,9 +4,9 @@ import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { onChange } from "../data/db.ts";
-import { queryStore } from "../data/queryStores.ts";
+import { queryStore } from "../data/query-stores.ts";
 import { spending, useEachBlock } from "../market/index.ts";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /**
  * Code hashes of the verifiers whose word is taken on a network, by circuit.

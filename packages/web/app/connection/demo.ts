@@ -3,9 +3,9 @@ import type { SubjectKey } from "@quorate/wire";
 import { useMemo } from "react";
 import { hexToBytes } from "viem";
 import type { DemoPerson } from "../../src/config.ts";
-import { subjectStore } from "../data/queryStores.ts";
+import { subjectStore } from "../data/query-stores.ts";
 import { knownVerifiers } from "./asker.ts";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /** Somebody who doesn't exist, with the client that answers in their place. */
 export type Demo = {

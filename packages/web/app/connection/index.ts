@@ -11,8 +11,8 @@ export { type Networks, networkKey, useNetworks } from "./networks.ts";
 export { promptsInWords } from "./prompts.ts";
 export { type FoundPurse, findPurses, newPurse, purseOf } from "./purse.ts";
 export { useJobClient, useRequester } from "./requester.ts";
-export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./SessionProvider.tsx";
 export { unlockSecret, useSecret } from "./secret.ts";
+export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";
 export { Amount, type Balances, type TokenUnit, useBalances, useToken } from "./tokens.tsx";
 export {
   type ChosenCompany,

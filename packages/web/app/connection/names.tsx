@@ -8,8 +8,8 @@ import { useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { CopyButton } from "../ui/index.ts";
 import styles from "./names.module.css";
-import { useSession } from "./SessionProvider.tsx";
-import { signedNameOf } from "./signedName.ts";
+import { useSession } from "./session-provider.tsx";
+import { signedNameOf } from "./signed-name.ts";
 import { useTrustPolicy } from "./trust.ts";
 
 const REFRESH_MS = 15_000;

@@ -1,4 +1,4 @@
-import type { ConnectedAccount } from "./SessionProvider.tsx";
+import type { ConnectedAccount } from "./session-provider.tsx";
 
 /**
  * How often a wallet asks until a call is sent that has to be paid for, in words.

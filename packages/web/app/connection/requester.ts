@@ -5,8 +5,8 @@ import { jobStore, runStore } from "../data/stores.ts";
 import { open } from "../workers/open.ts";
 import { pack } from "../workers/pack.ts";
 import { runInWorker } from "../workers/run.ts";
-import { useSession } from "./SessionProvider.tsx";
 import { useSecrets } from "./secret.ts";
+import { useSession } from "./session-provider.tsx";
 import { useTrust } from "./trust.ts";
 
 /** Options of {@link useJobClient}. */

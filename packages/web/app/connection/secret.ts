@@ -1,6 +1,6 @@
 import { deriveRequesterSecrets, type MarketClient } from "@quorate/sdk";
 import { useSyncExternalStore } from "react";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /** Secrets of requesters that were unlocked on this page, that of new jobs first; they end with it. */
 const secrets = new Map<string, readonly Uint8Array[]>();

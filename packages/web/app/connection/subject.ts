@@ -3,11 +3,11 @@ import { deriveSubjectSecret, type TypedDataSigner } from "@quorate/proofs";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
 import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { type Address, type Hex, isAddressEqual } from "viem";
-import { subjectStore } from "../data/queryStores.ts";
+import { subjectStore } from "../data/query-stores.ts";
 import { useSetting } from "../data/settings.ts";
 import { knownVerifiers } from "./asker.ts";
 import { useDomains } from "./names.tsx";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /** Secrets of subjects that were unlocked on this page, by account and provider; they end with it. */
 const secrets = new Map<string, Uint8Array>();

@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { type Address, erc20Abi, isAddressEqual } from "viem";
 import { formatAmount, type Unit } from "../lib/format.ts";
 import { useEachBlock, useMarketIs } from "../market/index.ts";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /** A token's unit. What its contract says is its own word: a stranger's token may call itself anything. */
 export type TokenUnit = Unit & {

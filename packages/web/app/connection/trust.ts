@@ -4,7 +4,7 @@ import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import { exclusively } from "../data/db.ts";
 import { readSetting, useSetting, writeSetting } from "../data/settings.ts";
 import { useMarket } from "../market/index.ts";
-import { useSession } from "./SessionProvider.tsx";
+import { useSession } from "./session-provider.tsx";
 
 /** The trust policy of this browser for one network, and how it is changed. */
 export type Trust = {

@@ -15,7 +15,7 @@ import {
   type Records,
   readRecords,
 } from "./backup.ts";
-import { adoptHistory, followerStore, forgetIndex, historySetting, logsAbove, writeBatch } from "./followerStore.ts";
+import { adoptHistory, followerStore, forgetIndex, historySetting, logsAbove, writeBatch } from "./follower-store.ts";
 import type { StoredLog } from "./log.ts";
 import { readSetting } from "./settings.ts";
 

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { afterEach, describe, test } from "node:test";
 import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quorate/chain";
 import { testAddress, testHash } from "@quorate/testkit";
-import { followerStore, type HistoryOrigin, historySetting } from "../data/followerStore.ts";
+import { followerStore, type HistoryOrigin, historySetting } from "../data/follower-store.ts";
 import { readSetting } from "../data/settings.ts";
-import { whenChainIsBack } from "../lib/chainIsBack.ts";
+import { whenChainIsBack } from "../lib/chain-is-back.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 import { BEGIN, jobLog, markets } from "./testing.ts";
 

@@ -19,9 +19,9 @@ import {
   type IndexTransaction,
   logsAbove,
   writeBatch,
-} from "../data/followerStore.ts";
+} from "../data/follower-store.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
-import { tellChainIsBack } from "../lib/chainIsBack.ts";
+import { tellChainIsBack } from "../lib/chain-is-back.ts";
 import { explain } from "../lib/explain.ts";
 import { type HistoryProgress, readHistory } from "./history.ts";
 import { emptyModel, foldLogs, type MarketModel } from "./model.ts";

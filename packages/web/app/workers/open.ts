@@ -1,5 +1,5 @@
 import type { OpenedResult, SealedResult } from "@quorate/sdk";
-import { askWorker } from "./askWorker.ts";
+import { askWorker } from "./ask-worker.ts";
 
 /**
  * Opens and hashes a delivered result off the page's thread. Nothing leaves the browser.

@@ -1,4 +1,4 @@
 import { type OpenedResult, openResult, type SealedResult } from "@quorate/sdk";
-import { serveTask } from "./askWorker.ts";
+import { serveTask } from "./ask-worker.ts";
 
 serveTask<SealedResult, OpenedResult>(openResult);

@@ -1,5 +1,5 @@
 import type { PackageMaker, PreparedPackage } from "@quorate/sdk";
-import { askWorker } from "./askWorker.ts";
+import { askWorker } from "./ask-worker.ts";
 
 /** What is packed; the manifest may name a script as the program. */
 export type PackParameters = Parameters<PackageMaker>[0];

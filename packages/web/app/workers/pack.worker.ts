@@ -1,5 +1,5 @@
 import { makePackage, type PreparedPackage } from "@quorate/sdk";
-import { serveTask } from "./askWorker.ts";
+import { serveTask } from "./ask-worker.ts";
 import { interpreted } from "./interpreted.ts";
 import type { PackParameters } from "./pack.ts";
 

@@ -1,7 +1,7 @@
 import { type Package, ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { PackageRunner } from "@quorate/sdk";
-import { askWorker } from "./askWorker.ts";
+import { askWorker } from "./ask-worker.ts";
 
 /** How a run in the browser ended: as a provider would see it, or here alone. */
 export type TriedRun = RunResult | { readonly kind: "out-of-time" } | { readonly kind: "stopped" };

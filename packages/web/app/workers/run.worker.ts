@@ -1,7 +1,7 @@
 import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { previewPackage } from "@quorate/sdk";
-import { serveTask } from "./askWorker.ts";
+import { serveTask } from "./ask-worker.ts";
 import { interpreted } from "./interpreted.ts";
 
 /** Interpreters that are compiled, with the memory that they were compiled for. */

@@ -1,13 +1,13 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { getBlockHead } from "../../internal/head.ts";
-import { escrowBoundOf } from "../../requester/buildRequest.ts";
+import { escrowBoundOf } from "../../requester/build-request.ts";
 import { MOST_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
 import type { JobClient } from "../client.ts";
 import type { JobOptions } from "../options.ts";
 import { estimateCost, resolveRunTerms } from "../prices.ts";
-import { getRequestOptions } from "../secondPanel.ts";
+import { getRequestOptions } from "../second-panel.ts";
 import {
   type Attempt,
   type Batch,

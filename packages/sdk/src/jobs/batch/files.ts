@@ -1,6 +1,6 @@
 import { equalBytes } from "@noble/curves/utils.js";
 import { FatalError } from "@quorate/core";
-import { filesOf } from "../../internal/filesOf.ts";
+import { filesOf } from "../../internal/files-of.ts";
 import type { BatchParameters } from "./types.ts";
 
 /**

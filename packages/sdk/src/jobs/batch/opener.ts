@@ -1,21 +1,21 @@
 import { type Hex, isQuorateError, Mutex } from "@quorate/core";
 import { getBlockHead } from "../../internal/head.ts";
-import { collectOffers } from "../../requester/collectOffers.ts";
+import { collectOffers } from "../../requester/collect-offers.ts";
 import type { RequesterContext } from "../../requester/context.ts";
-import type { ReceivedOffer } from "../../requester/examineOffer.ts";
+import type { ReceivedOffer } from "../../requester/examine-offer.ts";
 import { Gathering } from "../../requester/gathering.ts";
-import { type OpenedJob, openSelectedJob } from "../../requester/openSelectedJob.ts";
-import { openTogether, type SelectedJob } from "../../requester/openTogether.ts";
-import { resumeJob } from "../../requester/resumeJob.ts";
-import { selectPanel } from "../../requester/selectPanel.ts";
-import type { Selection } from "../../trust/selectOffers.ts";
+import { type OpenedJob, openSelectedJob } from "../../requester/open-selected-job.ts";
+import { openTogether, type SelectedJob } from "../../requester/open-together.ts";
+import { resumeJob } from "../../requester/resume-job.ts";
+import { selectPanel } from "../../requester/select-panel.ts";
+import type { Selection } from "../../trust/select-offers.ts";
 import {
   gatherOffers,
   hasAddress,
   type OfferSteps,
   type PanelPreferences,
   selectPanelAvoiding,
-} from "../gatherOffers.ts";
+} from "../gather-offers.ts";
 
 /** How long jobs that have their offers wait for the next one, to be opened with it. */
 const GATHER_MS = 6_000;

@@ -1,8 +1,8 @@
 import type { Address } from "viem";
 import { getMaxJobCost } from "../budget.ts";
-import { hasAddress, type PanelPreferences } from "../gatherOffers.ts";
+import { hasAddress, type PanelPreferences } from "../gather-offers.ts";
 import type { JobOptions } from "../options.ts";
-import { getSecondPanelPreferences, needsSecondPanel, planSecondPanel } from "../secondPanel.ts";
+import { getSecondPanelPreferences, needsSecondPanel, planSecondPanel } from "../second-panel.ts";
 import type { AttemptOutcome } from "../types.ts";
 import { type Batch, getCommitted, getCurrent, getDishonest, getOutcome, isEmptyJob } from "./state.ts";
 

@@ -1,5 +1,5 @@
 import type { Address } from "viem";
-import { hasAddress } from "../gatherOffers.ts";
+import { hasAddress } from "../gather-offers.ts";
 import { type Attempt, type Batch, getCurrent, getDishonest, isSuspect } from "./state.ts";
 
 /** The share of a batch's jobs that run again on the requester's machine, unless it's set. */

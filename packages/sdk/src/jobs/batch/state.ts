@@ -2,9 +2,9 @@ import { FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../../queries/schemas.ts";
-import { hasAddress, uniqueAddresses } from "../gatherOffers.ts";
-import { addresses as addressesSchema, amount as amountSchema, attemptEndSchema } from "../runRecord.ts";
-import type { RunStore } from "../runStore.ts";
+import { hasAddress, uniqueAddresses } from "../gather-offers.ts";
+import { addresses as addressesSchema, amount as amountSchema, attemptEndSchema } from "../run-record.ts";
+import type { RunStore } from "../run-store.ts";
 import type { AttemptOutcome, RunAttempt } from "../types.ts";
 import type { BatchProgress } from "./types.ts";
 

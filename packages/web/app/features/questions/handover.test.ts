@@ -5,7 +5,7 @@ import { consentFileOf } from "@quorate/sdk/queries";
 import { getAddress } from "viem";
 import { toLinkPart } from "../../lib/share.ts";
 import { readCard } from "./card.ts";
-import { readConsentFile } from "./consentFile.ts";
+import { readConsentFile } from "./consent-file.ts";
 
 test("a card is read from text and from a link", () => {
   const site = { chainId: 31_337, market: getAddress("0x00000000000000000000000000000000000000b2") } as const;

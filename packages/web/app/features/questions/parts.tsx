@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { useSession } from "../../connection/index.ts";
 import { routes } from "../../routes.ts";
-import { Connect } from "../../shell/Connect.tsx";
+import { Connect } from "../../shell/connect.tsx";
 import { FileDrop, Note, TextField } from "../../ui/index.ts";
 import styles from "./questions.module.css";
 

@@ -4,13 +4,13 @@ import type { MapTask } from "@quorate/sdk";
 import { resolveLimits } from "@quorate/sdk/jobs";
 import type { Answers } from "@quorate/tables";
 import type { ChosenCompany } from "../../connection/index.ts";
-import type { TaskRun } from "../../data/taskRuns.ts";
+import type { TaskRun } from "../../data/task-runs.ts";
 import { wholeNumber } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
-import { programWords } from "../../parts/programWords.ts";
+import { programWords } from "../../parts/program-words.ts";
 import type { Headings } from "../../parts/result.ts";
 import { story, storyTable } from "../../parts/story.ts";
-import { type LaterSettings, settingsForList, withTableArgs } from "./fixedList.ts";
+import { type LaterSettings, settingsForList, withTableArgs } from "./fixed-list.ts";
 
 /** A file that goes into the package. */
 export type DraftFile = {

@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { findProgram } from "@quorate/programs";
 import { emptyDraft } from "../draft.ts";
 import { withNextRank } from "./ballots.ts";
-import { howRead, whatWasRead } from "./howRead.ts";
+import { howRead, whatWasRead } from "./how-read.ts";
 import { filesForOwn } from "./prepare.ts";
 import { openSheet, type ReadyTable, readSheet } from "./sheet.ts";
 

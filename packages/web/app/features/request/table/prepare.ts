@@ -3,7 +3,7 @@ import { type ColumnChoice, writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import { type DraftFile, type DraftFiles, isTable, plainText, type RequestDraft } from "../draft.ts";
-import type { Draft } from "../useDraft.ts";
+import type { Draft } from "../use-draft.ts";
 import type { Sheet } from "./sheet.ts";
 
 /** The files of a form as they are sent. */

@@ -1,0 +1,412 @@
+import { askNodesOf, quorateErrorIn, withTimeout } from "@quorate/chain";
+import { FatalError, isQuorateError } from "@quorate/core";
+import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
+import { describeStatement } from "./describe.ts";
+import { verifierAbi } from "./internal/abi.ts";
+import {
+  checkAccepts,
+  type ExpectedStatement,
+  type SignedChallenge,
+  type VerifyReceiptParameters,
+} from "./internal/accepts.ts";
+import { readContract } from "./internal/read-contract.ts";
+import { challengeMessage, parseReceipt, queryOfReceipt, type Receipt, verifyReceipt } from "./receipt.ts";
+import {
+  type CheckVerdict,
+  judgeReceipt,
+  type ReceiptFacts,
+  type ReceiptJudgment,
+  type ValidFacts,
+} from "./verdict.ts";
+import { type KnownVerifiers, parseVerificationKey, type VerificationKeys } from "./verifiers.ts";
+import { refusalWords, signalWords } from "./words.ts";
+
+/** What a relying party accepts. */
+export type AcceptedReceipts = {
+  readonly chainId: number;
+  /** The query market that is trusted. */
+  readonly market: Address;
+  /** Domain providers whose word counts. */
+  readonly providers: readonly Address[];
+  /** Code hashes of the verifiers that are trusted, by circuit. */
+  readonly verifiers: KnownVerifiers;
+  /** What it must say, on any day. Left out, any receipt would do, and none is accepted: say `"anything"` if you read it yourself. */
+  readonly statement?: ExpectedStatement | "anything" | undefined;
+  /** From `personOf` over the papers that you saw. Left out, none is accepted: say `"anybody"` if it doesn't matter. */
+  readonly person?: bigint | "anybody" | undefined;
+  /** How old the day of the statement may be, seconds; 30 days unless given. */
+  readonly maxAgeS?: number | undefined;
+  /** Words of `drawChallenge`, with the asker's signature over `challengeMessage`. */
+  readonly challenge?: SignedChallenge | undefined;
+  /** Verification keys of a ceremony, as it publishes them or from `parseVerificationKey`; those for development are known. */
+  readonly verificationKeys?: VerificationKeys | Readonly<Record<string, object>> | undefined;
+};
+
+/** Options of {@link checkReceipt}. */
+export type CheckReceiptOptions = {
+  readonly accepts: AcceptedReceipts;
+  /**
+   * JSON-RPC endpoints of the chain, preferred first; with two or more, two have to say the same. Without one or a client the chain is not
+   * asked, and nothing is accepted.
+   */
+  readonly rpc?: readonly string[] | undefined;
+  /** Reads the chain, in place of `rpc`; it cannot be handed to a worker. */
+  readonly client?: Client | undefined;
+  /** Told of each step once it is decided. */
+  readonly onStep?: ((step: CheckStep) => void) | undefined;
+  /** Unix s; the machine's clock unless given. */
+  readonly now?: number | undefined;
+  /** Ends the check when nobody waits for it any more. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/**
+ * A part of a check: `here` needs no chain, `chain` reads it, `verifier` calls the contract that judges proofs, `provider` is trust.
+ * `expected` comes last, when nobody said which statement or person is expected.
+ */
+export type CheckStepId = "here" | "chain" | "verifier" | "provider" | "expected";
+
+/** A part of a check that is decided. */
+export type CheckStep = {
+  readonly id: CheckStepId;
+  /** `unknown`: the chain did not answer. `skipped`: not looked at, since an earlier part refused, or without a chain. */
+  readonly state: "passed" | "refused" | "unknown" | "skipped";
+  /** Stable code of what is wrong. */
+  readonly code?: string | undefined;
+  readonly title: string;
+  /** What it means, in plain words. */
+  readonly words: string;
+};
+
+/** A public signal of the proof, explained. */
+export type ExplainedSignal = {
+  readonly name: "cipher" | "nullifier" | "root" | "query";
+  readonly value: bigint;
+  readonly title: string;
+  readonly meaning: string;
+};
+
+/** A receipt that was checked. */
+export type CheckedReceipt = {
+  readonly verdict: CheckVerdict;
+  /** Accepted, and the answer is yes: the one thing to act on. */
+  readonly isYes: boolean;
+  /** Undefined when what was given is no receipt. */
+  readonly receipt?: Receipt | undefined;
+  /** What was asked, in words; undefined when it has none. */
+  readonly statement?: string | undefined;
+  /** What it says; worth something only if the verdict is `accepted`. Undefined when it is `refused` or `unknown`. */
+  readonly answer?: boolean | undefined;
+  /** Whether the asker signed the challenge. */
+  readonly askerPresent: boolean;
+  /** When the provider published the data, and when it was superseded (0 if it is current), unix s; only by the chain. */
+  readonly root?: { readonly publishedAt: number; readonly supersededAt: number } | undefined;
+  /** False when only one node was named, so that it could deceive you alone; undefined when the chain was not asked, or by a client. */
+  readonly confirmed?: boolean | undefined;
+  readonly steps: readonly CheckStep[];
+  readonly signals: readonly ExplainedSignal[];
+};
+
+/** What {@link checkReceipt} returns. */
+export type JudgedReceipt = CheckedReceipt & {
+  /** The first thing to show. It names everything that isn't known. */
+  readonly sentence: string;
+  /** The answer in words: "Yes" or "No" only when accepted, otherwise as a claim. Undefined when `answer` is. */
+  readonly answerSentence: string | undefined;
+  /** For `judgeReceipt`, if you compare the ID details later. */
+  readonly facts: ReceiptFacts;
+};
+
+/** For one answer of a node, and for all that the chain is asked. */
+const TIMEOUT_MS = 15_000;
+const LONGEST_MS = 60_000;
+
+/**
+ * Checks a receipt for a relying party: by computation alone, then against the chain, then by the contract that judges proofs
+ * there. Never throws for what is wrong with the receipt: each part says in words what it found. Wrong settings are thrown.
+ *
+ * @param given - The receipt: JSON text, or parsed.
+ * @param options - What is accepted, and where the chain is read.
+ * @example
+ * ```ts
+ * const accepts = { chainId, market, providers, verifiers, statement, person };
+ * const checked = await checkReceipt(await file.text(), { accepts, rpc: ["https://…"] });
+ * if (checked.isYes) openTheDoor();
+ * ```
+ * @throws FatalError `ACCEPTS_INVALID` naming the setting that makes no sense; the reason of the signal.
+ */
+export async function checkReceipt(given: unknown, options: CheckReceiptOptions): Promise<JudgedReceipt> {
+  const { accepts, rpc, now } = checkSettings(options);
+  const steps: CheckStep[] = [];
+  const add = (step: CheckStep): void => {
+    steps.push(step);
+    options.onStep?.(step);
+  };
+  const skip = (id: CheckStepId, words: string): void => add({ id, state: "skipped", title: titles[id], words });
+
+  let receipt: Receipt;
+  try {
+    receipt = parseReceipt(given);
+  } catch (error) {
+    add(refusal("here", error));
+    for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not checked, because there's no receipt.");
+    return { ...judge({ refusal: "RECEIPT_INVALID" }), askerPresent: false, steps, signals: [] };
+  }
+  const signals = signalsOf(receipt);
+  const common = {
+    receipt,
+    statement: attempt(() => describeStatement(receipt.statement)),
+    signals,
+  };
+
+  const { signal = new AbortController().signal } = options;
+  const client = options.client ?? (rpc === undefined || rpc.length === 0 ? undefined : clientOf(rpc));
+  const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
+  // Trust is a part of its own: whether a proof is good does not depend on whose word counts.
+  const { maxAgeS, challenge, ...accepted } = accepts;
+  const parameters: VerifyReceiptParameters = {
+    ...accepted,
+    providers: [receipt.provider],
+    maxAge: maxAgeS,
+    now,
+  };
+
+  let askerPresent = false;
+  let facts: ValidFacts;
+  try {
+    // Accounts that are contracts can be asked for their signature on chain alone.
+    const shown = await verifyReceipt(receipt, client === undefined ? { ...parameters, challenge } : parameters);
+    facts = shown.facts;
+    askerPresent = client === undefined && challenge !== undefined;
+    add(passed("here", "The proof is valid, the key decrypts the answer, and both belong to exactly this question."));
+  } catch (error) {
+    const step = refusal("here", error);
+    add(step);
+    for (const id of ["chain", "verifier", "provider"] as const)
+      skip(id, "Not checked, because the receipt was already refused.");
+    return { ...common, ...judge({ refusal: step.code ?? "" }), askerPresent, steps };
+  }
+
+  let root: CheckedReceipt["root"];
+  let confirmed: boolean | undefined;
+  if (client === undefined) {
+    skip("chain", "The chain was not asked whether the provider published this data and gave this answer.");
+    skip("verifier", "The chain was not asked.");
+  } else {
+    try {
+      const anchor = (reader: Client): ReturnType<typeof verifyReceipt> =>
+        verifyReceipt(receipt, { ...parameters, client: reader, challenge });
+      if (options.client !== undefined) {
+        ({ root, askerPresent } = await withTimeout(LONGEST_MS, signal, () => anchor(client)));
+      } else {
+        const { value, sure } = await withTimeout(LONGEST_MS, signal, () => askNodesOf(client, createClient, anchor));
+        ({ root, askerPresent } = value);
+        confirmed = sure;
+      }
+      const isOneOfSeveral = confirmed === false && new Set(rpc).size > 1;
+      add(
+        isOneOfSeveral
+          ? oneNodeAnswered
+          : passed(
+              "chain",
+              `The chain has this answer to this question, paid for and from data that the provider has published and not revoked.${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
+            ),
+      );
+    } catch (error) {
+      signal.throwIfAborted();
+      add(refusal("chain", error));
+    }
+    if (steps.at(-1)?.state === "passed") add(await askVerifier(client, receipt, signal));
+    else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
+  }
+
+  if (isTrusted) add(passed("provider", "You trust the data provider that it names."));
+  else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "This isn't a provider you accept.")));
+  const missing = [accepts.statement === undefined ? "statement" : "", accepts.person === undefined ? "person" : ""];
+  if (missing.some((name) => name !== "")) {
+    const names = missing.filter((name) => name !== "").join(" and ");
+    skip(
+      "expected",
+      `You didn't say which ${names} you expect, so any other receipt would do as well. Name it in "accepts".`,
+    );
+  }
+  const found = addChainFacts({ ...facts, isProviderTrusted: isTrusted }, steps, confirmed);
+  return { ...common, ...judge(found, common.statement), askerPresent, root, confirmed, steps };
+}
+
+function judge(facts: ReceiptFacts, statement?: string): ReceiptJudgment & { readonly facts: ReceiptFacts } {
+  return { ...judgeReceipt(facts, statement), facts };
+}
+
+function addChainFacts(facts: ValidFacts, steps: readonly CheckStep[], confirmed: boolean | undefined): ReceiptFacts {
+  const problem = steps.find(({ id, state }) => (id === "chain" || id === "verifier") && state !== "passed");
+  if (problem === undefined) return { ...facts, chain: confirmed === false ? "one-endpoint" : "confirmed" };
+  if (problem.state === "refused") return { refusal: problem.code ?? "" };
+  return problem.state === "unknown" ? { chain: "unknown" } : { ...facts, chain: "not-asked" };
+}
+
+/** Looks at the settings first: a mistake in them is told as what it is. */
+function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, "rpc"> & {
+  readonly accepts: AcceptedReceipts & { readonly verificationKeys: VerificationKeys | undefined };
+  readonly now: number;
+} {
+  const { rpc, now = Math.floor(Date.now() / 1_000) } = options ?? {};
+  const given = (options?.accepts ?? {}) as AcceptedReceipts;
+  // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
+  const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
+  const accepts = { ...given, maxAgeS, verificationKeys: readKeys(given.verificationKeys) };
+  checkAccepts({ ...accepts, maxAge: maxAgeS, now });
+  for (const name of ["challenge", "maxAgeS"] as const) {
+    if (Reflect.get(options, name) !== undefined && accepts[name] === undefined)
+      throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${name} belongs inside accepts.`);
+  }
+  const { location } = globalThis as { readonly location?: { readonly href: string } };
+  const isUrl = (text: unknown): boolean => {
+    try {
+      return /^https?:$/.test(new URL(text as string, location?.href).protocol);
+    } catch {
+      return false;
+    }
+  };
+  if (rpc !== undefined && !(Array.isArray(rpc) && rpc.every(isUrl))) {
+    throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc isn't a list of URLs.");
+  }
+  return { accepts, rpc, now };
+}
+
+function readKeys(keys: AcceptedReceipts["verificationKeys"]): VerificationKeys | undefined {
+  if (typeof keys !== "object" || keys === null) return keys;
+  const isPublished = (key: unknown): boolean => typeof key === "object" && key !== null && "vk_alpha_1" in key;
+  try {
+    const read = Object.entries(keys).map(([name, key]) => [name, isPublished(key) ? parseVerificationKey(key) : key]);
+    return Object.fromEntries(read) as VerificationKeys;
+  } catch (cause) {
+    if (!isQuorateError(cause)) throw cause;
+    throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: verificationKeys: ${cause.message}`, {
+      cause,
+    });
+  }
+}
+
+const titles: Readonly<Record<CheckStepId, string>> = {
+  here: "Computed here",
+  chain: "Compared with the chain",
+  verifier: "Checked by the verifier on chain",
+  provider: "Who vouches for it",
+  expected: "What you expect",
+};
+
+function passed(id: CheckStepId, words: string): CheckStep {
+  return { id, state: "passed", title: titles[id], words };
+}
+
+/** Codes of `verifyReceipt` and of the receipt's parts; whatever else is thrown is the chain's silence. */
+const OWN_CODES = /^(RECEIPT_|STATEMENT_|VALUE_|FIELD_|RANDOM_|SUBJECT_KEY_|DATASET_INVALID|ANSWER_UNREADABLE)/;
+
+function refusal(id: CheckStepId, error: unknown): CheckStep {
+  if (isQuorateError(error) && OWN_CODES.test(error.code)) {
+    const { title, meaning } = refusalWords(error.code);
+    return { id, state: "refused", code: error.code, title, words: `${meaning} ${error.message}` };
+  }
+  if (quorateErrorIn(error)?.code === "NODE_OF_OTHER_CHAIN") {
+    return {
+      id,
+      state: "unknown",
+      code: "NODE_OF_OTHER_CHAIN",
+      title: "The node is on another chain",
+      words: (error as Error).message,
+    };
+  }
+  return unanswered(id, error);
+}
+
+const oneNodeAnswered: CheckStep = {
+  id: "chain",
+  state: "unknown",
+  code: "NODES_SILENT",
+  title: "Only one node answered",
+  words: "You named several, so that none of them can deceive you alone. Try again, or add another one.",
+};
+
+function unanswered(id: CheckStepId, error?: unknown): CheckStep {
+  if (quorateErrorIn(error)?.code === "NODES_DISAGREE") {
+    return {
+      id,
+      state: "unknown",
+      code: "NODES_DISAGREE",
+      title: "The nodes contradict each other",
+      words: "One of them is wrong, so nothing can be said about this part. Compare with another one.",
+    };
+  }
+  return {
+    id,
+    state: "unknown",
+    code: "CHAIN_UNREACHABLE",
+    title: "The chain did not answer",
+    words: "Nothing can be said about this part now. Try again, or use another node.",
+  };
+}
+
+async function askVerifier(client: Client, receipt: Receipt, signal: AbortSignal): Promise<CheckStep> {
+  const [a0, a1, b00, b01, b10, b11, c0, c1] = receipt.proof;
+  const { cipher, nullifier, root, verifier } = receipt;
+  try {
+    const question = {
+      address: verifier,
+      abi: verifierAbi,
+      functionName: "verifyProof",
+      args: [
+        [a0, a1],
+        [
+          [b00, b01],
+          [b10, b11],
+        ],
+        [c0, c1],
+        [cipher, nullifier, root, queryOfReceipt(receipt)],
+      ],
+    } as const;
+    const holds = await withTimeout(TIMEOUT_MS, signal, () => readContract(client, question));
+    if (holds) return passed("verifier", "The contract that checked the provider's answer accepts this exact proof.");
+    const { title, meaning } = refusalWords("VERIFIER_SAYS_NO");
+    return { id: "verifier", state: "refused", code: "VERIFIER_SAYS_NO", title, words: meaning };
+  } catch {
+    signal.throwIfAborted();
+    return unanswered("verifier");
+  }
+}
+
+function signalsOf(receipt: Receipt): readonly ExplainedSignal[] {
+  const { cipher, nullifier, root } = receipt;
+  const query = attempt(() => queryOfReceipt(receipt));
+  return [
+    { name: "cipher" as const, value: cipher },
+    { name: "nullifier" as const, value: nullifier },
+    { name: "root" as const, value: root },
+    ...(query === undefined ? [] : [{ name: "query" as const, value: query }]),
+  ].map((signal) => ({ ...signal, ...signalWords[signal.name] }));
+}
+
+function clientOf(rpc: readonly string[]): Client {
+  const nodes = rpc.map((url) => http(url, { timeout: TIMEOUT_MS, retryCount: 1 }));
+  const [only] = nodes;
+  const transport = nodes.length === 1 && only !== undefined ? only : fallback(nodes);
+  return createClient({ transport });
+}
+
+function attempt<T>(compute: () => T): T | undefined {
+  try {
+    return compute();
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * What the asker of a receipt signs (EIP-191) to show that it is its own.
+ *
+ * @param receipt - From {@link checkReceipt}.
+ * @param text - Fresh words of the relying party.
+ */
+export function challengeFor(receipt: unknown, text: string): string {
+  return challengeMessage(receipt, text);
+}

@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { comparePapers } from "./compare-papers.ts";
+import { personOf } from "./person.ts";
+import { personLike } from "./person-like.ts";
+
+const NUMBER = { birthDate: "1990-05-17", documentNumber: "X-123 456" };
+const differences = (one: string, other: string, romanize?: (text: string) => string): string => {
+  const parts = comparePapers({ ...NUMBER, name: one }, { ...NUMBER, name: other }, { romanize });
+  assert.deepEqual(comparePapers({ ...NUMBER, name: other }, { ...NUMBER, name: one }, { romanize }), parts);
+  return parts.join();
+};
+
+test("a name is the same in any order, script and spelling that offices use", () => {
+  for (const [one, ...others] of [
+    ["Jürgen Müller", "Müller, Jürgen", "JUERGEN MUELLER", "Jurgen Muller", "Dr. Jürgen Müller", "Mu\u0308ller Jürgen"],
+    ["Ada Sample", "Ada Maria Sample", "SAMPLE ADA MARIA", "Mrs Ada Sample"],
+    ["Sinéad O'Brien", "SINEAD OBRIEN", "Sinéad O’Brien", "O`Brien Sinead"],
+    ["Jean-Luc Saint-Exupéry", "JEAN LUC SAINT EXUPERY", "Jeanluc Saint Exupery"],
+    ["İbrahim Yıldız", "IBRAHIM YILDIZ", "ibrahim yildiz", "İBRAHİM YILDIZ"],
+    ["Søren Ærø-Åberg", "SOEREN AEROE AABERG", "Soren Aero Aberg"],
+    ["Юлия Щербакова", "IULIIA SHCHERBAKOVA", "Yuliya Shcherbakova"],
+    ["Михаил Хрущёв", "MIKHAIL KHRUSHCHEV"],
+    ["Григорій Зайченко", "HRYHORII ZAICHENKO"],
+    ["Γιώργος Παππάς", "GIORGOS PAPPAS"],
+    ["محمد رضایی", "MOHAMMAD REZAEI", "Mohammed Rezaee", "Muhammad Rezaei"],
+    ["حسین موسوی", "HOSSEIN MOUSAVI"],
+    ["Suharto", "SUHARTO"],
+    ["Nguyễn Thị Hồng", "NGUYEN THI HONG", "Hong Nguyen Thi"],
+  ] as const)
+    for (const other of others) assert.equal(differences(one, other), "", `${one} / ${other}`);
+  const romanize = (text: string): string => ({ 王小明: "wang xiao ming" })[text] ?? text;
+  for (const other of ["WANG XIAOMING", "Xiao-Ming Wang", "王 小明"])
+    assert.equal(
+      differences("王小明", other, (text) => (text === "王" ? "wang" : text === "小明" ? "xiao ming" : romanize(text))),
+      "",
+    );
+});
+
+test("other people differ, and in which part", () => {
+  for (const [one, other] of [
+    ["Anna Schmidt", "Maria Schmidt"],
+    ["Ada Sample", "Ada"],
+    ["Ada Maria Sample", "Ada Luise Sample"],
+    ["Jürgen Müller", "Jürgen Möller"],
+    ["محمد رضایی", "ALI REZAEI"],
+    ["Иван Петров", "IVAN SIDOROV"],
+    ["王小明", "李小明"],
+    ["Dr.", "Prof."],
+  ] as const)
+    assert.equal(differences(one, other), "name", `${one} / ${other}`);
+  const papers = { ...NUMBER, name: "Ada Sample" };
+  assert.deepEqual(comparePapers(papers, { ...papers, documentNumber: "x.123.456" }), []);
+  assert.deepEqual(comparePapers(papers, { ...papers, documentNumber: "X123457" }), ["documentNumber"]);
+  assert.deepEqual(comparePapers(papers, { name: "Bo", birthDate: "1990-05-18", documentNumber: "1" }), [
+    "name",
+    "birthDate",
+    "documentNumber",
+  ]);
+});
+
+test("a number that nobody has the papers of any more is found from other spellings, and not from other papers", () => {
+  const written = { ...NUMBER, name: "Müller, Jürgen", documentNumber: "12.345.678" };
+  for (const [name, documentNumber] of [
+    ["Jürgen Müller", "12.345.678"],
+    ["Juergen Mueller", "12.345.678"],
+    ["Dr. Jürgen Müller", "12.345.678"],
+  ] as const)
+    assert.equal(personLike({ ...written, name, documentNumber }, personOf(written)), personOf(written), name);
+  const bare = personOf({ ...written, documentNumber: "12345678" });
+  assert.equal(personLike({ ...written, documentNumber: "12-345.678" }, bare), bare);
+  for (const changes of [{ name: "Jörg Müller" }, { documentNumber: "12.345.679" }, { birthDate: "1990-05-18" }]) {
+    const other = { ...written, ...changes };
+    assert.equal(personLike(other, personOf(written)), personOf(other));
+  }
+});

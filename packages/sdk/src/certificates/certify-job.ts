@@ -1,0 +1,83 @@
+import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
+import { getAddress, type Hex, hexToBytes } from "viem";
+import type { RequesterContext } from "../requester/context.ts";
+import { gone, readBack } from "../requester/fetch-package.ts";
+import { fetchResult } from "../requester/fetch-result.ts";
+import { requireRecord } from "../requester/find-again.ts";
+import { findJobLog } from "../requester/job-logs.ts";
+import type { JobRecord } from "../requester/record.ts";
+import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
+
+// It knows every ready program, which a page that makes no certificate shouldn't have to load.
+const loadShowPackage = () => import("./show-package.ts");
+
+/** Options of `Requester.certify`. */
+export type CertifyOptions = {
+  /** Whatever is not shown stays secret. Default `result`. */
+  readonly shows?: CertificateShows;
+  /** One line of up to 100 characters. Checkers show it as unchecked text. */
+  readonly title?: string | undefined;
+  readonly signal?: AbortSignal;
+};
+
+/**
+ * Makes a certificate of an accepted result, for anybody to check.
+ *
+ * @param context The requester's context.
+ * @param jobId Job that was settled.
+ * @param options What it shows, title, signal.
+ * @throws What `fetchResult` throws; RetryableError `PACKAGE_NOT_ON_RELAYS` when program or data have to be shown and are gone;
+ * FatalError `PACKAGE_IN_ONE_PIECE` when an earlier version made the package, and the program can't be shown without the data;
+ * `CERTIFICATE_TITLE_INVALID`.
+ */
+export async function certifyJob(
+  context: RequesterContext,
+  jobId: Hex,
+  { shows = "result", title, signal }: CertifyOptions = {},
+): Promise<Certificate> {
+  const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
+  const record = await requireRecord(context, jobId);
+  const { bytes } = await fetchResult(context, jobId, signal === undefined ? {} : { signal });
+  const [opened, settled] = await Promise.all(
+    (["JobOpened", "JobSettled"] as const).map((name) => findJobLog(context, jobId, name, record.createdAtBlock)),
+  );
+  if (opened === undefined || settled === undefined) {
+    throw new RetryableError("NODE_REFUSED", `The node has no events of job ${jobId}. Ask another one.`);
+  }
+  const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
+  return {
+    version: 1,
+    ...titled,
+    chainId: context.domain.chainId,
+    market: getAddress(context.domain.market),
+    request: record.request,
+    resultKey: hex(deriveResultKey(hexToBytes(record.packageKey), jobId)),
+    result: bytes,
+    ...shown,
+    blocks: { opened: opened.blockNumber, settled: settled.blockNumber },
+  };
+}
+
+async function fetchShown(
+  { relays }: RequesterContext,
+  record: JobRecord,
+  shows: Exclude<CertificateShows, "result">,
+  signal: AbortSignal | undefined,
+): Promise<ShownPackage> {
+  const { listShownShared, showPackage } = await loadShowPackage();
+  const { pkg } = await readBack({ relays }, record, signal);
+  const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
+  const shown = showPackage(contentKey, pkg, shows);
+  const small = listShownShared(pkg.manifest);
+  const get = (cid: string): Promise<Uint8Array> => relays.getBlock(cid, signal === undefined ? {} : { signal });
+  try {
+    const shared = await Promise.all(
+      small.map(async ([name, file]) => [name, await readSharedFile(file, get)] as const),
+    );
+    return shared.length === 0 ? shown : { ...shown, shared: Object.fromEntries(shared) };
+  } catch (cause) {
+    signal?.throwIfAborted();
+    if (cause instanceof FatalError) throw cause;
+    throw gone(record.jobId, cause);
+  }
+}

@@ -1,0 +1,272 @@
+import {
+  equalBytes,
+  FatalError,
+  isQuorateError,
+  jobIdOf,
+  type Package,
+  untilAborted,
+  visibleText,
+} from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
+import { fixedDrawOf } from "../draws/fixed-draw-of.ts";
+import type { VerifiedDraw } from "../draws/verify-draw.ts";
+import { type PackageRunner, previewPackage } from "../requester/preview-package.ts";
+import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, requireSettings } from "./accepts.ts";
+import { acceptedSentence, type CertificateCaveat, listCaveats } from "./caveats.ts";
+import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
+import { type CertificateFact, listFacts } from "./facts.ts";
+import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";
+import { openShown } from "./open-shown.ts";
+import { readSettlement, type Settlement } from "./read-settlement.ts";
+import { type CertificateWording, certificateWording } from "./wording.ts";
+
+/** Options of {@link checkCertificate}. */
+export type CheckCertificateOptions = {
+  /** The market that you trust, since anybody can deploy one that says what they like, and what else you require. */
+  readonly accepts: CertificateAccepts;
+  /** Your trust list. Unlike `accepts.providers`, it only decides whether the verdict warns of unknown providers. */
+  readonly knownProviders?: readonly Address[] | undefined;
+  /** JSON-RPC endpoints of its chain, preferred first; with two or more, two have to say the same. Without one the chain is not asked. */
+  readonly rpc?: readonly string[] | undefined;
+  /** Reads the chain, in place of `rpc`. */
+  readonly client?: PublicClient | undefined;
+  /** Runs program and data again here, where they are shown. Default false; another runner, for example one in a process of its own. */
+  readonly again?: boolean | PackageRunner | undefined;
+  /** The verdict's texts in another language. Reasons for a refusal, and what is said of a seed, stay English. */
+  readonly wording?: CertificateWording | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** A part of a check: `here` needs no chain, `chain` reads it, `draw` checks the seed of a draw, `again` runs the program. */
+export type CertificateStep = {
+  readonly id: "here" | "chain" | "draw" | "again";
+  /** `unknown`: the chain did not answer, or this machine can't run it. `skipped`: not looked at. */
+  readonly state: "passed" | "refused" | "unknown" | "skipped";
+  /** What it means, in plain words. */
+  readonly words: string;
+};
+
+/**
+ * What a check found. `accepted`: the market settled this result, and it meets `accepts`; `unanchored`: good as far as it can be told
+ * without a chain; `unknown`: the chain did not answer; `refused`.
+ */
+export type CheckedCertificate = {
+  readonly verdict: "accepted" | "unanchored" | "unknown" | "refused";
+  /** The one sentence to show first. If it's accepted, it has the clause of every caveat. */
+  readonly sentence: string;
+  /** What isn't known. Show an accepted result as good only if there are none. Empty when it's refused. */
+  readonly caveats: readonly CertificateCaveat[];
+  /** What to show below the sentence: the words of caveats and steps, each once, then what no certificate proves. */
+  readonly explanation: readonly string[];
+  /** Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored. */
+  readonly facts: readonly CertificateFact[];
+  /** The certificate's title, which proves nothing, with a label that says so. Show both, apart from the verdict. */
+  readonly title?: { readonly label: string; readonly text: string } | undefined;
+  readonly steps: readonly CertificateStep[];
+  /** Undefined when what was given is no certificate. */
+  readonly certificate?: Certificate | undefined;
+  readonly jobId?: Hex | undefined;
+  /** What is shown of program and data, and belongs to the job. */
+  readonly package?: Package | undefined;
+  /** What ran. Undefined unless it's accepted or unanchored. */
+  readonly program?: IdentifiedProgram | undefined;
+  /** Where the seed came from, for a ready program that has one. */
+  readonly draw?: VerifiedDraw | undefined;
+  /** Undefined when what was given is no certificate. */
+  readonly shows?: CertificateShows | undefined;
+  /** What the chain says; undefined when it was not asked, or refuses. */
+  readonly settlement?: Settlement | undefined;
+};
+
+/** For all that a check asks the chain. */
+const TIMEOUT_MS = 45_000;
+
+/**
+ * Checks a certificate: by computation alone, then against the market on chain, then, if asked to, by running the program again. It makes
+ * the whole verdict, which `quorate check`, the web app and `<quorate-result>` only display. What is wrong with the certificate is never
+ * thrown: each part says in words what it found.
+ *
+ * @param given The text of a certificate, or a parsed one.
+ * @param options The market that is trusted, what else is required, and where the chain is read.
+ * @throws FatalError `ACCEPTS_INVALID` for options that make no sense.
+ * @example
+ * ```ts
+ * const { verdict, sentence } = await checkCertificate(await file.text(), { accepts: { chainId, market, program: "draw" }, rpc });
+ * ```
+ */
+export async function checkCertificate(
+  given: string | Certificate,
+  options: CheckCertificateOptions,
+): Promise<CheckedCertificate> {
+  requireSettings(options);
+  const { accepts, knownProviders = [], wording = certificateWording } = options;
+  const steps: CertificateStep[] = [];
+  let found: Pick<CheckedCertificate, "certificate" | "jobId" | "package" | "shows" | "settlement" | "draw"> = {};
+  /** Ends the check at a step that failed. Nothing that the certificate claims is repeated. */
+  const stop = (id: CertificateStep["id"], state: "refused" | "unknown", words: string): CheckedCertificate => {
+    steps.push({ id, state, words });
+    const sentence = `${state === "refused" ? "Not accepted." : "Not known yet."} ${words}`;
+    return { ...found, verdict: state, sentence, caveats: [], explanation: [], facts: [], steps };
+  };
+
+  let certificate: Certificate;
+  let pkg: Package | undefined;
+  try {
+    // What was read by JSON.parse alone still has texts for bytes.
+    const isRead = typeof given === "object" && given?.result instanceof Uint8Array;
+    certificate = isRead ? given : parseCertificate(typeof given === "string" ? given : JSON.stringify(given ?? null));
+    pkg = await openShown(certificate);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    // That message quotes the manifest's keys, which may say anything.
+    return stop("here", "refused", error.code === "MANIFEST_MALFORMED" ? "Its manifest is malformed." : error.message);
+  }
+  const { request, chainId, market } = certificate;
+  const jobId = jobIdOf(request, { chainId, market });
+  const shows = getShows(certificate);
+  found = { certificate, jobId, package: pkg, shows };
+  const program =
+    pkg === undefined ? ({ kind: "hidden" } as const) : identifyProgram(pkg, { isPartial: shows === "program" });
+  const unmet = findUnmetRequirement(accepts, { chainId, market, request, program, pkg });
+  if (unmet !== undefined) return stop("here", "refused", unmet);
+  steps.push({ id: "here", state: "passed", words: wording.shows[shows === "program" ? "partial" : shows] });
+
+  let settlement: Settlement | undefined;
+  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = options.signal === undefined ? timeout : AbortSignal.any([options.signal, timeout]);
+  const client = options.client ?? createClient(options.rpc, signal);
+  if (client === undefined) steps.push({ id: "chain", state: "skipped", words: wording.chain.skipped });
+  else {
+    try {
+      settlement = await Promise.race([
+        readSettlement(client, certificate, jobId, [...knownProviders, ...(accepts.providers ?? [])]),
+        untilAborted(signal).then(() => Promise.reject(signal.reason)),
+      ]);
+    } catch (error) {
+      options.signal?.throwIfAborted();
+      if (error instanceof FatalError) return stop("chain", "refused", error.message);
+      const silence = isQuorateError(error)
+        ? error.message
+        : "The chain did not answer. Try again, or use another node.";
+      return stop("chain", "unknown", silence);
+    }
+    found = { ...found, settlement };
+    if (accepts.providers !== undefined) {
+      if (settlement.providers === undefined) {
+        const { words } = wording.caveats.panelUnknown;
+        return stop("chain", "unknown", `You require certain providers, and they couldn't be looked up. ${words}`);
+      }
+      const tooFew = findUnmetProviders(accepts.providers, settlement.providers, request.quorum);
+      if (tooFew !== undefined) return stop("chain", "refused", tooFew);
+    }
+    steps.push({ id: "chain", state: "passed", words: describeSettlement(settlement, wording) });
+  }
+
+  const draw = pkg && (await checkSeed(certificate, pkg, program, { client, signal }));
+  options.signal?.throwIfAborted();
+  if (draw !== undefined) {
+    found = { ...found, draw };
+    if (draw.state === "refused" || draw.state === "unknown") return stop("draw", draw.state, draw.words);
+    steps.push({ id: "draw", state: draw.state, words: draw.words });
+  }
+  // Only a draw that passed has a name.
+  if (accepts.draw !== undefined && !(draw?.name === accepts.draw && draw.seed === "beacon"))
+    return stop("draw", "refused", "It doesn't prove a draw by a beacon under the name that you require.");
+
+  const again = options.again ? await runAgain(certificate, pkg, options, wording) : undefined;
+  if (again?.state === "refused") return stop("again", "refused", again.words);
+  if (again !== undefined) steps.push(again);
+
+  const isNotRunAgain = again !== undefined && again.state !== "passed";
+  const caveats = listCaveats({ accepts, shows, pkg, program, draw, settlement, isNotRunAgain }, wording);
+  return {
+    ...found,
+    ...(settlement === undefined
+      ? { verdict: "unanchored", sentence: "Not known: the chain was not asked whether this result was accepted." }
+      : { verdict: "accepted", sentence: acceptedSentence(settlement, { accepts, program }, caveats, wording) }),
+    caveats,
+    explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), wording.disclaimer],
+    facts: listFacts(request, pkg, program, wording),
+    title: describeTitle(certificate, wording),
+    program,
+    steps,
+  };
+}
+
+function getShows({ package: shown }: Certificate): CertificateShows {
+  if (shown === undefined) return "result";
+  return "parts" in shown ? "program" : "everything";
+}
+
+function describeSettlement({ isFinal, confirmed }: Settlement, { chain }: CertificateWording): string {
+  return [chain.settled, ...(isFinal === false ? [chain.notFinal] : []), ...(confirmed ? [] : [chain.oneNode])].join(
+    " ",
+  );
+}
+
+/** A certificate that was given as an object hasn't been through the schema. */
+function describeTitle({ title }: Certificate, wording: CertificateWording): CheckedCertificate["title"] {
+  return title === undefined
+    ? undefined
+    : { label: wording.titleLabel, text: visibleText(title.replaceAll(/\s+/g, " ")) };
+}
+
+/** Undefined unless a ready program with a seed ran: any other program may ignore the seed that it's given. */
+async function checkSeed(
+  certificate: Certificate,
+  pkg: Package,
+  identified: IdentifiedProgram,
+  chain: { readonly client: PublicClient | undefined; readonly signal: AbortSignal },
+): Promise<VerifiedDraw | undefined> {
+  const program = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
+  if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;
+  const { chainId, request, result } = certificate;
+  const listHash = getShows(certificate) === "everything" ? fixedDrawOf(pkg, []).list : readListHash(result);
+  // Most certificates aren't of a draw, so pages load this on demand.
+  const { verifyDraw } = await import("../draws/verify-draw.ts");
+  return await verifyDraw({
+    program,
+    args: pkg.manifest.args,
+    listHash,
+    requester: request.requester,
+    chainId,
+    ...chain,
+  });
+}
+
+/** Ready programs print the hash of the list that they drew from. */
+function readListHash(result: Uint8Array): string {
+  try {
+    const { listHash } = JSON.parse(new TextDecoder().decode(result)) as { readonly listHash?: unknown };
+    return String(listHash);
+  } catch {
+    return "";
+  }
+}
+
+async function runAgain(
+  certificate: Certificate,
+  pkg: Package | undefined,
+  { again, signal }: CheckCertificateOptions,
+  { again: words }: CertificateWording,
+): Promise<CertificateStep> {
+  const id = "again";
+  if (pkg === undefined || getShows(certificate) !== "everything") return { id, state: "skipped", words: words.hidden };
+  const run = await previewPackage(pkg, {
+    ...(typeof again === "function" ? { run: again } : {}),
+    ...(signal === undefined ? {} : { signal }),
+  });
+  if (run.kind === "report") return { id, state: "unknown", words: `${words.unfinished} ${run.detail}` };
+  return run.kind === "ok" && equalBytes(run.output, certificate.result)
+    ? { id, state: "passed", words: words.same }
+    : { id, state: "refused", words: words.different };
+}
+
+function createClient(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {
+  if (rpc.length === 0) return undefined;
+  // One node written in two ways is one node.
+  const urls = new Set(rpc.map((url) => new URL(url).href));
+  const nodes = [...urls].map((url) => http(url, { fetchOptions: { signal }, retryCount: 1 }));
+  return createPublicClient({ transport: fallback(nodes) }) as PublicClient;
+}

@@ -1,0 +1,131 @@
+import { jobMarketAbi } from "@quorate/abi";
+import { askNodes } from "@quorate/chain";
+import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
+import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
+import type { MarketClient } from "../client.ts";
+import { findJobLogNear } from "../requester/job-logs.ts";
+import type { Certificate } from "./certificate.ts";
+
+/** Somebody who took part in a job. */
+export type CertificateProvider = {
+  readonly provider: Address;
+  readonly role: PlaceRole;
+  readonly verdict: Verdict;
+  /** Whether the reader named it in `knownProviders` or `accepts.providers`. */
+  readonly isKnown?: boolean;
+};
+
+/** What the chain says of a settled job. */
+export type Settlement = {
+  /** Seats that gave this result, of all. */
+  readonly agreeing: number;
+  readonly seats: number;
+  /** Unix s; undefined, as `providers`, where the RPC endpoints can't find the job's events. */
+  readonly settledAt?: number | undefined;
+  readonly providers?: readonly CertificateProvider[] | undefined;
+  /** False while the chain could take it back; undefined where the node can't tell. */
+  readonly isFinal?: boolean | undefined;
+  /** Whether more than one node says so. */
+  readonly confirmed: boolean;
+};
+
+/** Phase of a job that ended with an accepted answer. */
+const ACCEPTED = 2;
+
+/** A search for events gives up in time for the rest of the check. */
+const SEARCH_TIMEOUT_MS = 15_000;
+
+/**
+ * Reads what the market says of a certificate's job.
+ *
+ * @param client Reads the chain.
+ * @param certificate Its chain and market are the trusted ones.
+ * @param jobId Of its request.
+ * @param known Providers that the reader knows.
+ * @throws FatalError where the market contradicts the certificate.
+ */
+export async function readSettlement(
+  client: PublicClient,
+  certificate: Certificate,
+  jobId: Hex,
+  known: readonly Address[],
+): Promise<Settlement> {
+  const { value, sure } = await askNodes(client, (reader) => readState(reader, certificate, jobId));
+  // Acceptance doesn't depend on events, which nodes forget.
+  const panel = await askNodes(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(() => undefined);
+  return { ...value, ...panel?.value, confirmed: sure && panel?.sure !== false };
+}
+
+async function readState(
+  client: PublicClient,
+  { chainId, market, resultKey, result }: Certificate,
+  jobId: Hex,
+): Promise<Pick<Settlement, "agreeing" | "seats" | "isFinal">> {
+  const served = await client.getChainId();
+  if (served !== chainId) {
+    throw new RetryableError(
+      "NODE_REFUSED",
+      `The node serves chain ${served}, not ${chainId}. Use a node on that chain.`,
+    );
+  }
+  const read = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
+  const { phase, outcome, resultHash, agreeing, seats } = await client.readContract(read);
+  if (phase === 0) {
+    throw contradiction(
+      "The market has no such job. If it's only minutes old, your node may be behind. Ask another one.",
+    );
+  }
+  if (phase !== ACCEPTED || outcome !== Outcome.Ok) {
+    throw contradiction("The market hasn't accepted a result for this job.");
+  }
+  if (!resultHashOf(hexToBytes(resultKey), result).startsWith(resultHash)) {
+    throw contradiction("The market accepted a different result for this job.");
+  }
+  const isFinal = await client.readContract({ ...read, blockTag: "finalized" }).then(
+    (state) => state.phase === ACCEPTED,
+    () => undefined,
+  );
+  return { agreeing, seats, isFinal };
+}
+
+function contradiction(words: string): FatalError {
+  return new FatalError("CERTIFICATE_INVALID", words);
+}
+
+/** Who took part, and when. The certificate's blocks are only hints: its owner can write anything there. */
+async function readPanel(
+  reader: PublicClient,
+  { chainId, market, request, blocks }: Certificate,
+  jobId: Hex,
+  known: readonly Address[],
+): Promise<Pick<Settlement, "settledAt" | "providers">> {
+  const client: MarketClient = { public: reader, chainId, market };
+  const signal = AbortSignal.timeout(SEARCH_TIMEOUT_MS);
+  const opened = await findJobLogNear(client, jobId, "JobOpened", { hint: blocks.opened, fromBlock: 0, signal });
+  if (opened === undefined) return {};
+  const search = { hint: blocks.settled, fromBlock: opened.blockNumber, signal };
+  const settled = await findJobLogNear(client, jobId, "JobSettled", search);
+  if (settled === undefined) return {};
+  const { timestamp } = await reader.getBlock({ blockNumber: BigInt(settled.blockNumber) });
+  const { places, spares } = opened.args;
+  const getRole = (place: number): PlaceRole =>
+    place < request.seats ? "seat" : place < request.seats + spares ? "spare" : "shadow";
+  return {
+    settledAt: Number(timestamp),
+    providers: places.map(({ provider }, place) => ({
+      provider,
+      role: getRole(place),
+      verdict: (settled.args.results[place]?.verdict ?? Verdict.None) as Verdict,
+      isKnown: known.some((address) => address.toLowerCase() === provider.toLowerCase()),
+    })),
+  };
+}
+
+/**
+ * The providers whose answers made the quorum.
+ *
+ * @param providers Of a settlement.
+ */
+export function agreeingProviders(providers: readonly CertificateProvider[]): readonly CertificateProvider[] {
+  return providers.filter(({ role, verdict }) => role !== "shadow" && verdict === Verdict.Aligned);
+}

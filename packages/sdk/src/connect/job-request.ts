@@ -1,0 +1,56 @@
+import type { DrawOptions } from "../draws/draw-options.ts";
+import type { BatchParameters } from "../jobs/batch/types.ts";
+import type { JobOptions } from "../jobs/options.ts";
+import type { SeriesParameters } from "../jobs/run-series.ts";
+import type { RunParameters } from "../jobs/types.ts";
+import type { ProgramSource } from "../load/types.ts";
+import type { MapTask } from "../tasks/package-of-tasks.ts";
+import type { Amount } from "./amounts.ts";
+
+/** A program, its inputs, and what you're willing to pay. */
+export type JobRequest = ProgramSource &
+  Omit<JobOptions, "token" | "priceCeiling" | "bond" | "carrierFee"> &
+  Omit<RunParameters, "package" | "options" | "maxTotal" | "localRun"> & {
+    /** The most that each provider gets. A job pays three, so it isn't the total. */
+    readonly maxPrice: Amount;
+    /** The most that everything may cost together, without gas. Default: what the first and a second panel can cost. */
+    readonly maxTotal?: Amount | undefined;
+    /** What each provider locks. Default: the maximum price. */
+    readonly bond?: Amount | undefined;
+    /** Settlement fee. Default: 5% of the maximum price. */
+    readonly carrierFee?: Amount | undefined;
+    /** Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Default true. */
+    readonly localRun?: boolean | undefined;
+    /**
+     * Lets a draw without a seed lock its list on chain and wait for one. That can't be undone. `name` is what participants were told
+     * beforehand, and becomes public.
+     */
+    readonly draw?: (Pick<DrawOptions, "seedFrom" | "onProgress"> & { readonly name?: string | undefined }) | undefined;
+  };
+
+/** Without `maxPrice`, the estimate is for the suggested one. */
+export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice?: Amount | undefined };
+
+/** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
+export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &
+  Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
+    readonly tasks: readonly Partial<MapTask>[];
+    /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */
+    readonly perJob?: number | undefined;
+    /** Whether a few tasks run here first, so that a broken program costs nothing. Default true. */
+    readonly localRun?: boolean | undefined;
+  };
+
+/** The job of one period of a series. */
+export type PeriodRequest = Omit<JobRequest, "id" | "draw">;
+
+/** A job that is repeated for each month, week or day. */
+export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
+  /** The most that one period may cost, with all its attempts. */
+  readonly budget: Amount;
+  /** Returns the job of a period such as `2027-01`, or undefined if it has no data. It's only called when a new job is needed. */
+  readonly getJob: (period: string) => PeriodRequest | undefined | Promise<PeriodRequest | undefined>;
+};
+
+/** What was also passed to `onWarning`, before anything was paid. */
+export type WithWarnings = { readonly warnings: readonly string[] };

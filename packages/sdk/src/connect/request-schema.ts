@@ -1,0 +1,159 @@
+import { addressSetting } from "@quorate/core";
+import * as z from "zod";
+import type { RunOptions } from "../jobs/types.ts";
+import type { JobRequest } from "./job-request.ts";
+
+/** Makes the compiler keep a schema's members equal to its type's. */
+type Shape<T> = Record<keyof T, z.ZodType>;
+
+const text = z.string().min(1);
+const count = z.int().nonnegative().optional();
+const flag = z.boolean().optional();
+const texts = z.record(z.string(), z.string()).optional();
+const lines = z.array(z.int().positive()).optional();
+const files = z.record(text, z.union([z.string(), z.instanceof(Uint8Array)], "expected text or bytes")).optional();
+const args = z.array(z.string()).optional();
+const callback = z.function().optional();
+/** Checked once the token is known. */
+const amount = z.unknown().optional();
+
+const SOURCE_SHAPE = {
+  program: text,
+  data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
+  files,
+  stdin: text.optional(),
+  args,
+  env: texts,
+  runtime: text.optional(),
+  limits: z.strictObject({ fuel: count, memoryBytes: count, outputBytes: count, wallTimeMs: count }).optional(),
+  settings: texts,
+  table: z
+    .strictObject({
+      encoding: text.optional(),
+      delimiter: text.optional(),
+      sheet: text.optional(),
+      header: count,
+      decimal: z.enum([".", ","]).optional(),
+      dates: z.enum(["dmy", "mdy"]).optional(),
+      hiddenRows: z.enum(["keep", "skip"]).optional(),
+      keepLines: lines,
+      skipLines: lines,
+      columns: texts,
+    })
+    .optional(),
+};
+
+const TERMS_SHAPE = {
+  seats: count,
+  quorum: count,
+  spares: count,
+  shadows: count,
+  calloutBps: count,
+  standbyBps: count,
+  commitWindow: count,
+  revealWindow: count,
+  offerWindow: count,
+  acceptProbation: flag,
+  setVotes: flag,
+  callback: addressSetting.optional(),
+  callbackGas: count,
+};
+
+/** Members of `JobOptions` that a request has unchanged. */
+export const TERM_NAMES: readonly string[] = Object.keys(TERMS_SHAPE);
+
+/** What jobs, batches and series have in common. */
+const COMMON_SHAPE = {
+  ...SOURCE_SHAPE,
+  ...TERMS_SHAPE,
+  maxPrice: amount,
+  maxTotal: amount,
+  bond: amount,
+  carrierFee: amount,
+  replication: z.enum(["majority", "two-first"]).optional(),
+  secondPanel: flag,
+  id: text.optional(),
+  label: text.optional(),
+  public: flag,
+  localRun: flag,
+};
+
+const JOB_SHAPE = {
+  ...COMMON_SHAPE,
+  preferred: z.array(addressSetting).optional(),
+  excluded: z.array(addressSetting).optional(),
+  via: z.enum(["relays", "chain", "both"]).optional(),
+};
+
+/** Of a `PeriodRequest`. */
+export const periodSchema: z.ZodType = z.strictObject({
+  ...JOB_SHAPE,
+  id: z.undefined("the series gives each job its id").optional(),
+});
+
+/** Of a `SeriesRequest`. */
+export const seriesSchema: z.ZodType = z.strictObject({
+  id: text,
+  every: z.enum(["month", "week", "day"]),
+  from: text.optional(),
+  budget: amount,
+  shows: z.enum(["result", "program", "everything"]).optional(),
+  getJob: z.function(),
+});
+
+/** Of a `JobRequest`. */
+export const jobSchema: z.ZodType = z.strictObject({
+  ...JOB_SHAPE,
+  draw: z
+    .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
+    .optional(),
+} satisfies Shape<JobRequest>);
+
+/** Of a `BatchRequest`. */
+export const batchSchema: z.ZodType = z.strictObject({
+  ...COMMON_SHAPE,
+  tasks: z.array(z.strictObject({ args, files, stdin: text.optional() })).min(1),
+  perJob: count,
+  sampleRate: z.number().optional(),
+  retry: flag,
+});
+
+const OPTIONS_SHAPE = {
+  signal: z.instanceof(AbortSignal).optional(),
+  onEvent: callback,
+  confirm: callback,
+  offersTimeoutMs: count,
+  deliveryTimeoutMs: count,
+};
+
+/** Of `BatchOptions`. */
+export const batchOptionsSchema: z.ZodType = z.strictObject({
+  ...OPTIONS_SHAPE,
+  onProgress: callback,
+  cache: z.object({ get: z.function(), put: z.function() }).optional(),
+  concurrency: count,
+});
+
+const RUN_OPTIONS_SHAPE = {
+  ...OPTIONS_SHAPE,
+  confirmSecondPanel: callback,
+  pendingPayment: z.strictObject({ nothingIsPending: flag, onlyLook: flag, raiseFee: flag }).optional(),
+  redelivery: flag,
+  waitForSpares: flag,
+  verify: flag,
+  minOffers: count,
+  diagnose: z.looseObject({}).optional(),
+};
+
+/** Of `SeriesOptions`. */
+export const seriesOptionsSchema: z.ZodType = z.strictObject({
+  ...RUN_OPTIONS_SHAPE,
+  onCertificate: z.function(),
+  store: z.object({ load: z.function(), save: z.function() }).optional(),
+});
+
+/** Of `RunOptions`. */
+export const runOptionsSchema: z.ZodType = z.strictObject({
+  ...RUN_OPTIONS_SHAPE,
+  onResult: callback,
+} satisfies Shape<RunOptions>);

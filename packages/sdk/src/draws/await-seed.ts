@@ -1,0 +1,71 @@
+import { askNodes } from "@quorate/chain";
+import { pause, RetryableError } from "@quorate/core";
+import type { DrawId, SeedSource } from "@quorate/programs";
+import type { MarketClient } from "../client.ts";
+import { RECEIPT_TIMEOUT_MS } from "../internal/await-mined.ts";
+import { read } from "../internal/read.ts";
+import { type Beacon, getRoundFrom, getRoundTime } from "./beacons.ts";
+import type { DrawOptions } from "./draw-options.ts";
+import { fetchRound } from "./fetch-round.ts";
+
+/** A seed in hex with `0x`, and where it comes from. */
+export type Seed = { readonly seed: string; readonly source: SeedSource };
+
+/**
+ * Waits for the first round at or after a time.
+ *
+ * @throws RetryableError `BEACON_UNREACHABLE` when the round is overdue.
+ */
+export async function awaitRound(
+  { public: node }: MarketClient,
+  { id, beacon, seedTime }: { readonly id: DrawId; readonly beacon: Beacon; readonly seedTime: number },
+  options: DrawOptions & { readonly beaconRelays: readonly string[] },
+): Promise<Seed> {
+  const { beaconRelays, signal, timeoutMs = RECEIPT_TIMEOUT_MS, onProgress } = options;
+  const round = getRoundFrom(beacon, seedTime);
+  let dueSince: number | undefined;
+  for (;;) {
+    // A quiet chain makes no blocks, so its time alone may never get there.
+    const now = Math.max(Number((await read(node.getBlock())).timestamp), Math.floor(Date.now() / 1_000));
+    const secondsLeft = Math.max(0, getRoundTime(beacon, round) - now);
+    if (secondsLeft === 0) {
+      dueSince ??= Date.now();
+      const found = await fetchRound(beacon, round, beaconRelays, signal);
+      if (found !== undefined)
+        return { seed: `0x${found.seed}`, source: { id, beacon: beacon.name, round, signature: found.signature } };
+      if (Date.now() - dueSince >= timeoutMs) {
+        throw new RetryableError(
+          "BEACON_UNREACHABLE",
+          `No relay has round ${round} of ${beacon.name} yet. Your list stays locked, and you haven't paid for a job. Try again later: the same round decides.`,
+          { docsPath: "guides/programs.md#where-the-seed-comes-from" },
+        );
+      }
+    }
+    onProgress?.({ step: "waiting", source: beacon.name, secondsLeft });
+    await pause(node.pollingInterval, signal);
+  }
+}
+
+/** Waits for the first block at or after a time, and for its confirmations. */
+export async function awaitBlock(
+  { public: node, agreement = 2 }: MarketClient,
+  { id, seedTime }: { readonly id: DrawId; readonly seedTime: number },
+  { confirmations = 1, signal, onProgress }: DrawOptions,
+): Promise<Seed> {
+  const isLate = async (blockNumber: bigint): Promise<boolean> =>
+    blockNumber > 0n && (await read(node.getBlock({ blockNumber }))).timestamp >= seedTime;
+  for (;;) {
+    const head = await read(node.getBlock());
+    let late = head.number + 1n - BigInt(confirmations);
+    if (await isLate(late)) {
+      // It's usually recent, and endpoints forget old blocks: search backward in growing steps, then bisect.
+      let step = 1n;
+      for (; await isLate(late - step); step *= 2n) late -= step;
+      for (step /= 2n; step > 0n; step /= 2n) if (await isLate(late - step)) late -= step;
+      const { value } = await read(askNodes(node, (reader) => reader.getBlock({ blockNumber: late }), { agreement }));
+      return { seed: value.hash, source: { id, block: late } };
+    }
+    onProgress?.({ step: "waiting", source: "block", secondsLeft: Math.max(0, seedTime - Number(head.timestamp)) });
+    await pause(node.pollingInterval, signal);
+  }
+}

@@ -1,0 +1,30 @@
+import { FatalError, type Package, programHashOf, RetryableError } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import type { Address } from "viem";
+import type { MarketClient } from "../client.ts";
+import { checkDraw, drawnByBlock } from "./check-draw.ts";
+import { fixedDrawOf } from "./fixed-draw-of.ts";
+import { verifyDraw } from "./verify-draw.ts";
+
+/**
+ * Refuses a draw whose certificate checkers would refuse, before anything is paid. A typed seed passes, and so does any other job.
+ *
+ * @param client Market client; it needs no wallet.
+ * @param pkg Ready to be sent, with its seed.
+ * @param requester Account that will request the job.
+ * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_REFUSED`, `NODE_UNREACHABLE`.
+ */
+export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {
+  const { public: node, chainId } = client;
+  const { args } = pkg.manifest;
+  const program = programOfHash(programHashOf(pkg));
+  if (program?.options.some(({ comesLater }) => comesLater !== undefined) !== true) {
+    const drawn = drawnByBlock(args);
+    if (drawn !== undefined) await checkDraw(node, { drawn, draw: fixedDrawOf(pkg, []), requester, chainId });
+    return;
+  }
+  const listHash = fixedDrawOf(pkg, []).list;
+  const { state, words } = await verifyDraw({ program, args, listHash, requester, chainId, client: node });
+  if (state === "refused") throw new FatalError("DRAW_REFUSED", `${words} Nothing was paid.`);
+  if (state === "unknown") throw new RetryableError("NODE_REFUSED", `${words} Nothing was paid.`);
+}

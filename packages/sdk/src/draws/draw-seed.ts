@@ -1,0 +1,86 @@
+import { isLocalChain } from "@quorate/chain";
+import { isQuorateError } from "@quorate/core";
+import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs";
+import { sha256, stringToHex } from "viem";
+import type { MarketClient } from "../client.ts";
+import { awaitBlock, awaitRound } from "./await-seed.ts";
+import { commitDraw } from "./commit-draw.ts";
+import { parseDrawName } from "./draw-name.ts";
+import type { DrawOptions } from "./draw-options.ts";
+import { DRAND_RELAYS } from "./fetch-round.ts";
+import { type FixDrawErrorType, findNotedProgram, fixDraw } from "./fix-draw.ts";
+import { readDraw } from "./read-draw.ts";
+
+/** Parameters of {@link drawSeed}. */
+export type DrawSeedParameters = DrawOptions & {
+  /** List, program and settings, as `fixedDrawOf` makes them. */
+  readonly draw: FixedDraw;
+  /** The name that participants were told beforehand. It becomes public. Without one, checkers warn that other tries can't be ruled out. */
+  readonly name?: string | undefined;
+  /** Tells unnamed draws of one list apart, as the `name` of `fixDraw` does. It stays off the chain. */
+  readonly label?: string | undefined;
+  /** See `fixDraw`. */
+  readonly nothingIsPending?: boolean | undefined;
+};
+
+/** What {@link drawSeed} returns: the two settings that the program still lacks. */
+export type DrawSeedReturnType = {
+  readonly seed: string;
+  /** Where the seed comes from, with all that a checker needs to find the commitment. */
+  readonly source: string;
+};
+
+/** What {@link drawSeed} throws. */
+export type DrawSeedErrorType =
+  | FixDrawErrorType
+  | { readonly code: "DRAW_NAME_INVALID" | "DRAW_REGISTRY_MISSING" | "BEACON_UNREACHABLE" };
+
+/**
+ * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed for each name, however often and from
+ * wherever it asks. A list that `fixDraw` locked under the same label keeps the seed that it has.
+ *
+ * @param client Market client with a wallet.
+ * @param parameters What to commit to, and where the seed comes from.
+ * @throws A {@link DrawSeedErrorType}: `DRAW_FIXED` if the name was used for another list, program or settings.
+ * @example
+ * ```ts
+ * const { seed, source } = await drawSeed(client, { draw: fixedDrawOf(pkg, ["seed", "from"]), name: "May raffle" });
+ * ```
+ */
+export async function drawSeed(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {
+  const { draw, name, label = "", seedFrom, onProgress } = parameters;
+  const id: DrawId =
+    name === undefined
+      ? { unnamed: sha256(stringToHex(`${draw.list} ${label}`)).slice(2, 18) }
+      : { name: parseDrawName(name) };
+  if ((await findNotedProgram(client, { list: draw.list, name: label })) !== undefined)
+    return await drawByNote(client, parameters);
+  const { beaconRelays = isLocalChain(client.chainId) ? [] : DRAND_RELAYS } = parameters;
+  const options = { ...parameters, beaconRelays };
+  let committed = await commitDraw(client, draw, id, options).catch((error: unknown) => {
+    // Scripts that name no draw ran on such a chain before.
+    if (isQuorateError(error, "DRAW_REGISTRY_MISSING") && name === undefined && seedFrom !== "beacon") return undefined;
+    throw error;
+  });
+  if (committed === undefined) return await drawByNote(client, parameters);
+  for (;;) {
+    const { beacon, seedTime, isNew }: typeof committed = committed;
+    onProgress?.({ step: "committed", isNew, source: beacon?.name ?? "block" });
+    const { seed, source } = await (beacon === undefined
+      ? awaitBlock(client, { id, seedTime }, options)
+      : awaitRound(client, { id, beacon, seedTime }, options));
+    // A reorg during the wait may have moved the commitment to a later block, and its seed with it.
+    committed = await commitDraw(client, draw, id, options);
+    if (committed.seedTime === seedTime && committed.beacon === beacon)
+      return { seed, source: formatSeedSource(source) };
+  }
+}
+
+async function drawByNote(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {
+  const { draw, label = "", confirmations = 1, nothingIsPending = false, signal, timeoutMs, onProgress } = parameters;
+  const waiting = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+  const { note, isNew } = await fixDraw(client, { draw, name: label, nothingIsPending, ...waiting });
+  onProgress?.({ step: "noted", isNew });
+  const { number, source } = await readDraw(client, { note, confirmations, ...waiting });
+  return { seed: number, source };
+}

@@ -1,0 +1,184 @@
+import { FatalError, silentLogger, systemClock } from "@quorate/core";
+import { drawNote, type FixedDraw } from "@quorate/programs";
+import { type Address, type Hex, sha256, stringToHex } from "viem";
+import * as z from "zod";
+import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
+import type { MarketClient } from "../client.ts";
+import { findReceipt } from "../internal/find-receipt.ts";
+import { finishSent } from "../internal/finish-sent.ts";
+import { minedUnder } from "../internal/is-replaced.ts";
+import { sendJournaled } from "../internal/pay-and-send.ts";
+import { read } from "../internal/read.ts";
+import { accountOf, NOTE_ADDRESS } from "../internal/send-call.ts";
+import type { SendProgress } from "../internal/send-journal.ts";
+import { ledgerOf } from "../internal/turn.ts";
+import { untilMined } from "../internal/until-mined.ts";
+import type { SendingStore } from "../sending-store.ts";
+
+/** Parameters of {@link fixDraw}. */
+export type FixDrawParameters = {
+  /** List, program and settings, as `fixedDrawOf` makes them. */
+  readonly draw: FixedDraw;
+  /** Tells draws of one list apart, such as those of each month. One list has one draw unless told. */
+  readonly name?: string;
+  /** Ends the wait; what was sent stays sent, and the next call waits for it. */
+  readonly signal?: AbortSignal;
+  /** For a receipt, milliseconds. Default 180,000. */
+  readonly timeoutMs?: number;
+  /** Set after looking at the wallet's history, when a wallet never answered whether it sent: says that nothing is pending. */
+  readonly nothingIsPending?: boolean;
+};
+
+/** What {@link fixDraw} returns. */
+export type FixDrawReturnType = {
+  /** Transaction that fixed the draw. */
+  readonly note: Hex;
+  /** False when an earlier call had sent it. */
+  readonly isNew: boolean;
+};
+
+/** What {@link fixDraw} throws. */
+export type FixDrawErrorType = ReadErrorType | { readonly code: WriteErrorCode | "DRAW_FIXED" };
+
+/** What is known of the transaction that fixes a draw. */
+type Note = {
+  /** What it says. */
+  readonly text: string;
+  /** The number that the account's next transaction had before anything was sent. */
+  readonly since: number;
+  readonly progress: SendProgress<"note">;
+  /** Set once it was mined: a wallet may have sent it again under another hash. */
+  readonly mined?: Hex | undefined;
+};
+
+const hex = z.templateLiteral(["0x", z.string()]);
+const noteSchema = z.object({
+  text: z.string(),
+  since: z.int(),
+  mined: hex.optional(),
+  progress: z.object({
+    transactions: z.array(
+      z.object({
+        purpose: z.literal("note"),
+        hash: hex,
+        raw: hex.optional(),
+        nonce: z.int().optional(),
+        from: hex,
+        sentAt: z.number(),
+      }),
+    ),
+    askedWalletAt: z.number().optional(),
+  }),
+});
+
+/** Transactions that an account made since, which are looked through for a note whose wallet never answered. */
+const MOST_LOOKED_THROUGH = 32;
+
+/**
+ * Fixes a draw on chain, before anybody can know the number that decides; {@link readDraw} gets that. One list gets one number, wherever
+ * a page closes or a process dies, and however often it's asked for: whoever could ask again would choose who wins.
+ *
+ * @deprecated Use `drawSeed`. Only this client's store keeps such a draw from being repeated, and a block's maker can choose its seed.
+ * @param client Market client with a wallet. Its `sending` has to outlive the process.
+ * @param parameters What is fixed.
+ * @throws A {@link FixDrawErrorType}: `DRAW_FIXED` when the list was fixed before with another program or other settings;
+ * `TRANSACTION_UNKNOWN` when what was sent may still be mined.
+ */
+export async function fixDraw(
+  client: MarketClient,
+  { draw, name = "", signal, timeoutMs, nothingIsPending }: FixDrawParameters,
+): Promise<FixDrawReturnType> {
+  const { address } = accountOf(client);
+  const { store, memory } = await locate(client, draw.list, name);
+  const text = drawNote(draw);
+  const work = async (): Promise<FixDrawReturnType> => {
+    const stored = await store.read(memory);
+    let known = stored === undefined ? undefined : (noteSchema.parse(JSON.parse(stored)) as Note);
+    const keep = async (next: Note): Promise<void> => {
+      known = next;
+      await store.write(memory, JSON.stringify(next));
+    };
+    const sender = {
+      client,
+      signal,
+      timeoutMs,
+      nothingIsPending,
+      confirmations: 1,
+      about: {},
+      clock: systemClock,
+      logger: silentLogger,
+      load: async () => (known as Note).progress,
+      save: (progress: SendProgress<"note">) => keep({ ...(known as Note), progress }),
+    };
+    if (known !== undefined) {
+      // Its answer was lost: whatever the account has under way may be the note.
+      if (known.progress.askedWalletAt !== undefined) await untilMined(client, sender);
+      const note =
+        (await stillMined(client, known)) ??
+        (await findNote(client, address, known)) ??
+        (await finishSent(sender, "note"))?.hash ??
+        (await findNote(client, address, known));
+      if (note !== undefined) {
+        await keep({ ...known, mined: note });
+        if (known.text !== text) throw fixedOtherwise(known.text);
+        return { note, isNew: false };
+      }
+    }
+    const since = await read(client.public.getTransactionCount({ address, blockTag: "latest" }));
+    await keep({ text, since, progress: { transactions: [] } });
+    const { hash } = await sendJournaled(sender, "note", { to: NOTE_ADDRESS, data: stringToHex(text), value: 0n });
+    await keep({ ...(known as unknown as Note), mined: hash });
+    return { note: hash, isNew: true };
+  };
+  return await store.alone(memory, work, signal);
+}
+
+/**
+ * Looks in the client's store for a draw that {@link fixDraw} sent or may have sent.
+ *
+ * @param client Market client with the wallet and the `sending` store that `fixDraw` had.
+ * @param parameters SHA-256 of the list in hex, and the name that `fixDraw` was given.
+ * @returns SHA-256 of the program that it was locked with, in hex. Undefined if there's no such draw.
+ */
+export async function findNotedProgram(
+  client: MarketClient,
+  { list, name = "" }: { readonly list: string; readonly name?: string | undefined },
+): Promise<string | undefined> {
+  const { store, memory } = await locate(client, list, name);
+  const stored = await store.read(memory);
+  if (stored === undefined) return undefined;
+  const { text, mined, progress } = noteSchema.parse(JSON.parse(stored));
+  const isUnsent = mined === undefined && progress.askedWalletAt === undefined && progress.transactions.length === 0;
+  return isUnsent ? undefined : text.split("\n")[2]?.slice(-64);
+}
+
+async function locate(
+  client: MarketClient,
+  list: string,
+  name: string,
+): Promise<{ readonly store: SendingStore; readonly memory: string }> {
+  const { store, account } = await ledgerOf(client, accountOf(client).address);
+  return { store, memory: `draw-${account}-${sha256(stringToHex(`${list} ${name}`)).slice(2, 34)}` };
+}
+
+async function stillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {
+  return mined === undefined ? undefined : (await findReceipt(client, mined))?.transactionHash;
+}
+
+/** A note that was mined, though its wallet never said so, or sent it again with a higher fee. */
+async function findNote(client: MarketClient, from: Address, { text, since }: Note): Promise<Hex | undefined> {
+  const next = await read(client.public.getTransactionCount({ address: from, blockTag: "latest" }));
+  for (let nonce = since; nonce < Math.min(next, since + MOST_LOOKED_THROUGH); nonce++) {
+    const mined = await minedUnder(client, from, nonce);
+    if (mined?.input === stringToHex(text)) return mined.hash;
+  }
+  return undefined;
+}
+
+function fixedOtherwise(text: string): FatalError {
+  const settings = text.split("\n").slice(3, -1).join(" ");
+  return new FatalError(
+    "DRAW_FIXED",
+    `This list was fixed for a draw before, with ${settings === "" ? "no settings" : settings}. Only that draw counts, because anyone who could change it now could choose who wins. Put the program and its settings back, or draw from another list.`,
+  );
+}

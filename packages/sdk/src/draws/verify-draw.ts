@@ -1,0 +1,93 @@
+import { isQuorateError, untilAborted } from "@quorate/core";
+import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
+import type { Address, PublicClient } from "viem";
+
+/** Parameters of {@link verifyDraw}. */
+export type VerifyDrawParameters = {
+  /** The program that ran, recognized by its hash. It has an option for a seed. */
+  readonly program: Pick<Program, "options" | "sha256">;
+  /** All arguments of the manifest, in their order. */
+  readonly args: readonly string[];
+  /** SHA-256 of the list, in hex without `0x`. */
+  readonly listHash: string;
+  /** Account that requested the job. */
+  readonly requester: Address;
+  /** Chain of the market that the reader trusts. One registry serves all markets of a chain. */
+  readonly chainId: number;
+  /** Reads that chain. Without it, only what needs no chain is checked. */
+  readonly client?: PublicClient | undefined;
+  /** Ends the wait for the chain, with the state `unknown`. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** What {@link verifyDraw} found. */
+export type VerifiedDraw = {
+  /** `skipped`: the seed was typed, or no chain was asked. `unknown`: the chain didn't answer. */
+  readonly state: "passed" | "refused" | "unknown" | "skipped";
+  /** What it means, in full sentences. It can quote the organizer, so show it as text. */
+  readonly words: string;
+  /** Where the seed is said to come from. */
+  readonly seed: "beacon" | "block" | "typed";
+  /** What the reader has to know before relying on the draw: a clause in lowercase, without a period. */
+  readonly caveat?: string;
+  /** Account that committed to the draw. */
+  readonly account?: Address;
+  /** Name under which the draw was announced. */
+  readonly name?: string;
+  /** How many other draws the account has committed to on this chain, earlier or later. */
+  readonly otherDraws?: number;
+};
+
+/**
+ * Checks whether anybody could choose the seed of a draw, or try again. What is wrong with the draw is never thrown.
+ *
+ * @param parameters The draw, and the chain to check it against.
+ */
+export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
+  const { program, args, signal } = parameters;
+  const settings = settingsOf(args);
+  const fromName = getOptionName(program, "source");
+  const from = settings[fromName] ?? "";
+  const source = parseSeedSource(from) ?? readDrawSource(from);
+  const seed = source === undefined ? "typed" : "beacon" in source ? "beacon" : "block";
+  const names = Object.keys(settings);
+  if (names.length !== args.length || !names.every((name) => program.options.some((one) => one.name === name))) {
+    const words = "The draw has a setting twice, or one that its program doesn't have. That could hide a chosen seed.";
+    return { state: "refused", seed, words };
+  }
+  if (source === undefined) {
+    return {
+      state: "skipped",
+      seed,
+      words: "The organizer typed the seed, and nothing checked where it comes from. They could have chosen who wins.",
+      caveat: "the organizer typed the seed and could have chosen who wins",
+    };
+  }
+  const unchecked = { seed, caveat: "the seed wasn't checked against the chain" } as const;
+  try {
+    // Most certificates aren't of a draw, so pages load this on demand.
+    const { verifyCommitted, verifyNoted } = await import("./verify-source.ts");
+    const { listHash, requester, chainId, client } = parameters;
+    const seedName = getOptionName(program, "number");
+    const draw = { program: program.sha256, args, listHash, requester, chainId, client, seedName, fromName };
+    const checking = "id" in source ? verifyCommitted(draw, source) : verifyNoted(draw, source);
+    const aborted = signal === undefined ? [] : [untilAborted(signal).then(() => Promise.reject(signal.reason))];
+    const found = await Promise.race([checking, ...aborted]);
+    if (found !== undefined) return { ...found, state: "passed", seed };
+    const signed =
+      "beacon" in source ? `The seed is round ${source.round} of ${source.beacon}, and its signature is valid. ` : "";
+    return {
+      ...unchecked,
+      state: "skipped",
+      words: `${signed}The chain wasn't asked whether the list was locked before the seed was known.`,
+    };
+  } catch (error) {
+    if (isQuorateError(error, "DRAW_REFUSED")) return { state: "refused", seed, words: error.message };
+    const words = isQuorateError(error) ? error.message : "The chain didn't say when the list was locked. Try again.";
+    return { ...unchecked, state: "unknown", words };
+  }
+}
+
+function getOptionName({ options }: VerifyDrawParameters["program"], kind: "number" | "source"): string {
+  return options.find(({ comesLater }) => comesLater === kind)?.name ?? "";
+}

@@ -1,0 +1,54 @@
+import { type DrawSource, type SeedSource, settingsOf } from "@quorate/programs";
+import type { Address, PublicClient } from "viem";
+import { checkCommitment, checkSignature } from "./check-commitment.ts";
+import { checkDraw } from "./check-draw.ts";
+import { type DrawFacts, describeBlockMaker, describeCommitted } from "./draw-words.ts";
+
+/** A draw whose settings are all known to its program, and each given once. Hashes are in hex without `0x`. */
+type Draw = {
+  readonly program: string;
+  readonly listHash: string;
+  readonly args: readonly string[];
+  /** The settings that hold the seed and its source. */
+  readonly seedName: string;
+  readonly fromName: string;
+  readonly requester: Address;
+  readonly chainId: number;
+  readonly client: PublicClient | undefined;
+};
+
+/**
+ * Verifies a draw with a commitment in the registry.
+ *
+ * @returns Undefined if no chain was asked.
+ * @throws FatalError `DRAW_REFUSED`; those of a read.
+ */
+export async function verifyCommitted(draw: Draw, source: SeedSource): Promise<DrawFacts | undefined> {
+  const { program, args, seedName, fromName, listHash, requester, chainId, client } = draw;
+  const seed = (settingsOf(args)[seedName] ?? "").replace(/^0x/, "");
+  const beacon = await checkSignature(source, seed, chainId);
+  if (client === undefined) return undefined;
+  const settings = args.filter((arg) => ![seedName, fromName].some((name) => arg.startsWith(`${name}=`)));
+  const locked = { list: listHash, program, settings };
+  const commitment = await checkCommitment(client, { account: requester, draw: locked, source, seed, beacon });
+  return describeCommitted(requester, source, commitment, chainId);
+}
+
+/** The same for a draw that was locked by a plain transaction. Nothing on chain counts those. */
+export async function verifyNoted(draw: Draw, source: DrawSource): Promise<DrawFacts | undefined> {
+  const { program, args, seedName, fromName, listHash, requester, chainId, client } = draw;
+  if (client === undefined) return undefined;
+  await checkDraw(client, {
+    drawn: { source, from: `${fromName}=${settingsOf(args)[fromName]}` },
+    draw: { list: listHash, program, settings: args },
+    requester,
+    chainId,
+    seedName,
+  });
+  const maker = describeBlockMaker(chainId);
+  return {
+    account: requester,
+    words: `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ${maker} It was locked without an announced name, so other tries can't be ruled out.`,
+    caveat: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
+  };
+}

@@ -1,0 +1,227 @@
+import { FatalError } from "@quorate/core";
+import {
+  type Account,
+  type Address,
+  type Chain,
+  type Hex,
+  InvalidParamsRpcError,
+  isAddressEqual,
+  keccak256,
+  type LocalAccount,
+  UserRejectedRequestError,
+  type WalletClient,
+} from "viem";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
+import type { MarketClient } from "../client.ts";
+import { revertDataOf, toContractError } from "../errors.ts";
+import { awaitMined } from "./await-mined.ts";
+import { awaitWallet, type NumberOptions } from "./await-wallet.ts";
+import { broadcast } from "./broadcast.ts";
+import { limitFees, type PlannedFees } from "./fee-limit.ts";
+import { read } from "./read.ts";
+import { type Outgoing, type Spending, type Turn, takeTurn } from "./turn.ts";
+import { declined, invalid, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
+
+/** Takes notes: it has no code and no owner. MetaMask refuses to send data to one of the user's own accounts. */
+export const NOTE_ADDRESS: Address = "0x000000000000000000000000000000000000dEaD";
+
+/** What the SDK's own senders add to {@link WriteOptions}. */
+export type SendOptions = WriteOptions &
+  NumberOptions & {
+    /** Taken out of the sender's free balance: later payments do not count on it. */
+    readonly spends?: Omit<Spending, "market"> | undefined;
+    /** The account's turn, when the caller has it. */
+    readonly turn?: Turn | undefined;
+  };
+
+/**
+ * The client's account, for writes.
+ *
+ * @param client - market client
+ * @throws WALLET_MISSING when the client cannot sign
+ */
+export function accountOf(client: MarketClient): Account {
+  const account = client.wallet?.account;
+  if (account === undefined) {
+    throw new FatalError(
+      "WALLET_MISSING",
+      "This action sends a transaction, and the client has no wallet with an account. Create the market client with `wallet`.",
+    );
+  }
+  return account;
+}
+
+/**
+ * Runs a call against the latest state without sending it.
+ *
+ * @param client - market client
+ * @param call - encoded call
+ * @param from - sender
+ * @throws the contract's refusal, decoded; NODE_UNREACHABLE when the node gave no answer
+ */
+export async function simulateCall(client: MarketClient, call: CallOrCreation, from: Address): Promise<Hex> {
+  try {
+    const { data } = await client.public.call({ account: from, to: call.to, data: call.data, value: call.value });
+    return data ?? "0x";
+  } catch (cause) {
+    throw toContractError(cause);
+  }
+}
+
+/**
+ * Simulates a call, signs and sends it, and waits for its receipt. The call takes effect at most once: when the reply to the
+ * broadcast is lost, the transaction is looked for by its hash; when fees rise, it is signed again under the same number.
+ *
+ * @param client - market client with a wallet
+ * @param call - encoded call
+ * @param options - signal, time limit, confirmations, hook before the broadcast
+ * @returns hash and receipt of the transaction that was mined
+ * @throws the contract's refusal, decoded (from the simulation or, if things changed meanwhile, from the mined transaction);
+ * WALLET_MISSING; WRONG_CHAIN; CONTRACT_MISSING; FEE_ABOVE_LIMIT; INSUFFICIENT_GAS_FUNDS; WALLET_REFUSED; TRANSACTION_REJECTED (the node took nothing);
+ * TRANSACTION_UNKNOWN (it may or may not be mined, `details.hash` if known); TRANSACTION_REPLACED
+ */
+export async function sendCall(
+  client: MarketClient,
+  call: CallOrCreation,
+  options: SendOptions = {},
+): Promise<WriteResult> {
+  return await (await launchCall(client, call, options)).mined();
+}
+
+/** A call on its way. */
+export type LaunchedCall = {
+  /** Waits for its receipt; with the account's turn when the caller still has it. */
+  mined(turn?: Turn): Promise<WriteResult>;
+};
+
+/**
+ * The first half of {@link sendCall}: everything up to the broadcast.
+ *
+ * @param client - market client with a wallet
+ * @param call - encoded call
+ * @param options - as of {@link sendCall}
+ */
+export async function launchCall(
+  client: MarketClient,
+  call: CallOrCreation,
+  options: SendOptions = {},
+): Promise<LaunchedCall> {
+  const account = accountOf(client);
+  const { signal, turn } = options;
+  signal?.throwIfAborted();
+  await requireChain(client);
+  // But for a note, and for ether, which anybody takes.
+  if (
+    call.to !== undefined &&
+    call.data !== "0x" &&
+    call.to !== NOTE_ADDRESS &&
+    !isAddressEqual(call.to, account.address)
+  )
+    await requireContract(client, call.to);
+  await simulateCall(client, call, account.address);
+  signal?.throwIfAborted();
+  const { spends: _spends, turn: _turn, ...waiting } = options;
+  const context = { ...waiting, call, from: account.address };
+  const inTurn = <T>(task: (own: Turn) => Promise<T>): Promise<T> =>
+    turn === undefined ? takeTurn(client, account.address, task, signal) : task(turn);
+  if (account.type === "local") {
+    const { outgoing, hash } = await inTurn((own) => sendSigned(client, own, call, account, options));
+    await options.onSent?.(hash);
+    return { mined: (own) => awaitMined(client, account, outgoing, { ...context, turn: own }) };
+  }
+  const hash = await inTurn(() => sendThroughWallet(client, call, account));
+  await options.onSent?.(hash);
+  return { mined: () => awaitWallet(client, { hash, from: account.address }, context) };
+}
+
+async function requireChain(client: MarketClient): Promise<void> {
+  let found: number;
+  try {
+    found = await client.public.getChainId();
+  } catch (cause) {
+    throw toContractError(cause);
+  }
+  if (found !== client.chainId) {
+    throw new FatalError(
+      "WRONG_CHAIN",
+      `The node serves chain ${found}, the market is on chain ${client.chainId}. Nothing was signed. Point the client at a node of chain ${client.chainId}.`,
+      { details: { found, required: client.chainId } },
+    );
+  }
+}
+
+/** Contracts that a node has shown: they stay. */
+const knownContracts = new WeakMap<MarketClient["public"], Set<Address>>();
+
+/** A call to an address without code succeeds, and does nothing. */
+async function requireContract({ public: node, chainId }: MarketClient, address: Address): Promise<void> {
+  const known = knownContracts.get(node) ?? new Set();
+  knownContracts.set(node, known);
+  if (known.has(address)) return;
+  if ((await read(node.getCode({ address }))) === undefined) {
+    throw new FatalError(
+      "CONTRACT_MISSING",
+      `There's no contract at ${address} on chain ${chainId}. Nothing was sent. Check the addresses of market and token.`,
+    );
+  }
+  known.add(address);
+}
+
+async function sendSigned(
+  client: MarketClient,
+  turn: Turn,
+  call: CallOrCreation,
+  account: LocalAccount,
+  options: SendOptions,
+): Promise<{ readonly outgoing: Outgoing; readonly hash: Hex }> {
+  let raw: Hex;
+  const nonce = turn.next;
+  try {
+    const estimate = await client.public.estimateGas({ account: account.address, ...call });
+    const prepared = await client.public.prepareTransactionRequest({
+      account,
+      chain: client.wallet?.chain as Chain | undefined,
+      to: call.to,
+      data: call.data,
+      value: call.value,
+      nonce,
+      // A call that settles moves every balance of the job: what it costs can change between estimate and block.
+      // Two computers with one key that pay the same at once would else sign one and the same transaction, and both call it theirs.
+      gas: (estimate * 5n) / 4n + BigInt(crypto.getRandomValues(new Uint16Array(1))[0] ?? 0),
+      parameters: ["chainId", "fees", "type"],
+    });
+    const limited = limitFees(client, prepared as PlannedFees);
+    raw = await account.signTransaction({ ...limited, chainId: client.chainId } as Parameters<
+      LocalAccount["signTransaction"]
+    >[0]);
+  } catch (cause) {
+    throw toContractError(cause);
+  }
+  const hash = keccak256(raw);
+  await options.onSigned?.({ hash, raw, nonce, from: account.address });
+  options.signal?.throwIfAborted();
+  const spends = options.spends === undefined ? undefined : { market: client.market, ...options.spends };
+  const outgoing: Outgoing = { nonce, versions: [raw], signedAt: Date.now(), spends };
+  await turn.keep(outgoing);
+  try {
+    await broadcast(client, raw, hash);
+  } catch (error) {
+    // The node's own word: it is not out, so its number is free.
+    await turn.forget(nonce);
+    throw error;
+  }
+  return { outgoing, hash };
+}
+
+async function sendThroughWallet(client: MarketClient, call: CallOrCreation, account: Account): Promise<Hex> {
+  await requireWalletChain(client);
+  const wallet = client.wallet as WalletClient;
+  try {
+    return await wallet.sendTransaction({ account, chain: wallet.chain ?? null, ...call });
+  } catch (cause) {
+    if (isOneOf(cause, [UserRejectedRequestError])) throw declined(cause);
+    if (revertDataOf(cause) !== undefined) throw toContractError(cause);
+    if (isOneOf(cause, [InvalidParamsRpcError])) throw invalid(cause);
+    throw unanswered("transaction", cause);
+  }
+}

@@ -1,0 +1,16 @@
+import { pause } from "@quorate/core";
+import type { MarketClient } from "../client.ts";
+import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
+import { isWaiting } from "./counting-turn.ts";
+
+/** Waits until the account has no pending transaction, or for as long as a receipt may take. */
+export async function untilMined(
+  client: MarketClient,
+  {
+    signal,
+    timeoutMs = RECEIPT_TIMEOUT_MS,
+  }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
+): Promise<void> {
+  const limit = Date.now() + timeoutMs;
+  while (Date.now() < limit && (await isWaiting(client))) await pause(client.public.pollingInterval, signal);
+}

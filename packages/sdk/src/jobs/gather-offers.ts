@@ -1,0 +1,117 @@
+import type { Address, Hex } from "viem";
+import type { CollectOffersOptions } from "../requester/collect-offers.ts";
+import type { ReceivedOffer } from "../requester/examine-offer.ts";
+import type { SelectOffersOptions } from "../requester/select-panel.ts";
+import type { TrustPolicy } from "../trust/policy.ts";
+import type { Selection } from "../trust/select-offers.ts";
+
+/** The part of a `Requester` that handles offers. */
+export type OfferSteps = {
+  collectOffers(jobId: Hex, options?: CollectOffersOptions): AsyncIterable<ReceivedOffer>;
+  selectOffers(jobId: Hex, received: readonly ReceivedOffer[], options?: SelectOffersOptions): Promise<Selection>;
+};
+
+/** Whom a panel should and shouldn't have, beyond the trust policy. */
+export type PanelPreferences = {
+  /** Never chosen. */
+  readonly exclude?: readonly Address[] | undefined;
+  /** Chosen only for seats that nobody else fills. */
+  readonly avoid?: readonly Address[] | undefined;
+  /** Chosen before cheaper ones. */
+  readonly preferred?: readonly Address[] | undefined;
+};
+
+/** Options of {@link gatherOffers}. */
+export type GatherOffersOptions = PanelPreferences & {
+  readonly signal?: AbortSignal | undefined;
+  /** Default 120,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Returns as soon as the panel is full and this many trusted providers have offered. Default: when no more offers come. */
+  readonly minOffers?: number | undefined;
+  /** With this many seats filled, it stops waiting for the rest after a long pause. The panel may then be incomplete. */
+  readonly minSeats?: number | undefined;
+  /** Keeps listening briefly after everyone on the allow list has answered, to report the other providers' offers too. */
+  readonly waitForUntrusted?: boolean | undefined;
+  readonly onOffer?: ((offer: ReceivedOffer, selection: Selection) => void) | undefined;
+};
+
+/** The offers for a job, and the panel that they make. */
+export type GatheredOffers = { readonly received: readonly ReceivedOffer[]; readonly selection: Selection };
+
+/** Once the panel is full, a cheaper offer may still be on its way. */
+const LINGER_MS = 2_000;
+
+/** A provider that hasn't answered this long after the others probably won't. */
+const STRAGGLER_MS = 15_000;
+
+/** Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is up. */
+export async function gatherOffers(
+  { requester, trustPolicy }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy },
+  jobId: Hex,
+  options: GatherOffersOptions = {},
+): Promise<GatheredOffers> {
+  const { signal, timeoutMs = 120_000, minOffers, minSeats = Number.POSITIVE_INFINITY, exclude = [] } = options;
+  const unwanted = [...exclude, ...trustPolicy.deny.map(({ provider }) => provider)];
+  const awaited = trustPolicy.allow
+    .map(({ provider }) => provider)
+    .filter((provider) => !hasAddress(unwanted, provider));
+  const received: ReceivedOffer[] = [];
+  const quiet = new AbortController();
+  const limit = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  try {
+    for await (const offer of requester.collectOffers(jobId, { signal: limit, timeoutMs })) {
+      clearTimeout(timer);
+      received.push(offer);
+      const selection = await selectPanelAvoiding(requester, jobId, received, options);
+      options.onOffer?.(offer, selection);
+      // Anyone can send an offer in another's name that gets refused, so only accepted ones count as an answer.
+      const answered = getCandidates(received).filter((provider) => !hasAddress(exclude, provider));
+      const isFull = selection.missing.length === 0;
+      if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
+      const hasEveryone =
+        trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider));
+      if (hasEveryone && options.waitForUntrusted !== true) break;
+      const seats = selection.chosen.filter(({ role }) => role === "seat").length;
+      if (hasEveryone || (isFull && minOffers === undefined)) timer = setTimeout(() => quiet.abort(), LINGER_MS);
+      else if (seats >= minSeats) timer = setTimeout(() => quiet.abort(), STRAGGLER_MS);
+    }
+  } finally {
+    clearTimeout(timer);
+  }
+  signal?.throwIfAborted();
+  return { received, selection: await selectPanelAvoiding(requester, jobId, received, options) };
+}
+
+/** Selects a panel like `requester.selectOffers`, with preferences. */
+export async function selectPanelAvoiding(
+  requester: Pick<OfferSteps, "selectOffers">,
+  jobId: Hex,
+  received: readonly ReceivedOffer[],
+  { exclude = [], avoid = [], preferred = [] }: PanelPreferences = {},
+): Promise<Selection> {
+  const offers = received
+    .filter((item) => item.kind === "offer")
+    .filter(({ offer }) => !hasAddress(exclude, offer.provider));
+  const rank = (provider: Address): number =>
+    hasAddress(preferred, provider) ? 0 : hasAddress(avoid, provider) ? 2 : 1;
+  return requester.selectOffers(jobId, offers, { rank });
+}
+
+/** The providers whose offers the trust policy accepted. */
+export function getCandidates(received: readonly ReceivedOffer[]): Address[] {
+  const accepted = received.flatMap((item) =>
+    item.kind === "offer" && item.judgement.accepted ? [item.offer.provider] : [],
+  );
+  return uniqueAddresses(accepted);
+}
+
+/** Whether a list has an address, in any spelling. */
+export function hasAddress(list: readonly Address[], address: Address): boolean {
+  return list.some((item) => item.toLowerCase() === address.toLowerCase());
+}
+
+/** A list without repeated addresses. */
+export function uniqueAddresses(list: readonly Address[]): Address[] {
+  return [...new Map(list.map((address) => [address.toLowerCase(), address])).values()];
+}

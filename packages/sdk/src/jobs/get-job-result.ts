@@ -1,0 +1,116 @@
+import { blocksOf, isQuorateError, RetryableError, sealAad, sealTo, systemClock, unixSeconds } from "@quorate/core";
+import { signEnvelope } from "@quorate/wire";
+import type { Hex } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { domainOf } from "../client.ts";
+import { explain } from "../requester/context.ts";
+import type { JobResult } from "../requester/deliveries.ts";
+import type { JobView } from "../requester/job-view.ts";
+import type { JobRecord } from "../requester/record.ts";
+import type { JobClient } from "./client.ts";
+import type { RunOptions, RunOutput } from "./types.ts";
+import { type LocalState, verifyJob } from "./verify-job.ts";
+
+/** Options of {@link getJobResult}. */
+export type GetJobResultOptions = Pick<RunOptions, "signal" | "onEvent" | "deliveryTimeoutMs" | "redelivery"> & {
+  readonly local?: LocalState | undefined;
+};
+
+/** The result of one job. */
+export type CheckedResult = JobResult & Pick<RunOutput, "verified" | "recomputed">;
+
+/** The job has a result, but it hasn't arrived. */
+const UNDELIVERED = ["RESULT_NOT_DELIVERED", "RESULT_MISMATCH", "RELAYS_UNREACHABLE", "CLOCK_WRONG"];
+
+const DELIVERY_LIFETIME_S = 7 * 86_400;
+
+/**
+ * Gets the result of a settled job. If no provider delivers it, it's recomputed here and matched with the settled hash.
+ *
+ * @throws What `requester.fetchResult` throws.
+ */
+export async function getJobResult(
+  client: JobClient,
+  jobId: Hex,
+  options: GetJobResultOptions = {},
+): Promise<CheckedResult> {
+  const { requester } = client;
+  const { signal, onEvent, local = {}, redelivery = true } = options;
+  const call = signal ? { signal } : {};
+  const { record } = await requester.resume(jobId, call);
+  const verified = record.localVote !== undefined;
+  const { deliveryTimeoutMs: timeoutMs = verified ? 15_000 : 60_000 } = options;
+  try {
+    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery });
+    return {
+      ...result,
+      verified,
+      recomputed: result.from.toLowerCase() === record.request.requester.toLowerCase() && verified,
+    };
+  } catch (error) {
+    if (!UNDELIVERED.some((code) => isQuorateError(error, code))) throw error;
+    onEvent?.({ type: "localRun", purpose: "recover" });
+    const view = await waitForSettlement(client, jobId, { signal });
+    const { outcome } = await verifyJob(client, view, { signal, onEvent, local, run: true });
+    // The record has the local vote now, so this throws RESULT_WRONG.
+    if (outcome === "wrong") await requester.fetchResult(jobId, { ...call, timeoutMs: 0, redelivery: false });
+    const resultHash = view.tally[0]?.resultHash;
+    if (outcome !== "result" || local.result?.kind !== "ok" || resultHash === undefined) throw error;
+    const bytes = local.result.output;
+    await deliverToSelf(client, record, bytes, signal);
+    const from = record.request.requester;
+    return { outcome: "ok", bytes, resultHash, from, confirmed: true, verified: true, recomputed: true };
+  }
+}
+
+/**
+ * Follows a job until its settlement is final.
+ *
+ * @throws RetryableError `JOB_NOT_SETTLED` if the watch ends before.
+ */
+export async function waitForSettlement(
+  { requester }: Pick<JobClient, "requester">,
+  jobId: Hex,
+  { signal, onEvent }: Pick<RunOptions, "signal" | "onEvent"> = {},
+): Promise<JobView> {
+  let last: JobView | undefined;
+  for await (const view of requester.watchJob(jobId, signal && { signal })) {
+    onEvent?.({ type: "status", jobId, view });
+    last = view;
+  }
+  signal?.throwIfAborted();
+  if (last?.money.refunded !== undefined) return last;
+  throw new RetryableError(
+    "JOB_NOT_SETTLED",
+    `Job ${jobId} isn't settled yet. It goes on without you. Come back to it.`,
+  );
+}
+
+/** Puts a recomputed result where providers should have, so that later calls and other devices find it as usual. */
+async function deliverToSelf(
+  { client, relays, clock = systemClock, logger }: JobClient,
+  { jobId, request }: JobRecord,
+  plaintext: Uint8Array,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const call = signal ? { signal } : {};
+  const domain = domainOf(client);
+  const provider = request.requester;
+  try {
+    const aad = sealAad({ jobId, provider, ...domain });
+    const sealed = await sealTo({ recipient: request.encryptionKey, purpose: "result", aad, plaintext });
+    const blocks = blocksOf(sealed);
+    for (const { cid, bytes } of blocks) await relays.putBlock(cid, bytes, call);
+    const body = { provider, place: 0, cids: blocks.map(({ cid }) => cid), size: sealed.length };
+    const createdAt = unixSeconds(clock);
+    const draft = { kind: "delivery" as const, topic: jobId, body, createdAt, expiry: createdAt + DELIVERY_LIFETIME_S };
+    // The hash vouches for a delivery, not its sender, so the wallet needn't be asked.
+    await relays.publish(
+      await signEnvelope<"delivery">(draft, privateKeyToAccount(generatePrivateKey()), domain),
+      call,
+    );
+  } catch (error) {
+    signal?.throwIfAborted();
+    logger?.warn("run.self-delivery-failed", { jobId, ...explain(error) });
+  }
+}

@@ -1,0 +1,40 @@
+import { FatalError, utf8 } from "@quorate/core";
+import { newestEngine } from "@quorate/sandbox";
+import { filesOf } from "../internal/files-of.ts";
+import type { MakePackageParameters } from "../requester/make-package.ts";
+import { type LimitOptions, resolveLimits } from "./limits.ts";
+import type { RunParameters } from "./types.ts";
+
+const PROGRAM = "main.js";
+
+/** Parameters of {@link packageScript}. */
+export type PackageScriptParameters = {
+  /** JavaScript source code. */
+  readonly script: string;
+  readonly files?: MakePackageParameters["files"] | undefined;
+  readonly args?: readonly string[] | undefined;
+  readonly limits?: LimitOptions | undefined;
+};
+
+/** Makes the `package` of a run from JavaScript and data in memory, as in a browser. The script's file is `main.js`. */
+export function packageScript({
+  script,
+  files = {},
+  args = [],
+  limits,
+}: PackageScriptParameters): RunParameters["package"] {
+  const data = filesOf(files);
+  if (data.has(PROGRAM))
+    throw new FatalError("USAGE_FILE", `${PROGRAM} is the script's name. Give the file another one.`);
+  return {
+    manifest: {
+      version: 1,
+      engine: newestEngine("quickjs"),
+      program: PROGRAM,
+      args,
+      env: {},
+      limits: resolveLimits(limits),
+    },
+    files: new Map([[PROGRAM, utf8(script)], ...data]),
+  };
+}

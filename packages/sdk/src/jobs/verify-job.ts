@@ -1,0 +1,93 @@
+import { Outcome, type Package } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
+import type { Hex } from "viem";
+import { explain } from "../requester/context.ts";
+import type { JobView } from "../requester/job-view.ts";
+import type { JobRecord } from "../requester/record.ts";
+import type { JobClient } from "./client.ts";
+import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
+import { needsSecondPanel } from "./second-panel.ts";
+import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
+
+/** What a workflow has in memory about a job's program. Whatever is missing is fetched or computed when needed, and added. */
+export type LocalState = { package?: Package | undefined; result?: RunResult | undefined };
+
+/** Options of {@link verifyJob}. */
+export type VerifyJobOptions = Pick<RunOptions, "signal" | "onEvent"> & {
+  readonly local?: LocalState | undefined;
+  /** Runs the program here if it hasn't been yet. Default: only a local vote in the job's record is compared. */
+  readonly run?: boolean | undefined;
+};
+
+/**
+ * Compares a settled job with a local run, and says how it ended. Before it names anyone as dishonest, it runs the program again
+ * on the providers' engine, and that run decides.
+ */
+export async function verifyJob(
+  client: JobClient,
+  view: JobView,
+  { local = {}, run = false, signal, onEvent }: VerifyJobOptions = {},
+): Promise<NonNullable<RunAttempt["end"]>> {
+  const { jobId } = view;
+  let { record } = await client.requester.resume(jobId, signal && { signal });
+  const compute = async (runner: JobClient["run"]): Promise<boolean> => {
+    const result = await tryRun({ ...client, run: runner }, jobId, local, signal);
+    if (result === undefined) return false;
+    local.result = result;
+    record = await saveLocalVote(client, record, result);
+    return true;
+  };
+  if (run && (local.result === undefined || local.result.kind === "report")) await compute(client.run);
+  else if (local.result !== undefined) record = await saveLocalVote(client, record, local.result);
+  const { outcome, dishonest } = judgeJob(view, record.localVote);
+  // A quorum that agrees with the local run has confirmed it already.
+  if (dishonest.length > 0 && needsSecondPanel(outcome)) {
+    onEvent?.({ type: "localRun", purpose: "verify" });
+    const hasRun = await compute(client.referenceRun ?? client.run);
+    if (!hasRun) return { ...judgeJob(view, record.localVote), unconfirmed: true };
+  }
+  return judgeJob(view, record.localVote);
+}
+
+/** Undefined if this machine can't tell, for example because the package is gone or memory is short. */
+async function tryRun(
+  client: JobClient,
+  jobId: Hex,
+  local: LocalState,
+  signal: AbortSignal | undefined,
+): Promise<RunResult | undefined> {
+  try {
+    local.package ??= await fetchWholePackage(client, jobId, signal);
+    const result = await runLocally(client, local.package, signal);
+    signal?.throwIfAborted();
+    return result.kind === "report" ? undefined : result;
+  } catch (error) {
+    signal?.throwIfAborted();
+    client.logger?.warn("run.local-run-failed", { jobId, ...explain(error) });
+    return undefined;
+  }
+}
+
+/** How a settled job ended, given what an honest provider votes, if that's known. */
+export function judgeJob(view: JobView, localVote: JobRecord["localVote"]): NonNullable<RunAttempt["end"]> {
+  const isComputed = (outcome: number | undefined): boolean => outcome === Outcome.Ok || outcome === Outcome.Failed;
+  const isWrong = (vote: { readonly outcome?: number; readonly resultHash?: Hex }): boolean =>
+    localVote !== undefined &&
+    isComputed(vote.outcome) &&
+    !(vote.outcome === localVote.outcome && vote.resultHash === localVote.resultHash);
+  const getOutcome = (): AttemptOutcome => {
+    const [accepted] = view.tally;
+    if (view.statusName !== "accepted" || accepted === undefined) return "inconclusive";
+    if (accepted.outcome === Outcome.Report) return "reported";
+    if (isWrong(accepted)) return "wrong";
+    return accepted.outcome === Outcome.Ok ? "result" : "failed";
+  };
+  const seated = view.panel.filter(({ role, state }) => role !== "shadow" && state !== "standby");
+  return {
+    outcome: getOutcome(),
+    cost: view.money.escrow - (view.money.refunded ?? 0n),
+    panel: seated.map(({ provider }) => provider),
+    dishonest: view.panel.filter(isWrong).map(({ provider }) => provider),
+    unable: seated.filter(({ outcome }) => !isComputed(outcome)).map(({ provider }) => provider),
+  };
+}

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import { closeSync, ftruncateSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, describe, it } from "node:test";
+import { loadProgram } from "./load-program.ts";
+import type { LoadedProgram, ProgramSource } from "./types.ts";
+import { findGarbledTexts } from "./warnings.ts";
+
+describe("loadProgram", () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate files "));
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  function write(name: string, content: string | Uint8Array): string {
+    const path = join(folder, name);
+    writeFileSync(path, content);
+    return path;
+  }
+
+  const program = write("program.js", "export default () => 1");
+  const load = (source: Partial<ProgramSource>): Promise<LoadedProgram> => loadProgram({ program, ...source });
+  const getNames = async (data: ProgramSource["data"]): Promise<string[]> =>
+    [...(await load({ data })).files.keys()].slice(1);
+
+  it("packs the program, its data by name, arguments, environment and limits", async () => {
+    const limits = { fuel: 1_000, memoryBytes: 67_108_864, outputBytes: 1_048_576, wallTimeMs: 30_000 };
+    const { manifest, files } = await load({
+      data: [write("a.csv", "1"), `b/c.csv=${write("my data.csv", "2")}`],
+      files: { "d.txt": "4" },
+      stdin: write("in.txt", "3"),
+      args: ["-v", "two words"],
+      env: { A: "b=c" },
+      limits,
+    });
+    assert.deepEqual([...files.keys()], ["program.js", "in.txt", "a.csv", "b/c.csv", "d.txt"]);
+    assert.equal(manifest.engine.name, "quickjs");
+    assert.deepEqual([manifest.program, manifest.stdin, manifest.args], ["program.js", "in.txt", ["-v", "two words"]]);
+    assert.deepEqual([manifest.env, manifest.limits], [{ A: "b=c" }, limits]);
+  });
+
+  it("fills in limits, with fuel that follows the time, and refuses those that no provider could take", async () => {
+    const defaults = { fuel: 10 ** 11, memoryBytes: 2 ** 28, outputBytes: 2 ** 22, wallTimeMs: 60_000 };
+    assert.deepEqual((await load({})).manifest.limits, defaults);
+    assert.equal((await load({ limits: { wallTimeMs: 600_000 } })).manifest.limits.fuel, 10 ** 12);
+    for (const limits of [{ wallTimeMs: 8 * 86_400_000 }, { memoryBytes: 2 ** 33 }])
+      await assert.rejects(load({ limits }), { code: "MANIFEST_MALFORMED" });
+  });
+
+  it("warns of a text that isn't UTF-8", async () => {
+    const data = [
+      write("ansi.csv", Buffer.from("M\xfcller", "latin1")),
+      write("sheet.txt", Buffer.from("\ufeffMüller", "utf16le")),
+      write("plain.csv", "Müller"),
+      write("photo.png", Uint8Array.of(0x89, 0x50)),
+    ];
+    const warnings = findGarbledTexts(await load({ data }));
+    assert.deepEqual(
+      warnings.map((text) => text.split(" ")[0]),
+      ["ansi.csv", "sheet.txt"],
+    );
+    assert.match(`${warnings[0]}`, /table: {"encoding":"windows-1252"}/);
+  });
+
+  it("keeps the folders of files that share a name, and refuses one path twice", async () => {
+    const here = process.cwd();
+    process.chdir(folder);
+    try {
+      for (const run of ["1", "2"]) mkdirSync(join("runs", run), { recursive: true });
+      const data = ["./runs/1/out.csv", "runs/2/out.csv", write("b.csv", "")];
+      for (const path of data.slice(0, 2)) write(path, "");
+      assert.deepEqual(await getNames(data), ["runs/1/out.csv", "runs/2/out.csv", "b.csv"]);
+      await assert.rejects(load({ data: ["b.csv", "./b.csv"] }), { code: "USAGE_FILE" });
+    } finally {
+      process.chdir(here);
+    }
+  });
+
+  it("picks the runtime by the extension, or as it's told", async () => {
+    assert.equal((await load({ program: write("p.wasm", "x") })).manifest.engine.name, "wasi-p1");
+    assert.equal((await load({ program: write("p.bin", "x"), runtime: "wasi" })).manifest.engine.name, "wasi-p1");
+    for (const source of [{ program: write("p.lua", "x") }, { program: write("p.txt", "x"), runtime: "lua" }])
+      assert.match((await load(source)).manifest.program, /^lua/);
+    await assert.rejects(load({ program: write("p.go", "x") }), {
+      code: "USAGE_RUNTIME",
+      message: /p\.go can't run here\. Programs are .*Python .* or WebAssembly/,
+    });
+    await assert.rejects(load({ program: write("p.ts", "x") }), /Bundle it first: quorate package build /);
+    await assert.rejects(load({ program: write("p.ipynb", "x") }), /jupyter nbconvert/);
+    await assert.rejects(load({ runtime: "constructor" }), { code: "USAGE_RUNTIME" });
+  });
+
+  it("doesn't split the path of an existing file at an equals sign", async () => {
+    const path = write("x=y.csv", "1");
+    assert.deepEqual([await getNames(path), await getNames(`z.csv=${path}`)], [["x_y.csv"], ["z.csv"]]);
+  });
+
+  it("replaces a name that a package can't have, and says so", async () => {
+    const { manifest, files, notes } = await load({ stdin: write("Umsätze 2026.csv", "1") });
+    assert.deepEqual([manifest.stdin, String(files.get("Umsatze_2026.csv"))], ["Umsatze_2026.csv", "1"]);
+    assert.deepEqual(notes, ['The program finds "Umsätze 2026.csv" under the name Umsatze_2026.csv.']);
+  });
+
+  it("packs a folder under its name, without hidden files", async () => {
+    for (const name of ["stats/deep", "stats/__pycache__"]) mkdirSync(join(folder, name), { recursive: true });
+    for (const name of ["__init__.py", "deep/__init__.py", ".env", "__pycache__/a.pyc"]) write(`stats/${name}`, "");
+    for (const path of ["stats", "stats/", "stat?"])
+      assert.deepEqual(await getNames(join(folder, path)), ["stats/__init__.py", "stats/deep/__init__.py"]);
+    assert.deepEqual(await getNames(`lib=${join(folder, "stats/deep")}`), ["lib/__init__.py"]);
+  });
+
+  it("refuses a file that is missing, the working directory, given twice, outside or too large", async () => {
+    const large = openSync(join(folder, "large.bin"), "w");
+    // A sparse file takes no room on the disk, and would take all of the memory.
+    ftruncateSync(large, 2 ** 40);
+    closeSync(large);
+    for (const data of [join(folder, "none.csv"), ".", program, `../up=${program}`, join(folder, "large.bin")])
+      await assert.rejects(load({ data }), { code: "USAGE_FILE" });
+    await assert.rejects(load({ program: join(folder, "none.js") }), { code: "USAGE_FILE" });
+    await assert.rejects(load({ files: { "../up": "" } }), { code: "USAGE_FILE" });
+  });
+
+  it("refuses to guess a table's decimal mark, and takes the option that the error names", async () => {
+    const source = { program: "statistics", files: { "t.csv": "value;note\n1.200;a\n3.400;b\n" } };
+    await assert.rejects(loadProgram(source), { code: "USAGE_FILE", message: /table: {"decimal":","}/ });
+    const { files } = await loadProgram({ ...source, table: { decimal: "," } });
+    assert.match(new TextDecoder().decode(files.get("t.csv")), /1200/);
+  });
+
+  it("refuses a draw without a seed, unless it's a rehearsal", async () => {
+    const source = { program: "draw", files: { "t.csv": "name\nAda\nBo\n" }, settings: { seats: "1" } };
+    await assert.rejects(loadProgram(source), { code: "USAGE_PROGRAM", message: /needs settings: {"seed"/ });
+    assert.equal((await loadProgram(source, { rehearse: true })).isRehearsal, true);
+  });
+});

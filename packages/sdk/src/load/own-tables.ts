@@ -1,0 +1,76 @@
+import { isUtf8 } from "node:buffer";
+import { FatalError, ownFiles, utf8 } from "@quorate/core";
+import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
+import { settleDoubts } from "./table-doubts.ts";
+import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
+import { TEXT, WORKBOOK } from "./warnings.ts";
+
+/**
+ * Gives a person's own program copies of its data that are easier to read, where that was asked for: a workbook's sheet as CSV, a text
+ * in UTF-8. Every other file stays as it is.
+ *
+ * @throws FatalError `USAGE_FILE`, also for an option that no file needs; `TABLE_UNREADABLE`
+ */
+export async function withAskedCopies(
+  pkg: LoadedProgram,
+  reading: Answers,
+  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+): Promise<LoadedProgram> {
+  const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
+  if (unused.size === 0) return pkg;
+  let { manifest } = pkg;
+  const files = new Map(pkg.files);
+  const notes = [...(pkg.notes ?? [])];
+  const tables: FileReport[] = [];
+  for (const name of ownFiles(pkg)) {
+    const bytes = files.get(name) as Uint8Array;
+    if (reading.sheet !== undefined && WORKBOOK.test(name)) {
+      const copy = name.replace(WORKBOOK, ".csv");
+      if (files.has(copy))
+        throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
+      const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
+      const { columns, rows, report } = await settleDoubts(settling, async (answers) => {
+        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
+        return { ...table, report };
+      });
+      tables.push({ file: name, isCopy: true, ...report });
+      files.delete(name);
+      files.set(copy, utf8(writeTable([columns, ...rows])));
+      if (manifest.stdin === name) manifest = { ...manifest, stdin: copy };
+      notes.push(`The program gets the sheet "${reading.sheet}" of ${name} as ${copy}.`);
+      if (report.headerLine === 0) notes.push(`${copy} begins with the added heading ${columns.join(",")}.`);
+      for (const option of unused) if (option !== "encoding" && option !== "delimiter") unused.delete(option);
+    } else if (reading.encoding !== undefined && TEXT.test(name)) {
+      unused.delete("encoding");
+      if (isUtf8(bytes) && !bytes.includes(0)) continue;
+      files.set(name, utf8(await textOf(name, bytes, reading.encoding)));
+      notes.push(`The program gets ${name} as a copy in UTF-8.`);
+    }
+  }
+  if (unused.size > 0)
+    throw refuse(
+      `No file here needs ${[...unused].map((name) => spelling.option(name)).join(" or ")}. For your own program, ${spelling.option("encoding")} is for texts, and the other options go with ${spelling.option("sheet")} for workbooks.`,
+    );
+  return { manifest, files, notes, tables };
+}
+
+async function textOf(name: string, bytes: Uint8Array, encoding: string): Promise<string> {
+  try {
+    let text = "";
+    const opened = await openText(async function* () {
+      yield bytes;
+    }, encoding);
+    for await (const piece of opened.pieces()) text += piece;
+    return text;
+  } catch (error) {
+    throw error instanceof TableProblem ? refuse(`${name} can't be read: ${error.message}.`) : error;
+  }
+}
+
+function refuse(message: string): FatalError {
+  return new FatalError("USAGE_FILE", message);
+}
+
+function unreadable(message: string, options: ConstructorParameters<typeof FatalError>[2]): FatalError {
+  return new FatalError("TABLE_UNREADABLE", message, options);
+}

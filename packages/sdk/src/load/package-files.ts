@@ -1,0 +1,84 @@
+import { engineOf, FatalError, type Manifest, parseManifest, shellWord } from "@quorate/core";
+import { newestEngine } from "@quorate/sandbox";
+import { resolveLimits } from "../jobs/limits.ts";
+import { cacheFolder } from "./cache-folder.ts";
+import { readFiles } from "./read-files.ts";
+import type { LoadedProgram, OptionSpelling, ProgramSource } from "./types.ts";
+
+type Runtimes = typeof import("@quorate/runtimes");
+
+/** Values of `runtime` that need no interpreter. */
+const ENGINES: ReadonlyMap<string, Manifest["engine"]["name"]> = new Map([
+  ["wasi", "wasi-p1"],
+  ["js", "quickjs"],
+]);
+
+/** The slim package has no interpreters. */
+async function importRuntimes(): Promise<Runtimes | undefined> {
+  try {
+    return await import("@quorate/runtimes");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ERR_MODULE_NOT_FOUND") return undefined;
+    throw error;
+  }
+}
+
+/** What works differently in the sandbox than at home, as far as the installed packages can tell. */
+export async function findCautions(pkg: LoadedProgram): Promise<readonly string[]> {
+  return (await importRuntimes())?.cautionsOf(pkg) ?? [];
+}
+
+/**
+ * Makes a package of a program file and its data, with the interpreter that it needs.
+ *
+ * @throws FatalError `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `MANIFEST_MALFORMED`
+ */
+export async function packageFiles(source: ProgramSource, spelling: OptionSpelling): Promise<LoadedProgram> {
+  const { program, stdin, files, notes } = readFiles(source, spelling);
+  const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
+  const found = engine === undefined ? await loadInterpreter(source, program, files, spelling) : undefined;
+  // What no provider could take is refused before anything runs.
+  const manifest = parseManifest({
+    version: 1,
+    engine: newestEngine(engine ?? "wasi-p1"),
+    program,
+    args: [...(source.args ?? [])],
+    env: { ...source.env },
+    ...(stdin === undefined ? {} : { stdin }),
+    limits: resolveLimits(source.limits, found?.interpreter),
+  } satisfies Manifest);
+  const pkg = { manifest, files };
+  return { ...(found?.interpretedBy(found.interpreter, pkg) ?? pkg), ...(notes.length === 0 ? {} : { notes }) };
+}
+
+async function loadInterpreter(
+  { program, runtime }: ProgramSource,
+  programName: string,
+  files: LoadedProgram["files"],
+  spelling: OptionSpelling,
+): Promise<Pick<Runtimes, "interpretedBy"> & { readonly interpreter: Awaited<ReturnType<Runtimes["loadRuntime"]>> }> {
+  const first = /\.[cm]?ts$/.test(program)
+    ? `Bundle it first: quorate package build ${shellWord(program)}`
+    : program.endsWith(".ipynb") && `Make it a script first: jupyter nbconvert --to python ${shellWord(program)}`;
+  if (first && runtime === undefined) throw new FatalError("USAGE_RUNTIME", `${program} can't run as it is. ${first}`);
+  const runtimes = await importRuntimes();
+  if (runtimes === undefined) {
+    throw new FatalError(
+      "RUNTIMES_NOT_INSTALLED",
+      `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. Install the full quorate package instead of the slim one, or add @quorate/runtimes.`,
+    );
+  }
+  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
+  const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
+  // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its extension.
+  const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
+  const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
+  if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
+  const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
+  throw new FatalError(
+    "USAGE_RUNTIME",
+    runtime === undefined
+      ? `${program} can't run here. Programs are ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")}, JavaScript (.js, .mjs) or WebAssembly for WASI (.wasm): compile or rewrite it, or say what it is with ${choices}.`
+      : `There is no runtime ${runtime}. Name one of these: ${choices}.`,
+  );
+}

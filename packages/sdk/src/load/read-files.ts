@@ -1,0 +1,124 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, join, normalize, relative } from "node:path";
+import {
+  FatalError,
+  isQuorateError,
+  isSafeFileName,
+  MAX_FILES,
+  MAX_PACKAGE_BYTES,
+  safeFileNames,
+  shellWord,
+} from "@quorate/core";
+import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
+import { filesOf } from "../internal/files-of.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import type { OptionSpelling, ProgramSource } from "./types.ts";
+
+/** A program's files, under their names in the package. */
+export type ProgramFiles = {
+  readonly program: string;
+  readonly stdin: string | undefined;
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly notes: readonly string[];
+};
+
+/**
+ * Reads a program and its data. A file is named by the last part of its path, by all of it where several share that, or as
+ * `name=path` says. A name that a package can't have becomes a similar one, with a note.
+ *
+ * @throws FatalError `USAGE_FILE`
+ */
+export function readFiles(source: ProgramSource, spelling: OptionSpelling): ProgramFiles {
+  const { program, stdin } = source;
+  const paths = [source.data ?? []].flat();
+  const inMemory = filesOf(source.files ?? {});
+  const files = new Map<string, Uint8Array>();
+  const notes: string[] = [];
+  let bytes = 0;
+  const data = paths.flatMap(dataFiles);
+  const count = data.length + [...inMemory.keys()].filter((name) => name !== program).length;
+  if (count >= MAX_FILES)
+    throw new FatalError(
+      "USAGE_FILE",
+      `${spelling.option("data")} names ${count} files, and a job can have ${MAX_FILES} with its program. Put them in an archive, or run the program for each with ${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
+    );
+  const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(namedFile);
+  const add = (text: string, known?: Uint8Array): string => {
+    const { name: short, path } = known === undefined ? namedFile(text) : { name: text, path: text };
+    // `runs/*/out.csv` names many files: those keep their folders.
+    const isShared = known === undefined && path === text && given.filter(({ name }) => name === short).length > 1;
+    const content = known ?? readInput(path, MAX_PACKAGE_BYTES - bytes);
+    const long = toPackageName(normalize(path));
+    const wished = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
+    const name = nameInPackage(wished);
+    if (name !== wished) notes.push(`The program finds "${wished}" under the name ${name}.`);
+    if (!isSafeFileName(name))
+      throw new FatalError(
+        "USAGE_FILE",
+        `"${name}" cannot be the name of a file in a package: letters, digits, dots, dashes and underscores can. Rename it, or give it another name there: ${safeFileNames([basename(name)])[0]}=${shellWord(path)}`,
+      );
+    if (files.has(name))
+      throw new FatalError(
+        "USAGE_FILE",
+        `Two files are called ${name}, and in a package names are unique. Give one another name: other-${name}=${path}`,
+      );
+    bytes += content.length;
+    files.set(name, content);
+    return name;
+  };
+  const programName = add(program, inMemory.get(program));
+  const stdinName = stdin === undefined ? undefined : add(stdin, inMemory.get(stdin));
+  for (const path of data) add(path);
+  for (const [name, content] of inMemory) if (name !== program && name !== stdin) add(name, content);
+  return { program: programName, stdin: stdinName, files, notes };
+}
+
+/**
+ * The name of a file, in letters that a package allows.
+ *
+ * @param name - May have folders. One that leads outside stays as it is.
+ */
+export function nameInPackage(name: string): string {
+  const safe = (part: string): string =>
+    isSafeFileName(part) || /^\.*$/.test(part) ? part : `${safeFileNames([part])[0]}`;
+  return name.split("/").map(safe).join("/");
+}
+
+/** The files that one entry of `data` names. Those of a folder stay in a folder of that name, as a package of Python needs it. */
+function dataFiles(text: string): readonly string[] {
+  const found = isPattern(text) ? matching(text) : [];
+  if (found.length > 0) return found.flatMap(dataFiles);
+  const { name, path } = namedFile(text);
+  // Nobody should send all that lies here by a dot.
+  if (!isFolder(path) || /^\.*$/.test(name)) return [text];
+  const files = filesIn(path);
+  if (files.length === 0) throw new FatalError("USAGE_FILE", `The folder ${path} is empty. Check the path.`);
+  return files.map((file) => `${toPackageName(join(name, relative(path, file)))}=${file}`);
+}
+
+/** `name=path` gives a file another name in the package; a path that exists as it stands is never split. */
+function namedFile(text: string): { name: string; path: string } {
+  const at = text.indexOf("=");
+  if (at < 1 || existsSync(text)) return { name: basename(text), path: text };
+  return { name: toPackageName(text.slice(0, at)), path: text.slice(at + 1) };
+}
+
+function readInput(path: string, mostBytes: number): Uint8Array {
+  try {
+    const found = statSync(path);
+    if (found.isDirectory())
+      throw new FatalError("USAGE_FILE", `${path} is a folder. Name the files in it, for example ${join(path, "*")}`);
+    if (!found.isFile()) throw new FatalError("USAGE_FILE", `${path} is not a regular file. Name a file.`);
+    // Looked at before it is read: a disk image by mistake should not fill the memory.
+    if (found.size > mostBytes) {
+      throw new FatalError(
+        "USAGE_FILE",
+        `${path} has ${found.size} bytes, and a package holds at most ${MAX_PACKAGE_BYTES} in all. Make it smaller.`,
+      );
+    }
+    return readFileSync(path);
+  } catch (error) {
+    if (isQuorateError(error)) throw error;
+    throw new FatalError("USAGE_FILE", `${path} cannot be read. Check the path and its permissions.`, { cause: error });
+  }
+}

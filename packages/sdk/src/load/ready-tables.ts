@@ -1,0 +1,78 @@
+import { isUtf8 } from "node:buffer";
+import { FatalError, type Package } from "@quorate/core";
+import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
+import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import { type Settling, settleDoubts } from "./table-doubts.ts";
+import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
+
+const refuse: Settling["refuse"] = (message, options, doubt) =>
+  doubt?.option === "column"
+    ? new FatalError("USAGE_PROGRAM", message, options)
+    : new FatalError("USAGE_FILE", message, options);
+
+/**
+ * Gives a ready program its tables in the form that it reads.
+ *
+ * @param pkg - With the files as they are.
+ * @param source - Its `data` only names the table in messages.
+ * @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`
+ */
+export async function withPreparedTables(
+  { manifest, files }: Package,
+  program: Program,
+  { data = [], table = {} }: { readonly data?: readonly string[]; readonly table?: Answers | undefined },
+  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+): Promise<LoadedProgram> {
+  const settings = settingsOf(manifest.args);
+  const typed: Answers = { ...table, columns: table.columns ?? {} };
+  const extras = extraFiles(program, settings).map(({ file }) => file);
+  const prepared = new Map<string, Uint8Array>();
+  const notes: string[] = [];
+  const tables: FileReport[] = [];
+  let added: Readonly<Record<string, string>> = {};
+  for (const [name, bytes] of files) {
+    const isTable = name !== manifest.program && program.columns.length > 0;
+    if (!isTable || nativeFormat(program, name, bytes) !== undefined) {
+      if (isTable && !isUtf8(bytes))
+        notes.push(
+          `${name} isn't UTF-8, so some letters in its names will be garbled. To keep them, save it as UTF-8.`,
+        );
+      prepared.set(name, bytes);
+      continue;
+    }
+    const file = data.length === 1 ? `${data[0]}`.replace(`${name}=`, "") : name;
+    // Options describe the main table. Last month's list has other lines, and may have other columns.
+    const isExtra = extras.includes(name);
+    const headings = program.columns.flatMap((one) => (one.isOptional ? [] : one.name)).join(",");
+    const advice = isExtra
+      ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with the heading ${headings}, plain numbers and no other lines.`
+      : undefined;
+    const { input } = await settleDoubts(
+      { file, answers: isExtra ? {} : typed, ask, spelling, refuse, advice },
+      async (answers) => {
+        const cells = await readCells(bytes, { ...answers, name: file, expected: expectTable(program, settings) });
+        return prepareTable(cells, program, { ...answers, name: file, settings });
+      },
+    );
+    if (input === undefined) throw new Error("A table without doubts has an input.");
+    const { isCopy, report } = input;
+    const own = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
+    prepared.set(files.has(own) ? name : own, input.bytes);
+    tables.push({ file, isCopy, ...report });
+    added = { ...added, ...input.settings };
+    if (isCopy)
+      notes.push(
+        `The program gets a copy of ${file} with only the lines and columns used. It has its own SHA-256 and line numbers.`,
+      );
+    else if (report.unused.length > 0)
+      notes.push(`${file} is sent as it is, so providers also see the columns that aren't used.`);
+  }
+  const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
+  return {
+    manifest: { ...manifest, args: [...manifest.args, ...argumentsOf(missing)] },
+    files: prepared,
+    ...(notes.length === 0 ? {} : { notes }),
+    ...(tables.length === 0 ? {} : { tables }),
+  };
+}

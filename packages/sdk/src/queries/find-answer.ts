@@ -1,0 +1,122 @@
+import { queryMarketAbi } from "@quorate/abi";
+import { FatalError, quoteDigest } from "@quorate/core";
+import {
+  type Circuit,
+  encodeStatement,
+  parseStatement,
+  type VerificationPoints,
+  verificationKeyFor,
+  verifyProof,
+} from "@quorate/proofs";
+import { decodeEventLog, getAbiItem, type Hex, numberToHex, toEventSelector } from "viem";
+import type { ProofWords } from "../actions/answer.ts";
+import { findLog } from "../internal/find-log.ts";
+import { read } from "../internal/read.ts";
+import { quoteOf } from "./ask-query.ts";
+import { type AskerContext, addToQuery } from "./context.ts";
+import { requireAnswered } from "./follow-query.ts";
+import type { FoundAnswer, QueryRecord } from "./record.ts";
+
+const WORD = 64;
+const PROOF_WORDS = 8;
+
+/**
+ * What the proof of a query's answer is held against.
+ *
+ * @param context The asker's context.
+ * @param record Record of a query with a quote.
+ * @returns The circuit, and its key unless nobody named the one of this verifier.
+ */
+export function keyOf(
+  { verificationKeys }: AskerContext,
+  record: QueryRecord,
+): { readonly circuit: Circuit; readonly key: VerificationPoints | undefined } {
+  const { circuit } = encodeStatement(parseStatement(record.statement));
+  return { circuit, key: verificationKeyFor(circuit, quoteOf(record).quote.verifierCodeHash, verificationKeys) };
+}
+
+/** An answer with its proof. */
+export type ProvenAnswer = FoundAnswer & {
+  /** Whether the proof was verified here; false for a verifier whose key nobody named. */
+  readonly isProven: boolean;
+};
+
+/**
+ * The answer of a query as the chain has it, with its proof: the event names the transaction, and the proof stands behind
+ * cipher and nullifier in its calldata, whichever contract was called. A node can say anything: the proof is verified here.
+ *
+ * @param context The asker's context.
+ * @param record Record of the query.
+ * @throws FatalError `QUERY_NOT_ASKED`, `QUERY_EXPIRED`, `ANSWER_NOT_FOUND`; RetryableError `QUERY_PENDING`
+ */
+export async function findAnswer(context: AskerContext, record: QueryRecord): Promise<ProvenAnswer> {
+  const cipher = await requireAnswered(context, record);
+  const { client } = context;
+  const { quote } = quoteOf(record);
+  const { circuit, key } = keyOf(context, record);
+  const isProven = key !== undefined;
+  const holds = ({ nullifier, proof }: Pick<FoundAnswer, "nullifier" | "proof">): Promise<boolean> =>
+    verifyProof(circuit, proof, [cipher, nullifier, quote.root, quote.query], key);
+  const { found } = record;
+  // The first release stored what it had not verified.
+  if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
+  const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));
+  const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock, {
+    isOldestFirst: true,
+  });
+  if (log === undefined) {
+    throw notFound(record, "the node has no event of it since the query was prepared");
+  }
+  const { args } = decodeEventLog({
+    abi: queryMarketAbi,
+    eventName: "QuestionAnswered",
+    topics: log.topics as [Hex, ...Hex[]],
+    data: log.data,
+  });
+  const { nullifier } = args;
+  const { input } = await read(client.public.getTransaction({ hash: log.transactionHash }));
+  const candidates = proofsIn(input, cipher, nullifier);
+  for (const proof of candidates) {
+    // Anybody may carry the answer, and write whatever it likes before the real proof.
+    if ((!isProven && candidates.length === 1) || (await holds({ nullifier, proof }))) {
+      const answer = { cipher, nullifier, proof, transaction: log.transactionHash };
+      await addToQuery(context, record.queryId, { found: answer });
+      return { ...answer, isProven };
+    }
+  }
+  throw notFound(record, `transaction ${log.transactionHash} doesn't show its proof`);
+}
+
+/**
+ * Whatever stands behind a cipher and a nullifier in calldata, at any offset: a call within a call is not aligned to words.
+ *
+ * @param input Calldata.
+ * @param cipher From the event.
+ * @param nullifier From the event.
+ * @returns Candidates, in their order; anybody may have written some that are no proofs.
+ */
+export function proofsIn(input: Hex, cipher: bigint, nullifier: bigint): readonly ProofWords[] {
+  const text = input.slice(2);
+  const needle = word(cipher) + word(nullifier);
+  const proofs: ProofWords[] = [];
+  for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 2)) {
+    const start = at + needle.length;
+    if (at % 2 !== 0 || start + PROOF_WORDS * WORD > text.length) continue;
+    const words = Array.from({ length: PROOF_WORDS }, (_, n) =>
+      BigInt(`0x${text.slice(start + n * WORD, start + (n + 1) * WORD)}`),
+    );
+    proofs.push(words as unknown as ProofWords);
+  }
+  return proofs;
+}
+
+function word(value: bigint): string {
+  return numberToHex(value, { size: 32 }).slice(2);
+}
+
+function notFound({ queryId }: QueryRecord, why: string): FatalError {
+  return new FatalError(
+    "ANSWER_NOT_FOUND",
+    `The chain says that query ${queryId} is answered, but ${why}. Ask another node, one that keeps older transactions. If none shows it, open the answer without its proof (--without-proof).`,
+  );
+}

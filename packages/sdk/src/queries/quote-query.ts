@@ -1,0 +1,230 @@
+import {
+  FatalError,
+  isQuorateError,
+  quoteDigest,
+  RetryableError,
+  sealedQuestionTypes,
+  typedDomain,
+} from "@quorate/core";
+import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire";
+import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
+import { readDataset } from "../actions/read-dataset.ts";
+import { readRoot } from "../actions/read-root.ts";
+import type { SigningWallet } from "../client.ts";
+import { getBlockHead } from "../internal/head.ts";
+import { judgeSigner } from "../internal/judge-signer.ts";
+import { accountOf } from "../internal/send-call.ts";
+import { type AskerContext, addToQuery, requireQuery } from "./context.ts";
+import { findQuote } from "./find-quote.ts";
+import type { QueryRecord } from "./record.ts";
+
+/**
+ * Sends the question, sealed, to the provider and gets its quote. The sealed bytes are stored before they leave, so that a lost
+ * answer is asked for again with the same bytes; a quote that is stored is not asked for again.
+ *
+ * @param context The asker's context.
+ * @param queryId Query.
+ * @param consent Sealed consent of the subject, base64; the stored one when absent.
+ * @param signal Stops the call; what was sent stays sent.
+ * @throws FatalError `CONSENT_MISSING`, `CANNOT_ANSWER` (nothing was paid; whether the provider will not or
+ * the consent does not fit, nobody says), `QUOTE_MISMATCH`, `QUESTION_KEY_EXPIRED`; RetryableError of the connection: whether
+ * the question arrived is unknown, and the same call again is safe
+ */
+export async function quoteQuery(
+  context: AskerContext,
+  queryId: Hex,
+  consent: string | undefined,
+  signal?: AbortSignal,
+): Promise<SignedQuote> {
+  const record = await requireQuery(context, queryId);
+  if (record.quote !== undefined) return record.quote;
+  try {
+    return await requestQuote(context, record, consent, signal);
+  } catch (error) {
+    if (!isQuorateError(error, "CANNOT_ANSWER") && !isQuorateError(error, "QUESTION_KEY_EXPIRED")) throw error;
+    // Both say that nothing was paid. A store that was brought back from a copy may not know better.
+    const asked = await findQuote(context, record);
+    if (asked?.quote === undefined) throw error;
+    return asked.quote;
+  }
+}
+
+async function requestQuote(
+  context: AskerContext,
+  known: QueryRecord,
+  consent: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<SignedQuote> {
+  const { queryId } = known;
+  if (known.refusedAt !== undefined) throw cannotAnswer();
+  let record = known;
+  const head = await getBlockHead(context.client);
+  if (record.message === undefined) {
+    if (consent === undefined) {
+      throw new FatalError(
+        "CONSENT_MISSING",
+        `The person's consent to question ${queryId} is missing. Send them the request, then continue with their consent.`,
+      );
+    }
+    if (record.key.key.expiry <= head.timestamp) throw keyExpired();
+    const root = await chooseRoot(context, record, head.timestamp);
+    const message = await sealMessage(context, { ...record, root }, consent);
+    signal?.throwIfAborted();
+    record = await addToQuery(context, queryId, { root, message });
+  }
+  const quoted = await request(context, record, record.message as QuestionMessage, head.timestamp, signal);
+  await requireGoodQuote(context, record, quoted, head.timestamp);
+  await addToQuery(context, queryId, { quote: quoted });
+  return quoted;
+}
+
+async function request(
+  context: AskerContext,
+  record: QueryRecord,
+  message: QuestionMessage,
+  now: number,
+  signal: AbortSignal | undefined,
+): Promise<SignedQuote> {
+  try {
+    return await context.connect(record.providerUrl, signal).question(message);
+  } catch (error) {
+    if (!isQuorateError(error, "CANNOT_ANSWER")) throw error;
+    if (record.key.key.expiry <= now) throw keyExpired(error);
+    await addToQuery(context, record.queryId, { refusedAt: context.clock.now() });
+    throw cannotAnswer(error);
+  }
+}
+
+/** A root whose grace ends sooner than this may lapse before the question is paid, seconds. */
+const LEAST_GRACE_S = 900;
+
+/**
+ * The root to ask about: that of the preparation while it can be asked, else the current one. A query does not commit to a root,
+ * a consent to a record only, and a subject may take its time.
+ */
+async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: number): Promise<bigint> {
+  const { dataset, root } = record;
+  const facts = await readRoot(client, { dataset, root });
+  const onChain = await readDataset(client, { dataset });
+  const lasts = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + LEAST_GRACE_S;
+  if (facts.askable && lasts) return root;
+  if (onChain.root !== 0n) return onChain.root;
+  throw new RetryableError(
+    "DATASET_NOT_PUBLISHED",
+    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. Ask again once it has published.`,
+  );
+}
+
+async function sealMessage(context: AskerContext, record: QueryRecord, consent: string): Promise<QuestionMessage> {
+  const { client, domain } = context;
+  const { dataset, provider, asker, root, statement, nonce, subjectKey, subjectNonce, person, k } = record;
+  const { encryptionKey } = record.key.key;
+  const account = accountOf(client);
+  if (!isAddressEqual(account.address, asker)) {
+    throw new FatalError(
+      "QUERY_OF_OTHER_ASKER",
+      `Query ${record.queryId} is ${asker}'s, but this client signs as ${account.address}. Use the asker's wallet.`,
+    );
+  }
+  const { verifier } = record.offer;
+  const sealed = await sealQuestion(
+    { root, verifier, statement, nonce, subjectKey, subjectNonce, person, k, consent },
+    encryptionKey,
+    { ...domain, provider, dataset, asker },
+  );
+  const sealedHash = keccak256(Uint8Array.from(atob(sealed), (char) => char.charCodeAt(0)));
+  const wallet = client.wallet as SigningWallet;
+  try {
+    const signature = await wallet.signTypedData({
+      account,
+      domain: typedDomain(domain),
+      types: sealedQuestionTypes,
+      primaryType: "SealedQuestion",
+      message: { asker, dataset, encryptionKey, sealedHash },
+    });
+    return { encryptionKey, dataset, asker, sealed, signature };
+  } catch (cause) {
+    if (!(cause instanceof BaseError)) throw cause;
+    throw new FatalError(
+      "WALLET_REFUSED",
+      `The wallet did not sign the sealed question: ${cause.shortMessage}. Nothing was sent, so you can try again.`,
+      { cause },
+    );
+  }
+}
+
+/** The quote binds the asker's money: everything in it is compared with what was asked and advertised. */
+async function requireGoodQuote(
+  { client, domain }: AskerContext,
+  record: QueryRecord,
+  { quote, signature }: SignedQuote,
+  now: number,
+): Promise<void> {
+  const { offer } = record;
+  const wrong = [
+    isAddressEqual(quote.asker, record.asker) ? [] : ["asker"],
+    isAddressEqual(quote.provider, record.provider) ? [] : ["provider"],
+    quote.query === BigInt(record.queryId) ? [] : ["query"],
+    quote.dataset === record.dataset ? [] : ["dataset"],
+    quote.root === record.root ? [] : ["root"],
+    isAddressEqual(quote.verifier, offer.verifier) ? [] : ["verifier"],
+    quote.verifierCodeHash === offer.verifierCodeHash ? [] : ["code hash of the verifier"],
+    isAddressEqual(quote.token, offer.token) ? [] : ["token"],
+    quote.price <= offer.price ? [] : ["price"],
+    quote.bond >= offer.bond ? [] : ["bond"],
+    quote.window <= offer.window ? [] : ["window"],
+  ].flat();
+  if (wrong.length > 0) {
+    throw new FatalError(
+      "QUOTE_MISMATCH",
+      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. Don't use this provider.`,
+      { details: { fields: wrong.join(",") } },
+    );
+  }
+  if (quote.expiry <= now) throw quoteExpired();
+  // The contract judges the signature again before it takes the price: one node's word costs gas at most.
+  const { standing } = await judgeSigner(client, {
+    provider: quote.provider,
+    digest: quoteDigest(quote, domain),
+    signature,
+    tokens: [quote.token],
+    now,
+    limits: { bond: quote.bond, window: quote.window },
+    fromBlock: record.createdAtBlock,
+  });
+  if (standing === "none") {
+    throw new FatalError(
+      "QUOTE_MISMATCH",
+      "The quote wasn't signed by the provider, or by an agent acting within its limits. You haven't paid.",
+      { details: { fields: "signature" } },
+    );
+  }
+}
+
+/**
+ * A quote whose time is over.
+ *
+ * @returns RetryableError `QUOTE_EXPIRED`
+ */
+export function quoteExpired(): RetryableError {
+  return new RetryableError(
+    "QUOTE_EXPIRED",
+    "The price expired before you paid. You haven't paid. Ask again, with a new consent.",
+  );
+}
+
+function keyExpired(cause?: unknown): RetryableError {
+  return new RetryableError(
+    "QUESTION_KEY_EXPIRED",
+    "The question expired before it arrived. You haven't paid. Ask again, with a new consent.",
+    { cause },
+  );
+}
+
+function cannotAnswer(cause?: unknown): FatalError {
+  return new FatalError(
+    "CANNOT_ANSWER",
+    "The data provider can't answer. It won't say if that's the consent, the record or its rules. You haven't paid. The person can ask why.",
+    { cause },
+  );
+}

@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { handOver, handoverSecret } from "@quorate/wire";
+import { getAddress } from "viem";
+import { memoryRelays } from "../testing/memory-relays.ts";
+import { consentFileOf } from "./handover.ts";
+import type { QueryRecord } from "./record.ts";
+import { receiveConsent, sendConsent } from "./short-link.ts";
+
+const domain = { chainId: 31_337, market: getAddress("0x00000000000000000000000000000000000000b2") } as const;
+
+test("a consent finds the asker by the link alone, whatever else lies there", async () => {
+  const relays = memoryRelays(domain);
+  const consent = consentFileOf({ query: 5n, sealed: "AQID", notAfter: Math.floor(Date.now() / 1_000) + 600 });
+  const record = { k: 7n, queryId: consent.query } as QueryRecord;
+  const key = new Uint8Array(32);
+  key[31] = 7;
+  const secret = handoverSecret(key);
+  const signal = AbortSignal.timeout(5_000);
+  const waiting = receiveConsent(record, { relays, signal });
+  const other = consentFileOf({ query: 6n, sealed: "AQID", notAfter: consent.notAfter });
+  for (const json of [null, { consent: "yes" }, { consent: other }]) {
+    await handOver(relays, secret, { json, expiry: consent.notAfter });
+  }
+  await sendConsent(secret, consent, { relays });
+  assert.deepEqual(await waiting, consent);
+  assert.equal(JSON.stringify(relays.messages).includes(consent.query), false);
+});

@@ -1,0 +1,117 @@
+import { isQuorateError } from "@quorate/core";
+import { furtherSubjectSecret } from "@quorate/proofs";
+import type { SubjectKey } from "@quorate/wire";
+import type { SubjectClient } from "./subject-client.ts";
+import type { GivenConsent, SubjectState } from "./subject-store.ts";
+
+/** The client of one key of a subject. */
+export type KeyedSubject = Omit<SubjectClient, "states"> & {
+  /** What the store keeps under this key. */
+  state(): Promise<SubjectState | undefined>;
+  /** Notes in the store that the key is in use, wherever it enrolled. */
+  keep(): Promise<void>;
+};
+
+/** Keys of one person at one provider: new papers come every ten years or so. */
+const MOST_KEYS = 16;
+
+/**
+ * Makes one client of the clients of all keys that follow from a secret. At the provider a key belongs to one reference for good: two
+ * records with one nullifier key would use up each other's answers.
+ *
+ * @param secret Of the subject.
+ * @param make Makes the client of a key from its secret, and from what finds the consents that were given under the others.
+ */
+export function withFurtherKeys(
+  secret: Uint8Array,
+  make: (secret: Uint8Array, others: () => Promise<readonly GivenConsent[]>) => KeyedSubject,
+): SubjectClient {
+  const made: KeyedSubject[] = [];
+  const at = (number: number): KeyedSubject => {
+    const known = made[number];
+    if (known !== undefined) return known;
+    const others = async (): Promise<readonly GivenConsent[]> =>
+      (await inUse()).flatMap(({ client, state }) => (client === made[number] ? [] : state.consents));
+    const client = make(furtherSubjectSecret(secret, number), others);
+    made[number] = client;
+    return client;
+  };
+  let newest = at(0);
+
+  /** Keys that the store knows, oldest first. */
+  const inUse = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
+    const found = [];
+    for (let number = 0; number < MOST_KEYS; number += 1) {
+      const client = at(number);
+      const state = await client.state();
+      if (state === undefined) break;
+      found.push({ client, state });
+    }
+    return found;
+  };
+  /** Those that enrolled, newest first. */
+  const enrolled = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
+    const found = (await inUse()).filter(({ state }) => Object.keys(state.persons).length > 0).reverse();
+    newest = found[0]?.client ?? at(0);
+    return found;
+  };
+  /** What the provider says under each key. One that was replaced since is unknown to it, which is no fault while another is good. */
+  const together = async <T>(read: (client: KeyedSubject) => Promise<readonly T[]>): Promise<readonly T[]> => {
+    const [, ...older] = await enrolled();
+    const parts = [read(newest)];
+    for (const { client } of older) {
+      parts.push(
+        read(client).catch((error: unknown) => {
+          if (isQuorateError(error, "CANNOT_ANSWER")) return [];
+          throw error;
+        }),
+      );
+    }
+    return (await Promise.all(parts)).flat();
+  };
+  /** The client whose key a question names; the newest one where it names none of them, and refuses it. */
+  const named = async ([x, y]: SubjectKey): Promise<KeyedSubject> => {
+    await enrolled();
+    const isNamed = ({ publicKey }: KeyedSubject): boolean => publicKey[0] === x && publicKey[1] === y;
+    if (isNamed(newest)) return newest;
+    for (let number = 0; number < MOST_KEYS; number += 1) if (isNamed(at(number))) return at(number);
+    return newest;
+  };
+
+  return {
+    get publicKey() {
+      return newest.publicKey;
+    },
+    async card() {
+      await enrolled();
+      return newest.card();
+    },
+    async enrol(parameters) {
+      let mismatch: unknown;
+      for (let number = 0; ; number += 1) {
+        const client = at(number);
+        try {
+          const done = await client.enrol(parameters);
+          await enrolled();
+          return done;
+        } catch (error) {
+          // With other papers than these the provider knows the key from an earlier code.
+          if (isQuorateError(error, "ENROLMENT_MISMATCH")) mismatch ??= error;
+          else if (!isBound(error)) throw mismatch ?? error;
+          if (number === MOST_KEYS - 1) throw mismatch ?? error;
+        }
+        await client.keep();
+      }
+    },
+    records: () => together((client) => client.records()),
+    accept: async (leaf) => (await together(async (client) => [await client.accept(leaf)])).includes(true),
+    review: async (request) => (await named(request.subjectKey)).review(request),
+    consent: async (request, ...rest) => (await named(request.subjectKey)).consent(request, ...rest),
+    audit: async () => (await together((client) => client.audit())).toSorted((a, b) => b.quotedAt - a.quotedAt),
+    states: async () => (await enrolled()).map(({ state }) => state),
+  };
+}
+
+function isBound(error: unknown): boolean {
+  return isQuorateError(error, "SUBJECT_REFUSED") && error.details?.reason === "KEY_TAKEN";
+}

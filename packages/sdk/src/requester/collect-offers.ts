@@ -1,0 +1,231 @@
+import { type Hex, type Request, RetryableError } from "@quorate/core";
+import { getAccount } from "../actions/get-account.ts";
+import { getBlockHead } from "../internal/head.ts";
+import { clockProblem } from "./clock-problem.ts";
+import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "./compare-terms.ts";
+import type { RequesterContext } from "./context.ts";
+import { judgeReceived, type ReceivedOffer, readOffer } from "./examine-offer.ts";
+import { requireRecord } from "./find-again.ts";
+import { type KnownProvider, listProviders, trustedAmong } from "./list-providers.ts";
+
+/** Options of {@link collectOffers}. */
+export type CollectOffersOptions = {
+  /** Ends the collection: the iteration returns. */
+  readonly signal?: AbortSignal;
+  /** Ends the collection after so long, milliseconds. Default: until the request expires. */
+  readonly timeoutMs?: number;
+};
+
+/** Most messages of one sender that are examined in this time: each costs calls of the chain, and offers are made again before they end. */
+const MAX_PER_SENDER = 4;
+const PER_SENDER_MS = 600_000;
+
+/** Most messages of one job that are examined, beside those in the name of providers on the allow list: a flood must not hide them. */
+const MAX_OF_STRANGERS = 512;
+
+/**
+ * Offers for a job as they arrive on any relay, each opened, verified and judged. Ends when the request expires, the time is
+ * over, or the signal aborts.
+ *
+ * @param context The requester's context.
+ * @param jobId Job.
+ * @param options Signal, time limit.
+ * @throws FatalError `JOB_UNKNOWN`; RetryableError `NODE_UNREACHABLE`.
+ */
+export async function* collectOffers(
+  context: RequesterContext,
+  jobId: Hex,
+  options: CollectOffersOptions = {},
+): AsyncGenerator<ReceivedOffer, void, undefined> {
+  const record = await requireRecord(context, jobId);
+  const controller = new AbortController();
+  const stop = (): void => controller.abort();
+  options.signal?.addEventListener("abort", stop, { once: true });
+  if (options.signal?.aborted) stop();
+  const head = await getBlockHead(context.client);
+  const leftMs = Math.max(0, (record.request.expiry - head.timestamp) * 1000);
+  // setTimeout takes at most 2^31 - 1 milliseconds.
+  const timer = setTimeout(stop, Math.min(leftMs, options.timeoutMs ?? Number.POSITIVE_INFINITY, 2 ** 31 - 1));
+  const perSender = new Map<string, readonly number[]>();
+  const trusted = new Set(context.policy.allow.map(({ provider }) => provider.toLowerCase()));
+  let strangers = 0;
+  try {
+    for await (const envelope of context.relays.subscribe(jobId, { signal: controller.signal })) {
+      if (envelope.kind !== "offer") continue;
+      const sender = envelope.sender.toLowerCase();
+      const recent = (perSender.get(sender) ?? []).filter((at) => performance.now() < at + PER_SENDER_MS);
+      if (recent.length >= MAX_PER_SENDER) continue;
+      perSender.set(sender, [...recent, performance.now()]);
+      const opened = await readOffer(context, record, envelope);
+      if (opened.kind === "unusable" || !trusted.has(opened.offer.provider.toLowerCase())) {
+        strangers += 1;
+        if (strangers === MAX_OF_STRANGERS + 1)
+          context.logger.warn("offers.too-many", { jobId, examined: MAX_OF_STRANGERS });
+        if (strangers > MAX_OF_STRANGERS) continue;
+      }
+      const received = opened.kind === "unusable" ? opened : await judgeReceived(context, record, opened);
+      context.logger.info("offers.received", {
+        jobId,
+        sender: envelope.sender,
+        accepted: received.kind === "offer" && received.judgement.accepted,
+      });
+      yield received;
+    }
+  } finally {
+    clearTimeout(timer);
+    options.signal?.removeEventListener("abort", stop);
+    controller.abort();
+  }
+}
+
+/** Why there are no offers, or too few. */
+export type OfferDiagnosis = {
+  /** Stable code. */
+  readonly code:
+    | "NO_RELAY_REACHABLE"
+    | "CLOCK_WRONG"
+    | "NO_PROFILES"
+    | "NO_PROVIDER_ONLINE"
+    | "NO_ENGINE"
+    | "PRICE_TOO_LOW"
+    | "TERMS_NOT_TAKEN"
+    | "BOND_NOT_COVERED"
+    | "REQUESTER_CANNOT_FUND"
+    | "REQUEST_EXPIRED"
+    | "ALL_OFFERS_REFUSED"
+    | "NO_ANSWER_YET";
+  /** What is wrong and what to do. */
+  readonly message: string;
+};
+
+/** Options of `diagnoseOffers`. */
+export type DiagnoseOffersOptions = {
+  /** Stops the look-ups. */
+  readonly signal?: AbortSignal;
+  /** How amounts are written; base units unless given. */
+  readonly format?: (amount: bigint) => string;
+  /** How a figure is named that has to change; in words unless given. */
+  readonly describe?: (change: TermsChange) => string;
+};
+
+/**
+ * Why a request finds no offers: every cause that can be seen from here, the most certain first.
+ *
+ * @param context The requester's context.
+ * @param jobId Job.
+ * @param received What came so far.
+ * @param funds The requester's free balance and tokens, base units.
+ * @param options Signal, words for amounts.
+ * @returns At least one diagnosis.
+ */
+export async function diagnoseOffers(
+  context: RequesterContext,
+  jobId: Hex,
+  received: readonly ReceivedOffer[],
+  funds: { readonly available: bigint; readonly needed: bigint },
+  {
+    signal,
+    format = (amount) => `${amount} base units`,
+    describe = (change) => describeChange(change, format),
+  }: DiagnoseOffersOptions = {},
+): Promise<readonly OfferDiagnosis[]> {
+  const { request, requirements } = await requireRecord(context, jobId);
+  const found: OfferDiagnosis[] = [];
+  const add = (code: OfferDiagnosis["code"], message: string): void => {
+    found.push({ code, message });
+  };
+  const head = await getBlockHead(context.client);
+  if (head.timestamp >= request.expiry) {
+    add("REQUEST_EXPIRED", "The request has expired, so providers won't answer it any more. Request again.");
+  }
+  if (funds.available < funds.needed) {
+    add(
+      "REQUESTER_CANNOT_FUND",
+      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}. Providers ignore requests that can't be paid for. Deposit more, or ask for less.`,
+    );
+  }
+  const offers = received.filter((item) => item.kind === "offer");
+  const refused = offers.filter(({ judgement }) => !judgement.accepted);
+  if (offers.length > 0 && refused.length === offers.length) {
+    const reasons = [...new Set(refused.flatMap(({ judgement }) => judgement.reasons))].join("; ");
+    add("ALL_OFFERS_REFUSED", `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`);
+  }
+  let known: readonly KnownProvider[];
+  try {
+    known = await listProviders(context.relays, { clock: context.clock, ...(signal === undefined ? {} : { signal }) });
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (!(error instanceof RetryableError)) throw error;
+    add(
+      "NO_RELAY_REACHABLE",
+      `None of ${context.relays.urls.length} relays can be reached, so no offer can arrive. Check the connection, or add relays.`,
+    );
+    return found;
+  }
+  const clock = clockProblem(context.relays);
+  if (clock !== undefined) {
+    // What is missing is there, and dropped for its time.
+    add("CLOCK_WRONG", clock);
+    return found;
+  }
+  const online = trustedAmong(known, context.policy).filter(({ isOnline }) => isOnline);
+  const { engine } = requirements;
+  // The size of the package isn't known any more; it's the least part of a price.
+  const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
+  const { takers, others, needed, changes } = comparison;
+  const codes = others.map(({ objections }) => objections.map(({ code }) => code));
+  if (known.length === 0) {
+    add("NO_PROFILES", "The relays don't know any providers. Use relays that providers listen on.");
+  } else if (online.length === 0) {
+    add(
+      "NO_PROVIDER_ONLINE",
+      `The relays know ${known.length} providers, and none of them that you could choose is online now. Wait, or use other relays.`,
+    );
+  } else if (codes.filter((own) => own.includes("ENGINE_NOT_OFFERED")).length === online.length) {
+    add(
+      "NO_ENGINE",
+      `${online.length} providers are online, and none runs ${engine.name} ${engine.version}. Use an engine and version that providers offer.`,
+    );
+  } else if (takers.length < needed) {
+    const isPrice = codes.flat().every((code) => code === "PRICE_ABOVE_CEILING");
+    const todo =
+      changes.length === 0
+        ? comparison.reasons.join("; ")
+        : `Request again with ${changes.map(describe).join(" and ")}`;
+    add(
+      isPrice ? "PRICE_TOO_LOW" : "TERMS_NOT_TAKEN",
+      isPrice
+        ? `You pay at most ${format(request.priceCeiling)}, and ${others.length} of ${online.length} providers ask more. ${todo}.`
+        : `${others.length} of ${online.length} providers that are online don't take this job. ${todo}.`,
+    );
+  }
+  if (found.length > 0) return found;
+  const fitting = takers.length;
+  const able = await countAble(context, request, takers.slice(0, MAX_LOOKS));
+  if (able < Math.min(request.seats, fitting)) {
+    add(
+      "BOND_NOT_COVERED",
+      `${fitting} providers that fit are online, and ${able} of them can lock the bond of ${format(request.bond)} now. Wait until their other jobs end, or ask for a lower bond.`,
+    );
+  } else {
+    add(
+      "NO_ANSWER_YET",
+      `${fitting} providers that fit are online and have not answered, or not enough of them. Wait. They answer only some requests of one account at a time: open your other jobs first.`,
+    );
+  }
+  return found;
+}
+
+/** Most providers whose balance is looked up to explain a wait. */
+const MAX_LOOKS = 32;
+
+async function countAble(
+  { client }: RequesterContext,
+  { token, bond }: Request,
+  takers: readonly TermsAnswer[],
+): Promise<number> {
+  const accounts = await Promise.all(
+    takers.map(({ provider }) => getAccount(client, { token, account: provider.profile.provider })),
+  );
+  return accounts.filter(({ free }) => free >= bond).length;
+}

@@ -1,0 +1,219 @@
+import {
+  type AskedTerms,
+  fuelFor,
+  judgeByTerms,
+  type Requirements,
+  type TermsFigure,
+  type TermsObjection,
+} from "@quorate/core";
+import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "../jobs/options.ts";
+import type { KnownProvider } from "./list-providers.ts";
+
+/** A job as providers would see it. */
+export type PlannedJob = {
+  /** Without a price, every price will do. */
+  readonly wishes: Omit<JobOptions, "priceCeiling"> & { readonly priceCeiling?: bigint };
+  /** Engine and limits: `requirementsOf(manifest)`. */
+  readonly requirements: Requirements;
+  /** Size of the encrypted package: `encryptedBytes(package)`. */
+  readonly packageBytes: number;
+};
+
+/** What a provider's published terms say to a job. */
+export type TermsAnswer = {
+  readonly provider: KnownProvider;
+  /** What it would ask, base units. Without published terms the lowest price of its profile, if that names one. */
+  readonly price?: bigint;
+  /** Why it wouldn't take the job; empty if it would, as far as it says. */
+  readonly objections: readonly TermsObjection[];
+};
+
+/** A figure of a job, and what it would have to be. */
+export type TermsChange = {
+  readonly figure: TermsFigure;
+  /** Milliseconds, bytes, seconds, ten thousandths or base units, as the figure has them. */
+  readonly to: number | bigint;
+};
+
+/** What providers say to a job. */
+export type TermsComparison = {
+  /** Those that would take it, the cheapest first. */
+  readonly takers: readonly TermsAnswer[];
+  /** The others. */
+  readonly others: readonly TermsAnswer[];
+  /** How many takers it needs: one for each seat, or all providers if they are fewer. */
+  readonly needed: number;
+  /** What to change so that enough take it. Empty when enough do, or when that would not help. */
+  readonly changes: readonly TermsChange[];
+  /** Why others don't take it, in words: what no change helps against, if there is such a thing. */
+  readonly reasons: readonly string[];
+};
+
+/** Steps in which changes settle: a price follows from limits, and a bond from the price. */
+const ROUNDS = 4;
+
+/**
+ * Holds a job against what providers publish, before anything is uploaded or paid. What they say is a hint: only an offer binds.
+ *
+ * @param providers From `listProviders`: those that are online, and trusted.
+ * @param job The job.
+ * @returns Who would take it at what price, why the others not, and what to change.
+ */
+export function compareTerms(providers: readonly KnownProvider[], job: PlannedJob): TermsComparison {
+  const answers = providers.map((provider) => answerOf(provider, job)).sort(byPrice);
+  const takers = answers.filter(({ objections }) => objections.length === 0);
+  const needed = Math.min(job.wishes.seats ?? JOB_DEFAULTS.seats, providers.length);
+  const others = answers.filter(({ objections }) => objections.length > 0);
+  const objections = others.flatMap((other) => other.objections);
+  const lasting = objections.filter(({ figure }) => figure === undefined);
+  return {
+    takers,
+    others,
+    needed,
+    changes: takers.length < needed ? planChanges(answers, needed, job) : [],
+    reasons: [...new Set((lasting.length > 0 ? lasting : objections).map(({ message }) => message))],
+  };
+}
+
+function byPrice({ price: a = 0n }: TermsAnswer, { price: b = 0n }: TermsAnswer): number {
+  return a < b ? -1 : Number(a > b);
+}
+
+function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
+  const { wishes, requirements, packageBytes } = job;
+  const { priceCeiling } = wishes;
+  const request = resolveJobOptions({ ...wishes, priceCeiling: priceCeiling ?? 0n });
+  const bond = priceCeiling === undefined ? wishes.bond : request.bond;
+  const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
+  const { profile, terms } = provider;
+  if (terms !== undefined) return { provider, ...judgeByTerms(terms, asked) };
+  // Who publishes no terms says a little in its profile.
+  const { engines, prices = [] } = profile.body;
+  const { engine } = requirements;
+  const price = prices.find(({ token }) => token.toLowerCase() === wishes.token.toLowerCase())?.from;
+  const objections: TermsObjection[] = [];
+  if (!engines.some(({ name, version }) => name === engine.name && version === engine.version))
+    objections.push({ code: "ENGINE_NOT_OFFERED", message: `engine ${engine.name} ${engine.version} is not offered` });
+  if (price !== undefined && priceCeiling !== undefined && price > priceCeiling)
+    objections.push({
+      code: "PRICE_ABOVE_CEILING",
+      message: `price is at least ${price}, the maximum is ${priceCeiling}`,
+      figure: "priceCeiling",
+      least: price,
+    });
+  return { provider, ...(price === undefined ? {} : { price }), objections };
+}
+
+/** Small changes with which enough providers take a job. */
+function planChanges(answers: readonly TermsAnswer[], needed: number, job: PlannedJob): readonly TermsChange[] {
+  const easiest = answers
+    .filter(({ objections }) => objections.every(({ figure }) => figure !== undefined))
+    .sort((a, b) => distanceOf(a) - distanceOf(b))
+    .slice(0, needed)
+    .map(({ provider }) => provider);
+  if (easiest.length < needed) return [];
+  const changes = new Map<TermsFigure, number | bigint>();
+  for (let round = 0; round < ROUNDS; round++) {
+    const changed = withChanges(job, changes);
+    const objections = easiest.flatMap((provider) => answerOf(provider, changed).objections);
+    if (objections.length === 0) return [...changes].map(([figure, to]) => ({ figure, to }));
+    // Lower limits make a lower price.
+    const beforePrice = objections.filter(({ figure }) => figure !== "priceCeiling");
+    for (const objection of beforePrice.length > 0 ? beforePrice : objections) note(changes, objection, job);
+  }
+  return [];
+}
+
+/** How far a job is from what a provider takes. */
+function distanceOf({ objections }: TermsAnswer): number {
+  return objections
+    .filter(({ figure }) => figure !== "priceCeiling")
+    .reduce((sum, { found = 0, least = 0, most = least }) => {
+      return sum + Math.abs(Math.log((Number(found) + 1) / (Number(most) + 1)));
+    }, 0);
+}
+
+/** Notes what would satisfy an objection and those before it. */
+function note(
+  changes: Map<TermsFigure, number | bigint>,
+  { figure, least, most }: TermsObjection,
+  { requirements }: PlannedJob,
+): void {
+  if (figure === undefined) return;
+  if (least !== undefined) {
+    const to = figure === "priceCeiling" ? roundPrice(BigInt(least)) : least;
+    const known = changes.get(figure);
+    changes.set(figure, known === undefined || to > known ? to : known);
+  } else if (most !== undefined) {
+    const isFuelOfTime = figure === "fuel" && followsTime(requirements);
+    const own = isFuelOfTime ? "wallTimeMs" : figure;
+    const ms = isFuelOfTime ? (Number(most) / fuelFor(60_000)) * 60_000 : Number(most);
+    const to = own === "wallTimeMs" ? Math.max(1_000, Math.floor(ms / 1_000) * 1_000) : most;
+    const known = changes.get(own);
+    changes.set(own, known === undefined || to < known ? to : known);
+  }
+}
+
+/** Whether the fuel is what the time gives: who asks for less time asks for less of it, too. */
+function followsTime({ limits }: Requirements): boolean {
+  return limits.fuel === fuelFor(limits.wallTimeMs);
+}
+
+function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number | bigint>): PlannedJob {
+  const { requirements, packageBytes } = job;
+  // Limits and wishes each take what is theirs.
+  const changed = Object.fromEntries(changes) as Partial<Record<TermsFigure, never>>;
+  const limits = { ...requirements.limits, ...changed };
+  if (followsTime(requirements)) limits.fuel = fuelFor(limits.wallTimeMs);
+  return {
+    wishes: { ...job.wishes, ...changed },
+    requirements: { ...requirements, limits },
+    packageBytes: changed.packageBytes ?? packageBytes,
+  };
+}
+
+/**
+ * A price that is easy to type, and leaves room for a package that is a little larger: three digits, rounded up.
+ *
+ * @param price Base units.
+ */
+export function roundPrice(price: bigint): bigint {
+  const unit = 10n ** BigInt(Math.max(0, price.toString().length - 3));
+  return ((price + unit - 1n) / unit) * unit;
+}
+
+/**
+ * A change in words.
+ *
+ * @param change Of a job that too few providers take.
+ * @param format Writes an amount.
+ */
+export function describeChange({ figure, to }: TermsChange, format: (amount: bigint) => string): string {
+  const seconds = Number(to) / (figure === "wallTimeMs" ? 1_000 : 1);
+  const time = seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds} s`;
+  const size = `${Math.floor(Number(to) / 1_048_576)} MiB`;
+  switch (figure) {
+    case "wallTimeMs":
+      return `a time limit of ${time}`;
+    case "memoryBytes":
+      return `a memory limit of ${size}`;
+    case "outputBytes":
+      return `an output limit of ${size}`;
+    case "packageBytes":
+      return `program and data of at most ${size}`;
+    case "fuel":
+      return `a limit of ${to} units of fuel`;
+    case "commitWindow":
+      return `a commit window of ${time}`;
+    case "revealWindow":
+      return `a reveal window of ${time}`;
+    case "calloutBps":
+      return `a no-result fee of ${Number(to) / 100} %`;
+    case "bond":
+      return `a bond of ${format(BigInt(to))}`;
+    case "priceCeiling":
+      return `a price of ${format(BigInt(to))}`;
+    default:
+      return figure satisfies never;
+  }
+}

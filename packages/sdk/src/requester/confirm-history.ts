@@ -1,0 +1,57 @@
+import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
+import { type Address, type Hex, isAddressEqual } from "viem";
+import type { MarketClient } from "../client.ts";
+import { readSurely } from "../internal/read-surely.ts";
+import { buildHistory, historyOf } from "../trust/history.ts";
+import type { RequesterContext } from "./context.ts";
+import { findJobLog, findOpening } from "./job-logs.ts";
+
+/** Most jobs that are looked up for one stranger, the newest first. */
+const MOST_JOBS = 16;
+
+/**
+ * Whether a stranger may be taken for its track record: that record comes from whoever read the market, an index included. So the jobs
+ * that it names are looked up again, at nodes that agree.
+ *
+ * @param context The requester's context.
+ * @param request Request of the job.
+ * @param provider Provider of an offer.
+ * @returns True also where the trust policy asks for no track record, or the one that was read is too short anyway.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
+ */
+export async function isHistorySure(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
+  const { client, policy, history } = context;
+  const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
+  const { aligned, counted } = historyOf(history, provider);
+  const { leastAligned } = policy.history;
+  if (policy.accept !== "history" || isKnown || aligned < leastAligned || leastAligned === 0) return true;
+  const { value: jobs, sure } = await readSurely(client, async (reader) => {
+    const found: JobFacts[] = [];
+    for (const jobId of counted.slice(-MOST_JOBS).toReversed()) {
+      const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
+        // A job that the nodes can't show doesn't count.
+        if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
+        throw error;
+      });
+      if (job !== undefined) found.push(job);
+      if (alignedIn(found) >= leastAligned) break;
+    }
+    return found;
+  });
+  return sure && alignedIn(jobs) >= leastAligned;
+
+  function alignedIn(found: readonly JobFacts[]): number {
+    return historyOf(buildHistory(found, policy, request.requester), provider).aligned;
+  }
+}
+
+/** Panel and verdicts of a job; what lies between does not count here. */
+async function readSettled(context: RequesterContext, client: MarketClient, jobId: Hex): Promise<JobFacts | undefined> {
+  const at = { ...context, client };
+  const opened = await findOpening(at, jobId);
+  if (opened === undefined) return undefined;
+  const settled = await findJobLog(at, jobId, "JobSettled", opened.blockNumber);
+  if (settled === undefined) return undefined;
+  const facts = foldJobEvent(undefined, { eventName: "JobOpened", args: opened.args, timestamp: 0 });
+  return foldJobEvent(facts, { eventName: "JobSettled", args: settled.args, timestamp: 0 });
+}

@@ -1,0 +1,245 @@
+import type { SureReading } from "@quorate/chain";
+import {
+  type Address,
+  checkEncryptionKey,
+  isQuorateError,
+  type OfferFault,
+  offerDigest,
+  type Request,
+  Role,
+  type SignedOffer,
+  unixSeconds,
+  ZERO_ADDRESS,
+  ZERO_HASH,
+} from "@quorate/core";
+import { type Envelope, openOffer } from "@quorate/wire";
+import { checkOffers } from "../actions/check-offers.ts";
+import { getAccount } from "../actions/get-account.ts";
+import { getStanding } from "../actions/get-standing.ts";
+import type { MarketClient } from "../client.ts";
+import { judgeSigner } from "../internal/judge-signer.ts";
+import { readSurely } from "../internal/read-surely.ts";
+import { historyOf } from "../trust/history.ts";
+import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../trust/judge-offer.ts";
+import { isHistorySure } from "./confirm-history.ts";
+import { explain, type RequesterContext } from "./context.ts";
+import type { JobRecord } from "./record.ts";
+
+/** What an offer's provider has on chain at this moment. */
+export type ProviderFacts = {
+  /** Free balance in the job's token, base units. */
+  readonly free: bigint;
+  readonly onProbation: boolean;
+};
+
+/** A message that came as an offer. */
+export type ReceivedOffer =
+  | {
+      readonly kind: "offer";
+      /** Account that sent the message: the provider or its agent. */
+      readonly sender: Address;
+      /** Without key wrap. */
+      readonly offer: SignedOffer;
+      /** Key that signed for the provider, as the message says. */
+      readonly agent: Address;
+      /** What the market would refuse about it now. */
+      readonly faults: readonly (keyof typeof OfferFault)[];
+      readonly facts: ProviderFacts;
+      /** What stands behind it beside the word of one node; absent when it is refused anyway. */
+      readonly backing?: OfferBacking | undefined;
+      readonly judgement: OfferJudgement;
+    }
+  | {
+      readonly kind: "unusable";
+      readonly sender: Address;
+      /** Stable code. */
+      readonly code: string;
+      /** Plain words. */
+      readonly reason: string;
+    };
+
+/** An offer whose seal is open. Nothing about it is verified. */
+export type OpenedOffer = {
+  readonly kind: "opened";
+  readonly sender: Address;
+  /** Without key wrap. */
+  readonly offer: SignedOffer;
+  readonly agent: Address;
+};
+
+/**
+ * Opens one offer. Errors that the sender caused become `unusable`. Costs no call of the chain.
+ *
+ * @param context The requester's context.
+ * @param record Stored record of the job.
+ * @param envelope Verified message of kind `offer`.
+ */
+export async function readOffer(
+  context: RequesterContext,
+  record: JobRecord,
+  envelope: Envelope<"offer">,
+): Promise<OpenedOffer | Extract<ReceivedOffer, { kind: "unusable" }>> {
+  const { sender } = envelope;
+  try {
+    const { offer, signature, agent } = await openOffer(envelope, record.encryptionPrivateKey, context.domain);
+    checkEncryptionKey(offer.encryptionKey);
+    const { jobId: _jobId, ...fields } = offer;
+    return { kind: "opened", sender, offer: { ...fields, signature, keyWrap: "0x" }, agent };
+  } catch (error) {
+    const { code, message } = explain(error);
+    return { kind: "unusable", sender, code, reason: message };
+  }
+}
+
+/**
+ * Asks the chain about an opened offer and judges it by the trust policy.
+ *
+ * @param context The requester's context.
+ * @param record Stored record of the job.
+ * @param opened Sender, offer, agent.
+ * @returns The offer; `unusable` with `NODES_DISAGREE` when nodes contradict each other about it.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ */
+export async function judgeReceived(
+  context: RequesterContext,
+  record: JobRecord,
+  opened: Omit<OpenedOffer, "kind">,
+): Promise<ReceivedOffer> {
+  try {
+    return await judgeOpened(context, record, opened);
+  } catch (error) {
+    if (!isQuorateError(error, "NODES_DISAGREE")) throw error;
+    return { kind: "unusable", sender: opened.sender, code: error.code, reason: error.message };
+  }
+}
+
+async function judgeOpened(
+  context: RequesterContext,
+  record: JobRecord,
+  opened: Omit<OpenedOffer, "kind">,
+): Promise<ReceivedOffer> {
+  const { client, policy, history } = context;
+  const { offer } = opened;
+  const { request } = record;
+  const [word, account, standing, block] = await Promise.all([
+    readFaults(context, record, offer),
+    getAccount(client, { token: request.token, account: offer.provider }),
+    getStanding(client, { provider: offer.provider }),
+    client.public.getBlock(),
+  ]);
+  const faults = word.value;
+  const facts = { free: account.free, onProbation: standing.onProbation };
+  const known: OfferFacts = {
+    request,
+    faults,
+    onProbation: facts.onProbation,
+    history: historyOf(history, offer.provider),
+    now: Number(block.timestamp),
+  };
+  const received = { ...opened, kind: "offer" as const, faults, facts };
+  const judgement = judgeOffer(policy, offer, known);
+  // Evidence costs requests: a flood of offers that nobody wants must not cause them.
+  if (!judgement.accepted) return { ...received, judgement };
+  const backing = await backingOf(context, record, offer, word);
+  return { ...received, backing, judgement: judgeOffer(policy, offer, { ...known, backing }) };
+}
+
+type Faults = readonly (keyof typeof OfferFault)[];
+
+/**
+ * What the market would refuse about one offer, by nodes that agree where there are enough.
+ *
+ * @param context The requester's context.
+ * @param record Stored record of the job.
+ * @param offer Offer.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
+ */
+export function readFaults(
+  { client }: RequesterContext,
+  { request }: JobRecord,
+  offer: SignedOffer,
+): Promise<SureReading<Faults>> {
+  return readSurely(client, (reader) => faultsOf(reader, request, offer));
+}
+
+/** Faults by which the market says that nobody who may has signed, and the one before which it does not look at the signature. */
+const signerFaults: Faults = [
+  "BadSignature",
+  "AgentExpired",
+  "BondBeyondAgent",
+  "WindowBeyondAgent",
+  "RoleNotAccepted",
+];
+
+/**
+ * What stands behind an offer beside the word of one node: who is believed here gets the package.
+ *
+ * @param context The requester's context.
+ * @param record Stored record of the job.
+ * @param offer Offer.
+ * @param word From {@link readFaults}.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
+ */
+export async function backingOf(
+  context: RequesterContext,
+  record: JobRecord,
+  offer: SignedOffer,
+  word: SureReading<Faults>,
+): Promise<OfferBacking> {
+  const { client, domain, relays, fromBlock, clock } = context;
+  const { jobId, request } = record;
+  const { provider, signature } = offer;
+  const given = {
+    provider,
+    digest: offerDigest({ jobId, ...offer }, domain),
+    signature,
+    tokens: [request.token],
+    now: unixSeconds(clock),
+    profile: async () => (await relays.getProfile(provider))?.profile,
+    fromBlock,
+  };
+  const isTaken = !word.value.some((fault) => signerFaults.includes(fault));
+  const signer = await judgeSigner(client, given, { value: isTaken, sure: word.sure });
+  return { signer, historySure: await isHistorySure(context, request, provider) };
+}
+
+/**
+ * What the market would refuse about one offer, asked through `checkOffers`: the offer at a place that it accepts, the other
+ * places filled with blanks whose faults are ignored.
+ *
+ * @param client Market client.
+ * @param request Request of the job.
+ * @param offer One offer.
+ */
+export async function faultsOf(
+  client: MarketClient,
+  request: Request,
+  offer: SignedOffer,
+): Promise<readonly (keyof typeof OfferFault)[]> {
+  const places: { place: number; spares: number }[] = [];
+  if ((offer.roles & Role.Seat) !== 0) places.push({ place: 0, spares: 0 });
+  else if ((offer.roles & Role.Spare) !== 0 && request.spares > 0) places.push({ place: request.seats, spares: 1 });
+  if ((offer.roles & Role.Shadow) !== 0 && request.shadows > 0) places.push({ place: request.seats, spares: 0 });
+  if (places.length === 0) return ["RoleNotAccepted"];
+  const found = new Set<keyof typeof OfferFault>();
+  const perPlace = await Promise.all(
+    places.map(async ({ place, spares }) => {
+      const size = Math.max(request.seats, place + 1);
+      const offers = Array.from({ length: size }, (_, index) => (index === place ? offer : blank));
+      const bad = await checkOffers(client, { request, spares, offers });
+      return bad.filter((item) => item.place === place).map(({ fault }) => fault);
+    }),
+  );
+  for (const fault of perPlace.flat()) found.add(fault);
+  return [...found];
+}
+
+const blank: SignedOffer = {
+  provider: ZERO_ADDRESS,
+  price: 0n,
+  encryptionKey: ZERO_HASH,
+  roles: 0,
+  expiry: 0,
+  signature: "0x",
+  keyWrap: "0x",
+};

@@ -1,0 +1,282 @@
+import {
+  deriveResultKey,
+  FatalError,
+  type Opening,
+  Outcome,
+  Pulse,
+  RetryableError,
+  unixSeconds,
+  Verdict,
+} from "@quorate/core";
+import { type OpeningBody, signEnvelope } from "@quorate/wire";
+import { type Hex, hexToBytes } from "viem";
+import { getJob } from "../actions/get-job.ts";
+import { readSurely } from "../internal/read-surely.ts";
+import { hasWitnessed, readWitnessed } from "../internal/witness.ts";
+import { failureOf } from "./agreed-failure.ts";
+import { reportOf } from "./agreed-report.ts";
+import { clockProblem } from "./clock-problem.ts";
+import { explain, type RequesterContext } from "./context.ts";
+import {
+  type DeliveryProblem,
+  type Expected,
+  type JobResult,
+  readSpeakers,
+  type SettledPanel,
+  tryDeliveries,
+} from "./deliveries.ts";
+import { requireRecord } from "./find-again.ts";
+import { findJobLog } from "./job-logs.ts";
+import type { JobRecord } from "./record.ts";
+
+/** Options of {@link fetchResult}. */
+export type FetchResultOptions = {
+  readonly signal?: AbortSignal;
+  /** How long to wait for a delivery, milliseconds. Default 60,000. */
+  readonly timeoutMs?: number;
+  /** Whether to ask for the result again when none is there. Default true. */
+  readonly redelivery?: boolean;
+};
+
+const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
+const POLL_MS = 1_000;
+/** Providers deliver by themselves once a settlement is final. Asked in that time, they would upload everything twice. Milliseconds. */
+const FIRST_DELIVERY_MS = 10_000;
+
+/**
+ * Fetches the result of an accepted job: collects deliveries from relays, opens each with the requester's key and holds it
+ * against the hash that the chain settled. One good delivery by anyone is enough; every aligned provider is tried, and asked
+ * to deliver again when none is there.
+ *
+ * @param context The requester's context.
+ * @param jobId Job.
+ * @param options Signal, time limit, redelivery.
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`), `JOB_REPORTED`
+ * (`details.reasons`), `RESULT_WRONG` (a local run contradicts it);
+ * RetryableError `JOB_NOT_SETTLED`, `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (one node against the panel)
+ */
+export async function fetchResult(
+  context: RequesterContext,
+  jobId: Hex,
+  options: FetchResultOptions = {},
+): Promise<JobResult> {
+  const record = await requireRecord(context, jobId);
+  const { signal } = options;
+  const { value: job, sure } = await readWitnessed(
+    context,
+    `settled ${jobId}`,
+    () => readSurely(context.client, (reader) => getJob(reader, { jobId })),
+    ({ value }) => value.phase !== "none" && value.phase !== "open",
+    { pauseMs: context.pollIntervalMs, signal },
+  );
+  if (job.phase === "none" || job.phase === "open") {
+    throw new RetryableError(
+      "JOB_NOT_SETTLED",
+      `Job ${jobId} is ${job.phase === "none" ? "not open" : "still open"}. You get the result when the job is finished. Watch the job and come back.`,
+    );
+  }
+  if (job.phase === "inconclusive") {
+    throw new FatalError(
+      "JOB_INCONCLUSIVE",
+      `Too few providers agreed on job ${jobId}, so there's no result. Unspent money is back in your balance. \`watchJob\` (\`quorate job watch\`) shows who said what. Try other providers, or more of them.`,
+      { docsPath: "protocol/lifecycle.md#money" },
+    );
+  }
+  const speakers = await readSpeakers(context, record);
+  const isReport = job.outcome === Outcome.Report;
+  const openings = sure && !isReport ? [] : await readOpenings(context, record, speakers, signal);
+  const signed = sure ? undefined : openedByQuorum(openings, record.request.quorum);
+  if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
+    throw new RetryableError(
+      "RESULT_DISPUTED",
+      `Your node says that job ${jobId} ended with a different result from the one its providers signed. Don't rely on either. Ask another node.`,
+      { details: { jobId } },
+    );
+  }
+  if (isReport) {
+    const codes = new Map(openings.map(({ opening, reportCode }) => [opening.place, reportCode]));
+    throw reportOf(
+      jobId,
+      [...codes.values()].filter((code) => code !== undefined),
+    );
+  }
+  const { localVote } = record;
+  if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
+    throw new FatalError(
+      "RESULT_WRONG",
+      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, so their result isn't used or certified. The contract has paid them. Run the job again with other providers.`,
+      { details: { jobId } },
+    );
+  }
+  const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
+  if (job.outcome === Outcome.Failed) throw failureOf(jobId, resultKey, job.resultHashPrefix);
+
+  const panel = await readPanel(context, record);
+  const { timeoutMs = 60_000 } = options;
+  const deadline = AbortSignal.timeout(timeoutMs);
+  const isFresh = hasWitnessed(context, `settled ${jobId}`);
+  const askAt = performance.now() + (isFresh ? Math.min(FIRST_DELIVERY_MS, timeoutMs / 4) : 0);
+  const limit = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
+  const tried = new Map<string, DeliveryProblem>();
+  let hasAsked = options.redelivery === false;
+  let wereAsked = false;
+  const reach = { isReached: false };
+  const delivered = new Pulse();
+  const done = new AbortController();
+  void listenForDeliveries(context, jobId, speakers, delivered, done.signal);
+  try {
+    for (;;) {
+      const result = await tryDeliveries(
+        context,
+        record,
+        { panel, speakers, resultKey, hashPrefix: job.resultHashPrefix },
+        tried,
+        limit,
+        reach,
+      );
+      if (result !== undefined) {
+        const confirmed = sure || signed?.resultHash === result.resultHash;
+        if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
+        return { ...result, confirmed };
+      }
+      signal?.throwIfAborted();
+      if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
+        hasAsked = true;
+        wereAsked = await askAgain(context, record, signal);
+      }
+      if (deadline.aborted) {
+        const clock = clockProblem(context.relays);
+        if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
+        throw reach.isReached ? undelivered(jobId, [...tried.values()], wereAsked) : unreached(jobId);
+      }
+      await delivered.wait(limit, POLL_MS);
+      signal?.throwIfAborted();
+    }
+  } finally {
+    done.abort();
+  }
+}
+
+/** Ends the pause between polls when a provider of the panel first delivers. Polling still finds every other delivery. */
+async function listenForDeliveries(
+  context: RequesterContext,
+  jobId: Hex,
+  speakers: Expected["speakers"],
+  delivered: Pulse,
+  signal: AbortSignal,
+): Promise<void> {
+  const awaited = new Set([...speakers.values()].flatMap((senders) => [...senders]));
+  try {
+    for await (const { kind, sender } of context.relays.subscribe(jobId, { signal })) {
+      if (kind === "delivery" && awaited.delete(sender.toLowerCase())) delivered.fire();
+    }
+  } catch (error) {
+    context.logger.debug("result.subscription-failed", { jobId, ...explain(error) });
+  }
+}
+
+/**
+ * Openings by the signatures of those who signed their offers. The panel is that of the key store, so no node has a say in it. Relays
+ * keep openings until the time for them is over.
+ */
+async function readOpenings(
+  context: RequesterContext,
+  { jobId, request, selection }: JobRecord,
+  speakers: Expected["speakers"],
+  signal: AbortSignal | undefined,
+): Promise<readonly OpeningBody[]> {
+  if (selection === undefined) return [];
+  const voting = selection.offers.slice(0, request.seats + selection.spares);
+  const envelopes = await context.relays.list(jobId, signal === undefined ? {} : { signal }).catch(() => []);
+  return envelopes.flatMap(({ kind, sender, body }) => {
+    if (kind !== "opening") return [];
+    const provider = voting[body.opening.place]?.provider.toLowerCase();
+    return provider !== undefined && speakers.get(provider)?.has(sender.toLowerCase()) === true ? [body] : [];
+  });
+}
+
+/** What as many seats as make a quorum opened. */
+function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
+  const places = new Map<string, Set<number>>();
+  for (const { opening } of openings) {
+    const key = `${opening.outcome} ${opening.resultHash}`;
+    const agreed = (places.get(key) ?? new Set()).add(opening.place);
+    places.set(key, agreed);
+    if (agreed.size >= quorum) return opening;
+  }
+  return undefined;
+}
+
+/** Whether a relay took the wish for another delivery. */
+async function askAgain(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (context.signer === undefined) return false;
+  const now = unixSeconds(context.clock);
+  try {
+    const envelope = await signEnvelope<"redelivery">(
+      {
+        kind: "redelivery",
+        topic: record.jobId,
+        body: { reason: "no delivery that matches the settled result was found" },
+        createdAt: now,
+        expiry: now + RESULT_DELIVERY_LIFETIME_S,
+      },
+      context.signer,
+      context.domain,
+    );
+    await context.relays.publish(envelope, signal === undefined ? {} : { signal });
+    context.logger.info("result.redelivery-asked", { jobId: record.jobId });
+    return true;
+  } catch (error) {
+    signal?.throwIfAborted();
+    context.logger.warn("result.redelivery-failed", { jobId: record.jobId, ...explain(error) });
+    return false;
+  }
+}
+
+function unreached(jobId: Hex): RetryableError {
+  return new RetryableError(
+    "RELAYS_UNREACHABLE",
+    `No relay could be reached, so the result of job ${jobId} can't be fetched now. Your payment isn't affected. Check your connection and try again.`,
+  );
+}
+
+function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: boolean): RetryableError {
+  const outlook = asked ? "They were asked again and keep results for a while. Try again later" : "Come back";
+  if (problems.length === 0) {
+    return new RetryableError(
+      "RESULT_NOT_DELIVERED",
+      `No provider of job ${jobId} has delivered its result to the relays yet. ${outlook}, or add the relays that they use.`,
+    );
+  }
+  const words = problems.map(({ provider, place, code }) => `${provider} (place ${place}): ${code}`).join("; ");
+  const mismatch = problems.some(({ code }) => code === "RESULT_MISMATCH" || code === "SEAL_DOES_NOT_OPEN");
+  return new RetryableError(
+    mismatch ? "RESULT_MISMATCH" : "RESULT_NOT_DELIVERED",
+    mismatch
+      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, and deny these providers.`
+      : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
+    { details: { deliveries: problems.length } },
+  );
+}
+
+/** Only the panel tells who was aligned; without it every delivery is tried in any order. */
+async function readPanel(context: RequesterContext, record: JobRecord): Promise<SettledPanel | undefined> {
+  const { jobId, createdAtBlock } = record;
+  try {
+    const [opened, settled] = await Promise.all([
+      findJobLog(context, jobId, "JobOpened", createdAtBlock),
+      findJobLog(context, jobId, "JobSettled", createdAtBlock),
+    ]);
+    if (opened === undefined || settled === undefined) return undefined;
+    const { resultHash, results } = settled.args;
+    const providers = opened.args.places.map(({ provider }) => provider);
+    return { resultHash, providers, aligned: results.map(({ verdict }) => verdict === Verdict.Aligned) };
+  } catch (error) {
+    context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
+    return undefined;
+  }
+}

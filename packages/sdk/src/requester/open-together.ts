@@ -1,0 +1,57 @@
+import { isQuorateError } from "@quorate/core";
+import { type Hex, isAddressEqual } from "viem";
+import { encodeMulticall } from "../internal/encode-multicall.ts";
+import { type PayIn, payAndSend } from "../internal/pay-and-send.ts";
+import { accountOf } from "../internal/send-call.ts";
+import type { Selection } from "../trust/select-offers.ts";
+import type { RequesterContext } from "./context.ts";
+import { requireRecord } from "./find-again.ts";
+import { prepareOpening, senderOf } from "./open-selected-job.ts";
+
+/** A job and its panel. */
+export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };
+
+/**
+ * Tries to open jobs in one transaction, which saves about 60,000 gas for each further one. It's noted in the record of each before
+ * the broadcast. Call `openSelectedJob` for each afterwards: that finds the job open, opens it alone, or says why it can't.
+ *
+ * @param context The requester's context.
+ * @param jobs Jobs. Those that something was sent for before are left out.
+ * @param signal Stops between steps; what was sent stays sent.
+ * @throws RetryableError `TRANSACTION_UNKNOWN`; the signal's reason.
+ */
+export async function openTogether(
+  context: RequesterContext,
+  jobs: readonly SelectedJob[],
+  signal?: AbortSignal,
+): Promise<void> {
+  // Somebody who turns this down in a wallet would be asked again for every job.
+  if (jobs.length < 2 || accountOf(context.client).type !== "local") return;
+  const options = signal === undefined ? {} : { signal };
+  const prepared = await Promise.allSettled(
+    jobs.map(async ({ jobId, selection }): Promise<(PayIn & { readonly jobId: Hex })[]> => {
+      const record = await requireRecord(context, jobId);
+      if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return [];
+      return [{ jobId, ...(await prepareOpening(context, record, selection, signal)) }];
+    }),
+  );
+  const [first, ...rest] = prepared.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+  const others = rest.filter(({ token }) => first !== undefined && isAddressEqual(token, first.token));
+  if (first === undefined || others.length === 0) return;
+  const all = [first, ...others];
+  try {
+    await payAndSend(senderOf(context, [first.jobId, ...others.map(({ jobId }) => jobId)], options), "open", {
+      token: first.token,
+      needed: all.reduce((sum, { needed }) => sum + needed, 0n),
+      call: encodeMulticall(
+        context.client.market,
+        all.map(({ call }) => call),
+      ),
+    });
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;
+    // The money may do for some of them, or a provider's balance for some of its bonds.
+    context.logger.info("open.not-together", { jobs: all.length, error });
+  }
+}

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { BlockSource } from "@quorate/chain";
+import { shareHead } from "./share-head.ts";
+
+class CountingNode {
+  readonly name = "node";
+  #asked = 0;
+  isDown = false;
+  async latest() {
+    if (this.isDown) throw new Error("down");
+    this.#asked += 1;
+    return { number: this.#asked };
+  }
+  answered() {
+    return this.#asked;
+  }
+}
+
+test("jobs that are followed together ask the node for its newest block once in a while", async (t) => {
+  let now = 1;
+  t.mock.method(performance, "now", () => now);
+  const node = new CountingNode();
+  const shared = shareHead(node as unknown as BlockSource, 250);
+  for (; now <= 250; now += 10) assert.equal((await shared.latest()).number, 1);
+  assert.deepEqual([shared.name, shared.answered?.(), shared.finalized], ["node", 1, undefined]);
+
+  node.isDown = true;
+  await assert.rejects(shared.latest(), /down/, "an old answer doesn't hide an outage");
+  node.isDown = false;
+  assert.equal((await shared.latest()).number, 2, "and a failure isn't kept");
+});

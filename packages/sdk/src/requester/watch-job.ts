@@ -1,0 +1,227 @@
+import { type JobFacts, Pulse } from "@quorate/core";
+import type { Address, Hex } from "viem";
+import { commitJobBySig } from "../actions/commit-job-by-sig.ts";
+import { getAuthorization } from "../actions/get-authorization.ts";
+import { promoteSpares } from "../actions/promote-spares.ts";
+import { revealJob } from "../actions/reveal-job.ts";
+import { settleJob } from "../actions/settle-job.ts";
+import { witness } from "../internal/witness.ts";
+import { explain, type RequesterContext, type SelfHelp } from "./context.ts";
+import { followJob, type JobUpdate } from "./follow-job.ts";
+import { findJobBlock } from "./job-logs.ts";
+import { addMessage, carriableCommitments, messageViewOf, noMessages, trueOpenings } from "./job-messages.ts";
+import { type HelpView, type JobView, jobViewOf, sameView } from "./job-view.ts";
+import { openSelectedJob } from "./open-selected-job.ts";
+import { type HelpPlan, planHelp } from "./plan-help.ts";
+
+/** Options of {@link watchJob}. */
+export type WatchJobOptions = {
+  /** Ends the watch: the iteration returns. */
+  readonly signal?: AbortSignal;
+  /** Overrides the requester's setting. */
+  readonly selfHelp?: SelfHelp;
+};
+
+/** Pause before help that failed is tried again, in blocks' time (seconds). */
+const RETRY_HELP_S = 15;
+
+/**
+ * A job's state from now on: one view at once, then one whenever something but the block changed. Needs nothing but the job
+ * id, so it works after a restart and on another machine. Ends when the job is settled, or the signal aborts.
+ *
+ * @param context The requester's context.
+ * @param jobId Job.
+ * @param options Signal, self-help.
+ * @throws What the follower throws: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ */
+export async function* watchJob(
+  context: RequesterContext,
+  jobId: Hex,
+  options: WatchJobOptions = {},
+): AsyncGenerator<JobView, void, undefined> {
+  const controller = new AbortController();
+  const stop = (): void => controller.abort();
+  options.signal?.addEventListener("abort", stop, { once: true });
+  if (options.signal?.aborted) stop();
+  const { signal } = controller;
+  const pulse = new Pulse();
+  const fromBlock = await findJobBlock(context, jobId);
+
+  let update: JobUpdate | undefined;
+  let failure: { readonly error: unknown } | undefined;
+  const following = consume(followJob(context, jobId, fromBlock, signal), (next) => {
+    update = next;
+    pulse.fire();
+  }).catch((error: unknown) => {
+    failure = { error };
+    pulse.fire();
+  });
+
+  let messages = noMessages;
+  const listening = consume(context.relays.subscribe(jobId, { signal }), (envelope) => {
+    const next = addMessage(messages, envelope);
+    if (next === messages) return;
+    messages = next;
+    pulse.fire();
+  }).catch((error: unknown) => {
+    // Money depends on the chain alone: without relays the watch goes on.
+    if (!signal.aborted) context.logger.warn("watch.relays-failed", { jobId, ...explain(error) });
+  });
+
+  const helper = createHelper(context, jobId, options.selfHelp ?? context.selfHelp, signal, () => pulse.fire());
+  let last: JobView | undefined;
+  let wasOpen = false;
+  let since: number | undefined;
+  try {
+    while (await pulse.wait(signal)) {
+      if (failure !== undefined) throw (failure as { error: unknown }).error;
+      const now = update as JobUpdate | undefined;
+      if (now === undefined) continue;
+      const { facts, head } = now;
+      since ??= head.timestamp;
+      if (facts !== undefined) helper.consider(facts, head.timestamp, messages);
+      // Also what was taken back before this watch began; a node that is some blocks behind shows it in a moment.
+      else if (wasOpen || head.timestamp >= since + RETRY_HELP_S) helper.reopen(head.timestamp);
+      wasOpen ||= facts !== undefined;
+      // The last view tells of the help that ended the job, too.
+      if (now.settlementIsFinal) await helper.stop();
+      const view = jobViewOf({
+        jobId,
+        facts,
+        head,
+        messages: messageViewOf(messages, facts, context.domain),
+        help: helper.done(),
+        wasOpen,
+      });
+      if (now.settlementIsFinal) witness(context, `settled ${jobId}`);
+      if (last === undefined || !sameView(last, view)) yield view;
+      last = view;
+      if (now.settlementIsFinal) return;
+    }
+  } finally {
+    options.signal?.removeEventListener("abort", stop);
+    controller.abort();
+    await Promise.all([following, listening, helper.stop()]);
+  }
+}
+
+async function consume<T>(items: AsyncIterable<T>, take: (item: T) => void): Promise<void> {
+  for await (const item of items) take(item);
+}
+
+type Helper = {
+  /** Looks at the job, and begins to help in the background if it should. */
+  consider(facts: JobFacts, now: number, messages: typeof noMessages): void;
+  /** Sends the transaction again that had opened the job, in the background. */
+  reopen(now: number): void;
+  /** What was done so far. */
+  done(): readonly HelpView[];
+  /** Waits for the end of what runs. */
+  stop(): Promise<void>;
+};
+
+function createHelper(
+  context: RequesterContext,
+  jobId: Hex,
+  mode: SelfHelp,
+  signal: AbortSignal,
+  onChange: () => void,
+): Helper {
+  const { client, domain, logger } = context;
+  let done: readonly HelpView[] = [];
+  let running: Promise<void> | undefined;
+  let notBefore = 0;
+  const canSend = client.wallet?.account !== undefined;
+
+  const mayAct =
+    (token: Address, now: number) =>
+    async (provider: Address, agent: Address): Promise<boolean> => {
+      const { validUntil } = await getAuthorization(client, { provider, agent, token });
+      return now < validUntil;
+    };
+
+  const help = async (facts: JobFacts, now: number, messages: typeof noMessages): Promise<void> => {
+    const openings = trueOpenings(messages, facts, domain).map(({ opening }) => opening);
+    // If everything that lies there were true, would there be something to do? Only then the chain is asked who may sign.
+    const claimed = [...messages.commitments.values()].flat();
+    if (planHelp({ facts, now, mode, commitments: claimed, openings }) === undefined) return;
+    const plan = planHelp({
+      facts,
+      now,
+      mode,
+      openings,
+      commitments: (await carriableCommitments(messages, facts, domain, mayAct(facts.terms.token, now))).map(
+        ({ place, commitment, signature }) => ({ place, commitment, signature }),
+      ),
+    });
+    if (plan === undefined) return;
+    await act(plan.action, now, () => perform(context, facts, plan, signal));
+  };
+
+  const act = async (
+    action: HelpView["action"],
+    now: number,
+    send: () => Promise<{ readonly hash?: Hex }>,
+  ): Promise<void> => {
+    logger.info("help.begin", { jobId, action });
+    try {
+      const { hash } = await send();
+      done = [...done, { action, state: "sent", ...(hash === undefined ? {} : { hash }) }];
+    } catch (error) {
+      if (signal.aborted) return;
+      const { message: reason } = explain(error);
+      logger.warn("help.failed", { jobId, action, ...explain(error) });
+      done = [...done.slice(-20), { action, state: "failed", reason }];
+    }
+    // Until the next blocks show the effect, the same facts would plan the same again.
+    notBefore = now + RETRY_HELP_S;
+    onChange();
+  };
+
+  const begin = (now: number, body: () => Promise<void>): void => {
+    if (mode === "off" || !canSend || running !== undefined || now < notBefore || signal.aborted) return;
+    running = body()
+      .catch((error: unknown) => logger.warn("help.failed", { jobId, ...explain(error) }))
+      .finally(() => {
+        running = undefined;
+      });
+  };
+
+  return {
+    consider: (facts, now, messages) => begin(now, () => help(facts, now, messages)),
+    reopen: (now) =>
+      begin(now, async () => {
+        notBefore = now + RETRY_HELP_S;
+        const record = await context.keyStore.get(jobId);
+        // Nobody opened it yet, or another key store has the transaction.
+        if (record === undefined || (record.transactions.length === 0 && record.askedBatch === undefined)) return;
+        await act("open", now, () => openSelectedJob(context, jobId, undefined, { signal, onlyLook: true }));
+      }),
+    done: () => done,
+    async stop() {
+      await running;
+    },
+  };
+}
+
+function perform(
+  context: RequesterContext,
+  facts: JobFacts,
+  plan: HelpPlan,
+  signal: AbortSignal,
+): Promise<{ readonly hash: Hex }> {
+  const { client } = context;
+  const job = { jobId: facts.jobId, terms: facts.terms, signal };
+  switch (plan.action) {
+    case "carry-commitments":
+      return commitJobBySig(client, { ...job, commitments: plan.commitments });
+    case "promote":
+      return promoteSpares(client, job);
+    case "carry-openings":
+      return revealJob(client, { ...job, commitments: facts.commitments, openings: plan.openings });
+    case "settle":
+      return settleJob(client, job);
+    default:
+      return plan satisfies never;
+  }
+}

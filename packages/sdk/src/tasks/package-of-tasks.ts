@@ -1,0 +1,22 @@
+import type { Package, Task } from "@quorate/core";
+import { filesOf } from "../internal/files-of.ts";
+import type { MakePackageParameters } from "../requester/make-package.ts";
+
+/** A task of `Requester.map`, with files that only it needs. */
+export type MapTask = Task & { readonly files?: Readonly<Record<string, Uint8Array | string>> };
+
+/**
+ * A package that runs its program once for each of some tasks.
+ *
+ * @param pkg Program and data.
+ * @param tasks In their order.
+ */
+export function packageOfTasks(
+  { manifest, files }: Pick<MakePackageParameters, "manifest" | "files">,
+  tasks: readonly MapTask[],
+): Package {
+  return {
+    manifest: { ...manifest, tasks: tasks.map(({ files: _, ...task }) => task) },
+    files: new Map([...filesOf(files), ...tasks.flatMap((task) => [...filesOf(task.files ?? {})])]),
+  };
+}

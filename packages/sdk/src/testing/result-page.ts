@@ -1,0 +1,48 @@
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+import type { Browser, Page } from "playwright-core";
+import type { CheckCertificateOptions } from "../certificates/check-certificate.ts";
+
+let script: Promise<string> | undefined;
+
+async function bundleScript(): Promise<string> {
+  const { outputFiles } = await build({
+    entryPoints: [fileURLToPath(import.meta.resolve("../page/script.ts"))],
+    bundle: true,
+    write: false,
+    platform: "browser",
+    format: "iife",
+    external: ["@quorate/sandbox"],
+  });
+  return outputFiles[0]?.text ?? "";
+}
+
+/**
+ * Opens a page of somebody else's that shows a certificate by `<quorate-result>`.
+ *
+ * @param browser Chromium.
+ * @param certificate Text of its file.
+ * @param options What the page trusts.
+ */
+export async function openResultPage(
+  browser: Browser,
+  certificate: string,
+  options: Pick<CheckCertificateOptions, "accepts" | "rpc" | "knownProviders">,
+): Promise<Page> {
+  script ??= bundleScript();
+  const page = await browser.newPage({ permissions: ["local-network-access"] });
+  await page.route("http://localhost/**", (route) =>
+    route.fulfill({
+      body: route.request().url().endsWith(".json") ? certificate : "<!doctype html><title>News</title>",
+    }),
+  );
+  await page.goto("http://localhost/");
+  // As many pages do: the element is there before its script.
+  await page.evaluate((given) => {
+    const element = Object.assign(document.createElement("quorate-result"), { options: given });
+    element.setAttribute("src", "certificate.json");
+    document.body.append(element);
+  }, options);
+  await page.addScriptTag({ content: await script });
+  return page;
+}

@@ -1,0 +1,65 @@
+import type { Cells } from "../read-table.ts";
+import type { DecimalMark } from "./numbers.ts";
+
+/** How a ready program reads a number. */
+export type Numbers = {
+  /** Whether it has the setting `decimal`. Without it, a program reads only digits and a decimal point. */
+  readonly hasSetting: boolean;
+  /** What that setting says. */
+  readonly mark: DecimalMark | undefined;
+};
+
+const PATTERNS: Readonly<Record<DecimalMark, RegExp>> = {
+  ".": /^(-?(?:\d+|[1-9]\d{0,2}(?:,\d{3})+))(?:\.(\d+))?$/,
+  ",": /^(-?(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+))(?:,(\d+))?$/,
+};
+
+/**
+ * Whether a program reads a cell as a given number, and as no other.
+ *
+ * @param text The cell.
+ * @param value Digits with a decimal point.
+ * @param numbers How the program reads numbers.
+ */
+export function readsAs(text: string, value: string, { hasSetting, mark }: Numbers): boolean {
+  if (!hasSetting) return text === value;
+  const readings = (mark === undefined ? ([".", ","] as const) : [mark]).flatMap((one) => {
+    const [, whole, part] = PATTERNS[one].exec(text) ?? [];
+    return whole === undefined ? [] : whole.replace(/[.,]/g, "") + (part === undefined ? "" : `.${part}`);
+  });
+  return readings.length === 0 ? text === value : readings.every((reading) => reading === value);
+}
+
+/**
+ * Writes a number so that a program can read it in only one way.
+ *
+ * @param value Digits with a decimal point; anything else stays as it is.
+ * @param numbers How the program reads numbers.
+ */
+export function writeFor(value: string, numbers: Numbers): string {
+  if (!/^-?\d+\.\d+$/.test(value)) return value;
+  if (numbers.mark === ",") return value.replace(".", ",");
+  if (readsAs(value, value, numbers)) return value;
+  // 1.125 could be more than a thousand. 01.125 can't, and unlike 1.1250 it still fits a token with three decimals.
+  return value.endsWith("0") ? value.slice(0, -1) : value.replace(/\d/, "0$&");
+}
+
+/** Whether a ready program splits a file into the same heading, rows and cells as were read here. */
+export function splitsAlike({ bytes, rows, source }: Cells): boolean {
+  const { format, encoding, delimiter, headerLine } = source.known;
+  if (format !== "csv" || encoding !== "utf-8" || headerLine === 0 || source.leftOut.length > 0) return false;
+  if (bytes.includes(0) || (rows[0]?.line ?? 0) < headerLine) return false;
+  const text = new TextDecoder().decode(bytes);
+  const lines = text.split(/\r\n|\r|\n/, headerLine);
+  // A program takes the mark that its first line has most of, unless that line is `sep=`.
+  const first = (lines.find((line) => line.trim() !== "") ?? "").replace(/"[^"]*"/g, "");
+  const count = (mark: string): number => first.split(mark).length;
+  const [, said] = /^sep=([,;\t])\s*$/i.exec(lines[0] ?? "") ?? [];
+  const own = said ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
+  if (own !== delimiter && (source.names.length > 1 || text.includes(own) || text.includes(delimiter ?? "")))
+    return false;
+  // It joins a line that has an odd number of quotes with the next one.
+  return !rows.some(({ cells }) =>
+    cells.some((cell) => cell.split('"').length % 2 === 0 && !text.includes(cell.replaceAll('"', '""'))),
+  );
+}

@@ -1,0 +1,97 @@
+import type { Cells } from "../read-table.ts";
+import { isCurrency, numberIn } from "./numbers.ts";
+import { TableProblem } from "./split-csv.ts";
+
+/** A column that a program reads. */
+export type UsedColumn = { readonly column: string; readonly isNumber: boolean };
+
+const DITTO = /^(?:-? ?["“”„〃] ?-?|''|[Dd]itto|dito|dto\.|do\.|同上)$/;
+const GIVEN_NAME = /^(?:(?:first|given)[ _-]?name|forename|vorname|prénom|voornaam)$/i;
+const FAMILY_NAME = /^(?:(?:last|family)[ _-]?name|surname|(?:nach|familien)?name|nom|achternaam)$/i;
+/** Words with which a ledger gives the sign of an amount. */
+const DIRECTIONS: readonly RegExp[] = [
+  /^(?:s|h)$/i,
+  /^(?:soll|haben)$/i,
+  /^(?:dr|cr|debit|credit)$/i,
+  /^(?:income|expenses?|einnahmen?|ausgaben?)$/i,
+];
+
+/**
+ * Refuses a table whose used columns don't mean the same in every row, since a program would add or group them as if they did.
+ *
+ * @throws TableProblem
+ */
+export function requireComparable({ columns, rows }: Cells, used: readonly UsedColumn[]): void {
+  const cellsOf = (column: string): readonly string[] => {
+    const place = columns.indexOf(column);
+    return rows.map(({ cells }) => cells[place]?.trim() ?? "");
+  };
+  /** Two lines with the same key but different values. */
+  const findConflict = (values: readonly string[], keys?: readonly string[]): string | undefined => {
+    const first = new Map<string, number>();
+    for (const [at, value] of values.entries()) {
+      if (value === "") continue;
+      const key = keys?.[at]?.toLowerCase() ?? "";
+      const before = first.get(key) ?? at;
+      if (values[before]?.toLowerCase() !== value.toLowerCase())
+        return `lines ${rows[before]?.line} and ${rows[at]?.line}`;
+      first.set(key, before);
+    }
+    return undefined;
+  };
+  const names = used.filter(({ isNumber }) => !isNumber).map(({ column }) => column);
+  const amounts = used.filter(({ isNumber }) => isNumber).map(({ column }) => column);
+  const unused = columns.filter((column) => !used.some((one) => one.column === column));
+
+  for (const column of names) {
+    const cells = cellsOf(column);
+    const ditto = rows[cells.findIndex((cell) => DITTO.test(cell))];
+    if (ditto !== undefined)
+      throw new TableProblem(
+        `line ${ditto.line} has a ditto mark in the column "${column}"; write out what it stands for`,
+      );
+    const counterpart = FAMILY_NAME.test(column) ? GIVEN_NAME : GIVEN_NAME.test(column) ? FAMILY_NAME : undefined;
+    const other = unused.find((name) => counterpart?.test(name));
+    const lines = other === undefined ? undefined : findConflict(cellsOf(other), cells);
+    if (lines !== undefined)
+      throw new TableProblem(
+        `${lines} have the same "${column}" but differ in "${other}"; put the full names into one column, or delete the column "${other}" to count them as one`,
+      );
+  }
+
+  for (const column of amounts) {
+    const cells = cellsOf(column);
+    const units = cells.map((cell) => numberIn(cell)?.unit);
+    // The program gets 5% as 5, which can't be compared with a plain 0.05.
+    const plain = rows[cells.findIndex((cell, at) => units[at] === "" && /[1-9]/.test(cell))];
+    if (plain !== undefined && units.includes("%"))
+      throw new TableProblem(
+        `the column "${column}" has percentages, but line ${plain.line} has none; write all of them alike`,
+      );
+    const lines = findConflict(units.map((unit) => unit ?? ""));
+    if (lines !== undefined)
+      throw new TableProblem(
+        `${lines} have different units in the column "${column}"; convert all to one, and write it alike`,
+      );
+  }
+
+  if (amounts.length === 0) return;
+  const hasSigns = amounts.some((column) => cellsOf(column).some((cell) => /^[-−(]|-$/.test(cell)));
+  for (const column of unused) {
+    const cells = cellsOf(column);
+    const isAll = (test: (cell: string) => boolean): boolean => cells.every((cell) => cell === "" || test(cell));
+    const currencies = isAll((cell) => isCurrency(cell) || /^\p{Sc}$/u.test(cell)) ? findConflict(cells) : undefined;
+    if (currencies !== undefined)
+      throw new TableProblem(
+        `${currencies} have different currencies in the column "${column}"; convert the amounts to one currency, and delete that column`,
+      );
+    const isDirection = !hasSigns && DIRECTIONS.some((words) => isAll((cell) => words.test(cell)));
+    const directions = isDirection
+      ? findConflict(cells, names[0] === undefined ? undefined : cellsOf(names[0]))
+      : undefined;
+    if (directions !== undefined)
+      throw new TableProblem(
+        `by the column "${column}", one of ${directions} is a debit and one a credit; give the amounts their signs, or delete that column to count all as positive`,
+      );
+  }
+}

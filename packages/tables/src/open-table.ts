@@ -1,0 +1,143 @@
+import { createBody } from "./internal/body.ts";
+import { openCsv } from "./internal/csv-source.ts";
+import { findLayout } from "./internal/heading.ts";
+import { openSheet } from "./internal/sheet-source.ts";
+import type { Bytes, Source } from "./internal/source.ts";
+import { type RawRow, TableProblem } from "./internal/split-csv.ts";
+import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood } from "./types.ts";
+
+/** A table whose columns are known, and whose rows come as they are asked for. */
+export type OpenTable = {
+  readonly known: Source["known"] & { readonly headerLine: number };
+  readonly evidence: Understood["evidence"];
+  /** Names of the columns by their place; empty for those without one. */
+  readonly names: readonly string[];
+  /** What stands above the names of the columns. */
+  readonly titles: readonly string[];
+  readonly doubts: readonly Doubt[];
+  /** Doubts about single lines and hidden rows; complete once the rows were read to their end. Don't use the rows while there is one. */
+  readonly rowDoubts: readonly TableDoubt[];
+  /** Complete once the rows were read to their end. */
+  readonly tally: Tally;
+  /** Lines that are no part of the table; complete once the rows were read to their end. */
+  readonly leftOut: readonly LeftOut[];
+  /** The last of them that are totals and remarks, with their cells. */
+  readonly asides: readonly Aside[];
+  /** The rows as they stand in the file, in pieces. */
+  rows(): AsyncGenerator<readonly RawRow[], void>;
+};
+
+/**
+ * Opens a table of any size, and finds out how it's written.
+ *
+ * @param bytes Opens the file anew each time: it's read more than once, and held only if it's a workbook.
+ * @param options What is known of it.
+ * @throws TableProblem, also at the end of the rows if a line is in doubt. {@link inspectTable} lets you ask instead.
+ */
+export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
+  const table = await inspectTable(bytes, options);
+  return {
+    ...table,
+    async *rows() {
+      yield* table.rows();
+      refuseRowDoubts(table);
+    },
+  };
+}
+
+/**
+ * Refuses to guess about lines for a caller that knows only `doubts`. Those come first, since their answers may change the lines.
+ *
+ * @param table Read to its end.
+ * @throws TableProblem that names the option which decides.
+ */
+export function refuseRowDoubts({ doubts, rowDoubts: [doubt] }: OpenTable): void {
+  if (doubt === undefined || doubts.length > 0) return;
+  const options = doubt.option === "lines" ? "`skipLines` or `keepLines`" : `\`${doubt.option}\``;
+  throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with the option ${options}`);
+}
+
+/**
+ * Opens a table like {@link openTable}, for a caller that settles its `rowDoubts` as well.
+ *
+ * @param bytes Opens the file anew each time.
+ * @param options What is known of it.
+ * @throws TableProblem
+ */
+export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
+  const source = await openSource(bytes, options);
+  const layout = findLayout(source.head, options);
+  if (layout.names.length === 0) throw new TableProblem("it holds no table");
+  // Which line is the heading can't be asked before the sheet and the delimiter are known.
+  const isSplit = source.doubts.every(({ option }) => option === "encoding");
+  const doubts = [...source.doubts, ...(isSplit && layout.doubt !== undefined ? [layout.doubt] : [])];
+  const isTentative = !isSplit || layout.doubt !== undefined;
+  const leftOut: LeftOut[] = [];
+  const asides: Aside[] = [];
+  const rowDoubts: TableDoubt[] = [];
+  const tally: Tally = { blankLines: 0, keptLines: [], hiddenLines: [] };
+  return {
+    known: { ...source.known, headerLine: layout.headerLine },
+    evidence: source.evidence,
+    names: layout.names,
+    titles: source.head
+      .filter(({ line }) => layout.leading.has(line))
+      .flatMap(({ cells }) => cells.filter((cell) => cell.trim() !== "")),
+    doubts,
+    rowDoubts,
+    leftOut,
+    asides,
+    tally,
+    async *rows() {
+      const body = createBody(layout, options, isTentative);
+      for await (const rows of source.rows()) yield body.take(rows);
+      const end = body.end();
+      refill(leftOut, end.leftOut);
+      refill(asides, end.asides);
+      refill(rowDoubts, isTentative ? [] : end.doubts);
+      Object.assign(tally, end.tally);
+      if (end.rows.length > 0) yield end.rows;
+    },
+  };
+}
+
+function refill<T>(list: T[], items: readonly T[]): void {
+  list.length = 0;
+  for (const item of items) list.push(item);
+}
+
+async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
+  const start = await startOf(bytes);
+  const text = String.fromCharCode(...start).replace(/\0/g, "");
+  if (text.startsWith("PK\x03\x04")) return openSheet(await wholeFile(bytes), options);
+  if (text.startsWith("\xd0\xcf\x11\xe0"))
+    throw new TableProblem(
+      "it's a workbook with a password, or of Excel before 2007; save it as .xlsx without a password",
+    );
+  if (text.startsWith("%PDF")) throw new TableProblem("it's a PDF; export the table as CSV or .xlsx");
+  if (/^(\x89PNG|\xff\xd8\xff|GIF8[79]a|RIFF.{0,4}WEBP|.?ftyp(heic|avif))/s.test(text))
+    throw new TableProblem("it's a picture; save the table itself as CSV or .xlsx");
+  if (/^[^<]{0,4}\s*<(!doctype|html|table|\?xml)/i.test(text))
+    throw new TableProblem(
+      "it's a web page or XML, whatever its name says; open it in a spreadsheet and save it as .xlsx",
+    );
+  return openCsv(bytes, options);
+}
+
+async function startOf(bytes: Bytes): Promise<Uint8Array> {
+  for await (const piece of bytes()) if (piece.length > 0) return piece.subarray(0, 100);
+  throw new TableProblem("it's empty");
+}
+
+async function wholeFile(bytes: Bytes): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  for await (const piece of bytes()) pieces.push(piece);
+  if (pieces.length === 1) return pieces[0] as Uint8Array;
+  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    whole.set(piece, at);
+    at += piece.length;
+  }
+  return whole;
+}

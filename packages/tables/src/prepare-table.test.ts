@@ -1,0 +1,354 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { findProgram, programs } from "@quorate/programs";
+import { toFlag, withAnswer } from "./answers.ts";
+import { expectTable, type PreparedTable, type PrepareOptions, prepareTable } from "./prepare-table.ts";
+import { readCells } from "./read-table.ts";
+import { describeReport } from "./report.ts";
+
+const [A, B, C] = ["a", "b", "c"].map((digit) => `0x${digit.repeat(40)}`);
+
+/** `|` stands for a line end. */
+async function prepare(name: string, text: string, options: PrepareOptions = {}): Promise<PreparedTable> {
+  const program = findProgram(name) ?? assert.fail(name);
+  const known = { ...options, expected: expectTable(program, options.settings) };
+  return prepareTable(await readCells(Buffer.from(text.replaceAll("|", "\n")), known), program, options);
+}
+
+function sentBy({ input, doubts }: PreparedTable): string {
+  const bytes = input?.bytes ?? assert.fail(doubts[0]?.question);
+  return Buffer.from(bytes).toString().replaceAll("\n", "|");
+}
+
+describe("what has one reading goes through without a question", () => {
+  const cases: Readonly<Record<string, readonly [program: string, file: string, sent: string]>> = {
+    "a title above a list": ["draw", "May raffle||name|Ada|Bela|", "name|Ada|Bela|"],
+    "a title right above the heading": ["draw", "Raffle of the chess club|Name|Ada|Bela|", "name|Ada|Bela|"],
+    "a title with a comma": ["draw", "Raffle, May 2026||name|Ada|Bela|", "name|Ada|Bela|"],
+    "a title that could be a heading": ["draw", "Participants|name|Ada|Bela|", "name|Ada|Bela|"],
+    "a title with labeled values": ["totals", "Year:,2026|Shop:,North||group,amount|Ada,1|", "group,amount|Ada,1|"],
+    "a title above ballots": ["stv", "Board election||1,2|Ada,Bela|Bela,|", "1,2|Ada,Bela|Bela,|"],
+    "addresses without a heading": ["draw", `${A}|${B}|`, `name|${A}|${B}|`],
+    "email addresses without a heading": ["draw", "name@a.org|ben@b.org|", "name|name@a.org|ben@b.org|"],
+    "a title above addresses": ["draw", `Airdrop list||${A}|${B}|`, `name|${A}|${B}|`],
+    "rewards without a heading": ["reward-root", `${A},5|${B},7|`, `account,amount|${A},5|${B},7|`],
+    "rewards under other names, in another order": ["reward-root", `Tokens,To|5,${A}|`, `account,amount|${A},5|`],
+    "decimal commas between semicolons": [
+      "reward-root@1.0",
+      `account;amount|${A};12,5|${B};30|`,
+      `account,amount|${A},12.5|${B},30|`,
+    ],
+    "decimal commas in one column": ["statistics", "Weights||value|1,5|2,25|", "value|1.5|2.25|"],
+    "a total": ["totals", "group,amount|Ada,10|Bela,20|Total,30|", "group,amount|Ada,10|Bela,20|"],
+    "a total without a label": ["totals", "group,amount|Ada,10|Bela,20|,30|", "group,amount|Ada,10|Bela,20|"],
+    "a total in another column": [
+      "totals",
+      "nr,group,amount|A1,Ada,10|A2,Bela,20|,Total:,30|",
+      "group,amount|Ada,10|Bela,20|",
+    ],
+    subtotals: ["totals", "group,amount|N,1|N,2|N Total,3|S,4|S Total,4|Grand Total,7|", "group,amount|N,1|N,2|S,4|"],
+    "a certain total above the rows": [
+      "totals",
+      "group,amount|Insgesamt,9|Ada,4|Bela,5|",
+      "group,amount|Ada,4|Bela,5|",
+    ],
+    "Japanese subtotals": ["totals", "group,amount|N,1|N,2|N 集計,3|S,4|S 集計,4|総計,7|", "group,amount|N,1|N,2|S,4|"],
+    "a footer": ["draw", "name|Ada|Bela||Printed on 3 May 2026|", "name|Ada|Bela|"],
+    "a repeated heading": ["totals", "group,amount|Ada,1|group,amount|Bela,2|", "group,amount|Ada,1|Bela,2|"],
+    "Choice 1 to Choice n": ["stv", "Voter,Choice 2,Choice 1,Choice 3|Emi,Bela,Ada,Dev|", "1,2,3|Ada,Bela,Dev|"],
+    "ranks in words": ["stv", "First preference,Second preference|Ada,Bela|", "1,2|Ada,Bela|"],
+    "a voter without a choice": ["stv", "voter,1,2|Emi,Ada,Bela|Lou,,|Kim,Bela,|", "1,2|Ada,Bela|Bela,|"],
+    "names that look like numbers": ["draw", "Raffle of 2026||name|007|1.250|1250|", "name|007|1.250|1250|"],
+    "days in two spellings": [
+      "totals",
+      "group,amount|13.05.2026,1|2026-05-13,2|",
+      "group,amount|2026-05-13,1|2026-05-13,2|",
+    ],
+    "an open number in a column that isn't used": ["draw", "Schüler;Punkte|Mia;1.250|", "name|Mia|"],
+  };
+  for (const [title, [program, file, sent]] of Object.entries(cases))
+    it(title, async () => assert.equal(sentBy(await prepare(program, file)), sent));
+});
+
+describe("a file that needs no change is sent byte for byte", () => {
+  const cases: Readonly<Record<string, readonly [program: string, file: string]>> = {
+    "with a byte order mark, CRLF and blank lines": ["draw", "\ufeffName\r|\r|Ada\r|\r|Bela \r|\r|"],
+    "with a column that isn't used": ["draw", "name,points|Ada,50|Ben,1|"],
+    "with entrants who lack an email address": ["draw", "name,email|Ada,a@a.org|Sum Wai Chan,|Ben,b@b.org|Chidi Obi,|"],
+    "with quotes inside a name": ["draw", 'name|Ada "Addie" Low|Ben|'],
+    "with a semicolon inside a name": ["draw", "name|Ada; Team A|Ben|Dev|"],
+    "with an odd first entry": ["draw", "name|Ada (captain)|Ben|Dev|"],
+    "with a blank ballot": ["stv", "1,2|Ada,Bela|,|Bela,Ada|"],
+    "with short ballots at its end": ["stv", "1,2|Ada Lund,Bela Roth|Bela Roth|Zoe Quinn|"],
+    "with lists of different lengths": ["compare", "first,second|Ada,Bela|Chidi Obi,|"],
+    "with decimal commas": ["totals", "group;amount|Ada;12,5|Bela;3|"],
+    "with three decimals beside one": ["totals", "group,amount|Ada,1.125|Bela,2.5|"],
+    "with small gifts that add up by chance": ["totals", "group,amount|Ada,5|Bela,5|Dev,10|Emi,5|Kim,5|Lou,10|"],
+    "with a usual group whose amount is a sum": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Ada,42|Bela,3|"],
+    "with a last person called Max": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Max,12|"],
+    "with one currency, and signs beside their words": ["totals", "group,amount,in,as|Ada,5,EUR,H|Ada,-2,EUR,S|"],
+    "with a company called Total Energies": ["totals", "group,amount|Shell,10|Total Energies,7|BP,4|"],
+  };
+  for (const [title, [program, file]] of Object.entries(cases)) {
+    it(title, async () => {
+      const prepared = await prepare(program, file);
+      assert.deepEqual([sentBy(prepared), prepared.input?.isCopy], [file, false]);
+    });
+  }
+
+  it("as is every program's example", async () => {
+    for (const { name, version, example } of programs)
+      assert.equal(
+        (await prepare(`${name}@${version}`, example.text, { settings: example.options })).input?.isCopy,
+        false,
+        name,
+      );
+  });
+});
+
+describe("a doubt names the option that decides, and that option gives the right table", () => {
+  type Case = readonly [program: string, file: string, flags: readonly string[], sent: string];
+  const sums = "group,amount|Ada,10|Bela,20|";
+  const cases: Readonly<Record<string, Case>> = {
+    "a list without a heading": ["draw", "Ada|Ben|Chloe|", ["--header 0"], "name|Ada|Ben|Chloe|"],
+    "a list with an unknown heading": ["draw", "Guests|Ada|Ben|", ["--header 1"], "name|Ada|Ben|"],
+    "a title above an unknown heading": ["draw", "May raffle||Guests|Ada|", ["--header 3"], "name|Ada|"],
+    "a first person called Price": ["draw", "Price|Ben|", ["--header 0"], "name|Price|Ben|"],
+    "numbered people": ["draw", "Participant 1|Participant 2|", ["--header 0"], "name|Participant 1|Participant 2|"],
+    "a heading that was sorted in": ["draw", "Ada|name|Zoe|", ["--keep-lines 1"], "name|Ada|Zoe|"],
+    "a name with a comma": [
+      "draw",
+      "Ada|Smith, Carl|Dev|",
+      ["--delimiter ';'", "--header 0"],
+      'name|Ada|"Smith, Carl"|Dev|',
+    ],
+    "a first row without its number": [
+      "totals",
+      "Ada,|Bela,5|Dev,2|",
+      ["--header 0", "--keep-lines 1"],
+      "group,amount|Ada,|Bela,5|Dev,2|",
+    ],
+    "a first row with n/a": ["totals", "Ada,n/a|Bela,5|Dev,2|", ["--header 0"], "group,amount|Ada,n/a|Bela,5|Dev,2|"],
+    "a count below a list": ["draw", "name|Ada|Ben|2 entrants|", ["--skip-lines 4"], "name|Ada|Ben|"],
+    "a remark below a name in lowercase": [
+      "draw",
+      "name|Ada|ben roth|Dev|Good luck to all|",
+      ["--skip-lines 5"],
+      "name|Ada|ben roth|Dev|",
+    ],
+    "a name above email addresses": ["draw", "Ada|b@b.org|c@c.org|", ["--header 0"], "name|Ada|b@b.org|c@c.org|"],
+    "a code above numbers": ["draw", "A17|1002|1003|", ["--header 0"], "name|A17|1002|1003|"],
+    "a first row with a word for its number": [
+      "totals",
+      "Ada,sick|Ben,5|Dev,3|",
+      ["--header 0"],
+      "group,amount|Ada,sick|Ben,5|Dev,3|",
+    ],
+    "people above a gap and a heading": [
+      "draw",
+      "Ada|Ben||Name|Dev|",
+      ["--keep-lines 1", "--keep-lines 2"],
+      "name|Ada|Ben|Dev|",
+    ],
+    "a company called Summe Bau": [
+      "totals",
+      "group,amount|Ada,10|Summe Bau,7|Dev,1|",
+      ["--keep-lines 3"],
+      "group,amount|Ada,10|Summe Bau,7|Dev,1|",
+    ],
+    "a total in two lines": ["statistics", "value|4|5|Total|9|", ["--skip-lines 4", "--skip-lines 5"], "value|4|5|"],
+    "a last rank with another name": [
+      "stv",
+      "Choice 1,Choice 2,Third|Ada,Bela,Dev|",
+      ["--column 3=Third"],
+      "1,2,3|Ada,Bela,Dev|",
+    ],
+    "a total below a list": ["draw", "name|Ada|Ben|Total: 2|", ["--skip-lines 4"], "name|Ada|Ben|"],
+    "a section of a list": ["draw", "name|Ada|Late entries:|Ben|", ["--skip-lines 3"], "name|Ada|Ben|"],
+    "a last person called Suma": ["draw", "name|Ada|Suma|", ["--keep-lines 3"], "name|Ada|Suma|"],
+    "a last person without an email address": [
+      "draw",
+      "name,email|Ada,a@a.org|Chidi Obi,|",
+      ["--keep-lines 3"],
+      "name,email|Ada,a@a.org|Chidi Obi,|",
+    ],
+    "a total that doesn't add up": ["totals", `${sums}Total,31|`, ["--skip-lines 4"], sums],
+    "a company called Total": ["totals", `${sums}Total,7|`, ["--keep-lines 4"], `${sums}Total,7|`],
+    "a company whose amount is the sum": [
+      "totals",
+      `${sums}Total Energies,30|`,
+      ["--keep-lines 4"],
+      `${sums}Total Energies,30|`,
+    ],
+    "a total above the rows": ["totals", "group,amount|Total,30|Ada,10|Bela,20|", ["--skip-lines 2"], sums],
+    "a total in an unknown language": ["totals", `${sums}Dev,5|Jumla,35|`, ["--skip-lines 5"], `${sums}Dev,5|`],
+    "an average": ["totals", `${sums}Average,15|`, ["--skip-lines 4"], sums],
+    "a tax below the total": ["totals", `${sums}Total,30|VAT,6|`, ["--skip-lines 5"], sums],
+    "a sum below a column": ["statistics", "value|4|9|8|21|", ["--skip-lines 5"], "value|4|9|8|"],
+    "numbers with units that may be the amounts": [
+      "totals",
+      "group,Time|Ada,7:30|Bela,8:15|",
+      ["--column amount=Time"],
+      "group,amount|Ada,7:30|Bela,8:15|",
+    ],
+    "a beneficiary under another heading": [
+      "reward-root",
+      `account,amount,Pay to|${A},5,${B}|`,
+      ["--column 'beneficiary=Pay to'"],
+      `account,amount,beneficiary|${A},5,${B}|`,
+    ],
+    "a dash among names": ["draw", "name|Ada|-|Ben|", ["--skip-lines 3"], "name|Ada|Ben|"],
+    "a remark below ballots": ["stv", "1,2|Ada,Bela|Counted by the clerk,|", ["--skip-lines 3"], "1,2|Ada,Bela|"],
+    "a point that groups thousands": [
+      "totals",
+      "group;amount|A;1.250|B;980|",
+      ["--decimal ,"],
+      "group,amount|A,1250|B,980|",
+    ],
+    "the same between commas": ["totals", "group,amount|A,1.250|B,980|", ["--decimal ,"], "group,amount|A,1250|B,980|"],
+    "the same beside a version number": [
+      "totals",
+      "group;amount;v|A;1.250;1.5|",
+      ["--decimal ,"],
+      "group,amount|A,1250|",
+    ],
+    "a point before three decimals": [
+      "totals",
+      "group;amount|A;1.250|B;1.125|",
+      ["--decimal ."],
+      "group,amount|A,1.25|B,01.125|",
+    ],
+    "day or month": ["totals", "group,amount|03/04/2026,1|", ["--dates mdy"], "group,amount|2026-03-04,1|"],
+    "two columns of names": [
+      "quadratic-funding",
+      "Von,An,Betrag|Ada,Park,5|",
+      ["--column 'project=An'"],
+      "project,donor,amount|Park,Ada,5|",
+    ],
+    "numbers that may be the amounts": [
+      "totals",
+      "group,hours|Ada,5|",
+      ["--column 'amount=hours'"],
+      "group,amount|Ada,5|",
+    ],
+    "numbers that aren't": ["totals", "group,shoe|Ada,38|", ["--column 'amount='"], "group,shoe|Ada,38|"],
+    "a count of ballots": ["stv", "count,1,2|4,Ada,Bela|", ["--column 'ballots=count'"], "1,2,ballots|Ada,Bela,4|"],
+    "two columns of one name": ["draw", "name,name|Ada,Lund|", ["--column 'name=name (2)'"], "name|Lund|"],
+    "ranks with odd names": [
+      "stv",
+      "Top,Next,Last|Ada,Bela,Dev|",
+      ["--header 1", "--column '1=Top'", "--column '2=Next'", "--column '3=Last'"],
+      "1,2,3|Ada,Bela,Dev|",
+    ],
+    "candidates that are numbers": [
+      "stv",
+      "1,2|2,1|1,2|",
+      ["--delimiter ,", "--header 0", "--column 'ballots='", "--column '1=Column 1'", "--column '2=Column 2'"],
+      "1,2|1,2|2,1|1,2|",
+    ],
+  };
+  for (const [title, [program, file, flags, sent]] of Object.entries(cases)) {
+    it(title, async () => {
+      let answers: PrepareOptions = {};
+      for (const flag of flags) {
+        const [doubt = assert.fail(`Nothing is in doubt before ${flag}.`)] = (await prepare(program, file, answers))
+          .doubts;
+        const offered = doubt.readings.map(({ value }) => toFlag(doubt, value).replaceAll("'", ""));
+        const reading = doubt.readings[offered.indexOf(flag.replaceAll("'", ""))] ?? assert.fail(offered.join(" or "));
+        answers = withAnswer(answers, doubt, reading.value);
+      }
+      assert.equal(sentBy(await prepare(program, file, answers)), sent);
+    });
+  }
+});
+
+describe("exactly the rows that sum up others are in doubt, and either answer works", () => {
+  // A leading ? marks them.
+  const rows = "group,amount|Ada,10|Bela,25|Dev,7|";
+  const cases: Readonly<Record<string, readonly [program: string, file: string]>> = {
+    "a sum with last year's below it": ["totals", `${rows}?Kassenbestand,42|?Vorjahr,38|`],
+    "net, tax and gross": ["totals", `${rows}?Net,42|?VAT,7.98|?Gross,49.98|`],
+    "a sum of two": ["totals", "group,amount|Ada,10|Bela,25|?Jumla,35|"],
+    "a sum above its rows": ["totals", "group,amount|?Club,42|Ada,10|Bela,25|Dev,7|"],
+    "groups below their rows": ["totals", "group,amount|Ada,10|Bela,25|?Youth,35|Dev,7|Emi,9|?Seniors,16|"],
+    "groups above their rows": ["totals", "group,amount|?Youth,35|Ada,10|Bela,25|?Seniors,16|Dev,7|Emi,9|"],
+    "quarters and a year": [
+      "chart",
+      "name,amount|Jan,10|Feb,12|Mar,14|?Q1,36|Apr,5|May,6|Jun,8|?Q2,19|?2026 so far,55|",
+    ],
+    "subtotals in a second column": [
+      "quadratic-funding",
+      "project,donor,amount|P,A,5|P,B,6|?P,beide,11|W,C,5|W,D,7|?W,beide,12|",
+    ],
+    "an average in French": ["totals", `${rows}?Moyenne,14|`],
+    "an average by its digits": ["statistics", "who,value|A,10|B,25|C,8|?Klasse,14.33|"],
+    "an average without a label": ["statistics", "who,value|A,12|B,14|C,19|?,15|"],
+    "a mean and what follows": ["statistics", "who,value|A,12|B,14|C,19|?Mean,15|?SD,3.6|"],
+    "count, lowest and highest": ["statistics", "who,value|A,12|B,14|C,19|?n,3|?Min,12|?Max,19|"],
+    "medians between votes": ["retro-funding", "voter,project,amount|A,L,5|B,L,7|?Median,L,6|A,M,3|B,M,9|"],
+    "a year below the heading": ["statistics", "who,value|?,2026|A,12|B,14|"],
+    "a second table under a year": ["totals", "group,amount|Dues,10|Gifts,25||?Budget,2027|Rent,7|Food,4|"],
+    "weights above bids": ["tender", "bidder,price,quality|?Weight,60,40|A,1200,75|B,1000,80|"],
+  };
+  for (const [title, [program, marked]] of Object.entries(cases)) {
+    it(title, async () => {
+      const settings = program === "tender" ? { weights: "price 60 lowest, quality 40 of 100" } : {};
+      const file = marked.replaceAll("?", "");
+      const lines = marked.split("|").flatMap((line, n) => (line.startsWith("?") ? n + 1 : []));
+      const count = file.split("|").filter(Boolean).length - 1;
+      const { doubts } = await prepare(program, file, { settings });
+      assert.deepEqual(
+        doubts.flatMap((doubt) => doubt.lines),
+        lines,
+      );
+      const skipped = await prepare(program, file, { settings, skipLines: lines });
+      const kept = await prepare(program, file, { settings, keepLines: lines });
+      assert.deepEqual([skipped.input?.report.rows, kept.input?.report.rows], [count - lines.length, count]);
+    });
+  }
+});
+
+it("naming the first choice doesn't drop the others", async () => {
+  const file = "Choice 1,Choice 2,Choice 3|Ada,Bela,Dev|";
+  for (const columns of [{ 1: "Choice 1" }, { 3: "Choice 3" }])
+    assert.equal(sentBy(await prepare("stv", file, { columns })), "1,2,3|Ada,Bela,Dev|");
+});
+
+it("the setting decimal=comma decides the table, and the copy has decimal commas too", async () => {
+  const prepared = await prepare("totals", "Sales||group;amount|A;1,250|B;1.250|", { settings: { decimal: "comma" } });
+  assert.equal(sentBy(prepared), 'group,amount|A,"1,250"|B,1250|');
+});
+
+it("the report accounts for every line and column", async () => {
+  const { input } = await prepare("totals", "Hours in May||group,Time,tickets|Ada,10,x||Bela,20,y|Total,30,|", {
+    columns: { amount: "Time" },
+  });
+  assert.equal(
+    describeReport(input?.report ?? assert.fail()),
+    '2 lines, 2 columns used, "Time" read as "amount", column "tickets" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines',
+  );
+});
+
+it("what no option can mend is refused with its cause", async () => {
+  const cases: readonly (readonly [program: string, file: string, RegExp, PrepareOptions?])[] = [
+    ["draw", "Raffle of 2026||name,email|Ada,a@a.org|,b@b.org|", /line 5 has nothing in the column "name"/],
+    ["draw", "name|Ada|Ben|Dev|", /line 3 should be skipped, but it looks like any other row/, { skipLines: [3] }],
+    ["totals", "group,amount|Ada,1|Bela;2|Dev,3|", /line 3 has 1 cell/],
+    ["totals", "group,amount|Ada,5%|Bela,0.07|", /has percentages, but line 3 has none/],
+    ["stv", "Ada,Bela,Dev|1,2,3|2,1,3|", /names of the candidates in order of choice/],
+    ["stv", "Rank [Ada],Rank [Bela],id|1st,2nd,1|2nd,1st,2|", /names of the candidates in order of choice/],
+    ["stv", "voter,rank,candidate|Emi,1,Ada|Emi,2,Bela|", /names of the candidates in order of choice/],
+    ["totals", "group,amount|Ada,$5|Bela,€7|", /lines 2 and 3 have different units/],
+    ["totals", "group,amount,in|Ada,5,USD|Bela,7,EUR|", /lines 2 and 3 have different currencies in the column "in"/],
+    ["totals", "group;amount;S/H|Ada;5;S|Bela;1;S|Ada;7;H|", /one of lines 2 and 4 is a debit/],
+    ["totals", "group,amount|Ada,5|〃,7|", /line 3 has a ditto mark/],
+    [
+      "chart",
+      "Vorname;Name;amount|Ada;Lund;5|Ben;Lund;7|",
+      /lines 2 and 3 have the same "Name" but differ in "Vorname"/,
+    ],
+    ["reward-root", `account|${C}|`, /no column for "amount"/],
+  ];
+  for (const [program, file, message, options] of cases)
+    await assert.rejects(prepare(program, file, options), { code: "TABLE_UNREADABLE", message }, file);
+});

@@ -1,0 +1,145 @@
+import { FatalError } from "@quorate/core";
+import { type DateOrder, dateReadings } from "./internal/dates.ts";
+import { createEvidence, type Notation } from "./internal/evidence.ts";
+import { type DecimalMark, numberIn } from "./internal/numbers.ts";
+import { type RawRow, TableProblem } from "./internal/split-csv.ts";
+import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
+import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
+
+/**
+ * Reads a table as people, Windows and spreadsheets save it, and says how it was understood. Nothing is guessed: what can mean two
+ * things is a doubt, and names the option that decides.
+ *
+ * @param bytes The whole file.
+ * @param options What is known of it. Give an option that a doubt names, and read again.
+ * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table. A doubt about single lines or
+ * hidden rows is refused too: {@link readCells} and {@link interpretCells} let you ask instead.
+ */
+export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
+  const cells = await readCells(bytes, options);
+  try {
+    refuseRowDoubts(cells.source);
+  } catch (error) {
+    throw error instanceof TableProblem ? unreadable(options.name, error) : error;
+  }
+  const table = interpretNotation(cells, options);
+  return { ...table, doubts: [...cells.source.doubts, ...table.doubts] };
+}
+
+/** A table whose cells are still as they stand in the file. */
+export type Cells = {
+  /** The whole file. */
+  readonly bytes: Uint8Array;
+  /** Each one different. */
+  readonly columns: readonly string[];
+  readonly rows: readonly RawRow[];
+  readonly source: OpenTable;
+};
+
+/**
+ * Finds a table's heading and rows, and leaves its numbers and dates alone.
+ *
+ * @param bytes The whole file.
+ * @param options What is known of it.
+ * @throws FatalError `TABLE_UNREADABLE`
+ */
+export async function readCells(bytes: Uint8Array, options: ReadOptions = {}): Promise<Cells> {
+  try {
+    const source = await inspectTable(() => [bytes], options);
+    const rows: RawRow[] = [];
+    for await (const piece of source.rows()) for (const row of piece) rows.push(row);
+    return { bytes, columns: uniqueNames(source.names), rows, source };
+  } catch (error) {
+    if (error instanceof TableProblem || error instanceof TypeError) throw unreadable(options.name, error);
+    throw error;
+  }
+}
+
+const MAYBE_TEXT = /%$|^\d{1,3}([., ])\d{2,3}(\1\d{2,3})+$/;
+
+/**
+ * Reads the numbers and dates of a table.
+ *
+ * @param cells From {@link readCells}.
+ * @param options What is known of their notation.
+ */
+export function interpretCells(cells: Cells, options: Pick<ReadOptions, "decimal" | "dates">): InterpretedTable {
+  const table = interpretNotation(cells, options);
+  return { ...table, doubts: [...cells.source.doubts, ...cells.source.rowDoubts, ...table.doubts] };
+}
+
+/** Its doubts are only those about numbers and dates. */
+function interpretNotation(
+  { columns, rows: raw, source }: Cells,
+  options: Pick<ReadOptions, "decimal" | "dates">,
+): Table {
+  const evidence = createEvidence(columns);
+  for (const row of raw) evidence.see(row);
+  const notation = evidence.end(options);
+  const decimal = notation.decimal.find((mark) => mark !== undefined);
+  const dates = notation.dates.find((order) => order !== undefined);
+  const rows = raw.map((row) => columns.map((_, n) => cellOf(row, n, notation)));
+  const rewritten = columns.flatMap((column, n) => {
+    if (notation.kinds[n]?.kind !== "number") return [];
+    const at = raw.findIndex(({ cells }) => MAYBE_TEXT.test(cells[n]?.trim() ?? ""));
+    const [from, to] = [raw[at]?.cells[n]?.trim(), rows[at]?.[n]];
+    return from === undefined || to === undefined || from === to ? [] : [{ column, from, to }];
+  });
+  return {
+    columns,
+    rows,
+    ...(rewritten.length === 0 ? {} : { rewritten }),
+    understood: {
+      ...source.known,
+      ...(decimal === undefined ? {} : { decimal }),
+      ...(dates === undefined ? {} : { dates }),
+      evidence: { ...source.evidence, ...notation.evidence },
+      kinds: notation.kinds,
+    },
+    leftOut: source.leftOut,
+    tally: source.tally,
+    doubts: notation.doubts,
+  };
+}
+
+function cellOf({ cells, typed }: RawRow, n: number, { kinds, decimal, dates }: Notation): string {
+  const text = (cells[n] ?? "").trim();
+  const { kind, unit } = kinds[n] ?? {};
+  if (kind === "number") return writeNumber(text, typed?.[n] === true ? "." : decimal[n], unit);
+  return kind === "date" ? writeDate(text, dates[n]) : text;
+}
+
+function writeNumber(text: string, mark: DecimalMark | undefined, common: string | undefined): string {
+  const found = numberIn(text);
+  if (found === undefined) return text;
+  const { ".": point, ",": comma } = found.readings;
+  const value = mark === undefined ? (point ?? comma) : found.readings[mark];
+  // A doubt names it.
+  if (value === undefined || (mark === undefined && point !== undefined && comma !== undefined && point !== comma))
+    return text;
+  return found.unit === "" || found.unit === common ? value : `${value} ${found.unit}`;
+}
+
+function writeDate(text: string, order: DateOrder | undefined): string {
+  const { dmy, mdy } = dateReadings(text);
+  if (order !== undefined) return { dmy, mdy }[order] ?? text;
+  return dmy === undefined || mdy === undefined || dmy === mdy ? (dmy ?? mdy ?? text) : text;
+}
+
+/** Each column gets a name, and none gets that of another one. */
+function uniqueNames(names: readonly string[]): readonly string[] {
+  const taken = new Set(names);
+  const seen = new Set<string>();
+  return names.map((name, n) => {
+    let own = name === "" ? `Column ${n + 1}` : name;
+    for (let count = 2; seen.has(own) || (own !== name && taken.has(own)); count += 1)
+      own = `${name === "" ? `Column ${n + 1}` : name} (${count})`;
+    seen.add(own);
+    return own;
+  });
+}
+
+function unreadable(name: string | undefined, error: Error): FatalError {
+  const why = error instanceof TableProblem ? error.message : "its letters aren't in the encoding that was said";
+  return new FatalError("TABLE_UNREADABLE", `${name ?? "The table"} can't be read: ${why}.`);
+}

@@ -1,0 +1,110 @@
+import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
+import { type ComponentType, lazy, type ReactNode, Suspense } from "react";
+import { I18nProvider } from "react-aria-components";
+import { Route, Router, Switch } from "wouter";
+import { NamesProvider, SessionProvider, useNetworks } from "./connection/index.ts";
+import HomePage from "./features/market/home-page.tsx";
+import { locale } from "./lib/locale.ts";
+import { usePagePath } from "./lib/location.ts";
+import { ErrorBoundary } from "./shell/error-boundary.tsx";
+import { Shell } from "./shell/shell.tsx";
+import { useTheme } from "./shell/theme.ts";
+import { ErrorNote, Wait } from "./ui/index.ts";
+
+/** Every page. All but the first are loaded when they are opened. */
+const pages: readonly (readonly [path: string, page: ComponentType])[] = [
+  ["/", HomePage],
+  ["/request", lazy(() => import("./features/request/request-page.tsx"))],
+  ["/tasks/:id", lazy(() => import("./features/request/tasks/tasks-page.tsx"))],
+  ["/jobs/:id", lazy(() => import("./features/request/job/job-page.tsx"))],
+  ["/jobs", lazy(() => import("./features/jobs/jobs-page.tsx"))],
+  ["/providers", lazy(() => import("./features/providers/providers-page.tsx"))],
+  ["/providers/:address", lazy(() => import("./features/providers/provider-page.tsx"))],
+  ["/account", lazy(() => import("./features/account/account-page.tsx"))],
+  ["/trust", lazy(() => import("./features/trust/trust-page.tsx"))],
+  ["/settings", lazy(() => import("./features/settings/settings-page.tsx"))],
+  ["/questions", lazy(() => import("./features/questions/questions-page.tsx"))],
+  ["/questions/:id", lazy(() => import("./features/questions/question-page.tsx"))],
+  ["/ask/:card?", lazy(() => import("./features/questions/ask-page.tsx"))],
+  ["/consent/:request?", lazy(() => import("./features/questions/consent-page.tsx"))],
+  ["/prove/:wish", lazy(() => import("./features/questions/prove-page.tsx"))],
+  ["/records", lazy(() => import("./features/questions/records-page.tsx"))],
+  ["/help/:page?/:heading?", lazy(() => import("./features/help/help-page.tsx"))],
+  ["/certificate/:certificate", lazy(() => import("./features/certificate/certificate-page.tsx"))],
+  ["/check/:receipt?", lazy(() => import("./features/check/check-page.tsx"))],
+];
+
+const queries = new QueryClient({
+  defaultOptions: { queries: { retry: 1, staleTime: 5_000, refetchOnWindowFocus: false } },
+});
+
+/** The app. */
+export function App(): ReactNode {
+  return (
+    <I18nProvider locale={locale}>
+      <QueryClientProvider client={queries}>
+        <ErrorBoundary>
+          <Start />
+        </ErrorBoundary>
+      </QueryClientProvider>
+    </I18nProvider>
+  );
+}
+
+function Start(): ReactNode {
+  useTheme();
+  const { networks, error } = useNetworks();
+  if (networks === undefined) {
+    return (
+      <main style={{ padding: "2rem" }}>
+        {error ? (
+          <ErrorNote error={error} onRetry={() => location.reload()} retryLabel="Load again" />
+        ) : (
+          <Wait>Reading the configuration</Wait>
+        )}
+      </main>
+    );
+  }
+  return (
+    <SessionProvider networks={networks}>
+      <NamesProvider>
+        <Router hook={usePagePath}>
+          <Shell>
+            <Pages />
+          </Shell>
+        </Router>
+      </NamesProvider>
+    </SessionProvider>
+  );
+}
+
+function Pages(): ReactNode {
+  const [location] = usePagePath();
+  return (
+    <ErrorBoundary key={location}>
+      <Suspense fallback={<Wait>Loading the page</Wait>}>
+        <Switch>
+          {pages.map(([path, Page]) => (
+            <Route key={path} path={path}>
+              <Page />
+            </Route>
+          ))}
+          <Route>
+            <NotFound />
+          </Route>
+        </Switch>
+      </Suspense>
+    </ErrorBoundary>
+  );
+}
+
+function NotFound(): ReactNode {
+  return (
+    <div className="stack">
+      <h1>Page not found</h1>
+      <p>
+        There's nothing at this address. <a href="#/">Go to the home page</a>.
+      </p>
+    </div>
+  );
+}

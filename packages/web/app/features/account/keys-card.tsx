@@ -1,0 +1,269 @@
+import { useQuery } from "@tanstack/react-query";
+import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
+import { unlockSecret, useSecret, useSession } from "../../connection/index.ts";
+import {
+  type BackedUp,
+  backedUp,
+  damagedRecords,
+  exportBackup,
+  type ImportPlan,
+  importRecords,
+  LEAST_PASSPHRASE,
+  openBackup,
+  planImport,
+  readRecords,
+} from "../../data/backup.ts";
+import { onChange } from "../../data/db.ts";
+import { count } from "../../lib/format.ts";
+import { saveText } from "../../lib/save.ts";
+import { useTask } from "../../lib/use-task.ts";
+import { Button, Card, Disclosure, ErrorNote, Facts, FileDrop, Note, TextField, Wait } from "../../ui/index.ts";
+
+const titles: Readonly<Record<BackedUp, string>> = {
+  jobs: "Jobs you requested",
+  runs: "Their budgets and rounds",
+  queries: "Questions you asked",
+  subjects: "What you consented to",
+};
+
+/** Brings the requester's client, which the rest of the page does without. */
+const FoundJobs = lazy(() => import("./found-jobs.tsx"));
+
+/** What this browser keeps, how it is taken along, and how it comes back. */
+export function KeysCard(): ReactNode {
+  const { data, error, refetch } = useQuery({ queryKey: ["records"], queryFn: readRecords });
+  useEffect(
+    () =>
+      onChange(({ store }) => {
+        if (backedUp.some((name) => name === store)) void refetch();
+      }),
+    [refetch],
+  );
+  const damaged = data === undefined ? undefined : damagedRecords(data);
+  const bad = backedUp.flatMap((store) => (damaged?.[store] ?? []).map((key) => `${titles[store]}: ${key}`));
+  return (
+    <Card title="Keys in this browser">
+      <div className="stack-wide">
+        <p>
+          The keys to your results and answers are saved in this browser. Anyone who uses it can read them. If you clear
+          its data, you lose them. Your money isn't affected, because it belongs to your wallet.
+        </p>
+        {error ? <ErrorNote error={error} /> : undefined}
+        {data === undefined ? (
+          error ? undefined : (
+            <Wait>Reading what is stored</Wait>
+          )
+        ) : (
+          <Facts
+            rows={backedUp.map((store) => [titles[store], count(Object.keys(data[store]).length, "record")] as const)}
+          />
+        )}
+        {bad.length === 0 ? undefined : (
+          <Note tone="bad">
+            <p>
+              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup, or you can't
+              open these results.
+            </p>
+            <ul className="small">
+              {bad.map((words) => (
+                <li key={words}>
+                  <code>{words}</code>
+                </li>
+              ))}
+            </ul>
+          </Note>
+        )}
+        <Unlock />
+        <Disclosure title="Back them up to an encrypted file">
+          <Export />
+        </Disclosure>
+        <Disclosure title="Restore them from a file">
+          <Import />
+        </Disclosure>
+      </div>
+    </Card>
+  );
+}
+
+function Unlock(): ReactNode {
+  const { jobs, account } = useSession();
+  const secret = useSecret();
+  const { isBusy: isAsking, error, run } = useTask();
+  if (account === undefined || account.isContract === true) return;
+  return (
+    <div className="stack-tight">
+      <h3>Keys from your wallet</h3>
+      <p className="soft">
+        Did you let your wallet open a job in other browsers? Then you can read its result here too. Your wallet signs
+        the same words twice, for free. Never sign these words on another site: it could read all of these jobs, past
+        and future ones.
+      </p>
+      {secret === undefined ? (
+        <div className="row">
+          <Button
+            isSmall
+            isDisabled={isAsking || jobs.wallet === undefined}
+            onPress={() => void run(() => unlockSecret(jobs))}
+          >
+            Derive keys from my wallet
+          </Button>
+          {isAsking ? <Wait>Waiting for your wallet to sign the same words twice</Wait> : undefined}
+        </div>
+      ) : (
+        <Suspense fallback={<Wait>Looking for your jobs on the chain</Wait>}>
+          <FoundJobs />
+        </Suspense>
+      )}
+      {error ? <ErrorNote error={error} /> : undefined}
+    </div>
+  );
+}
+
+function Export(): ReactNode {
+  const [passphrase, setPassphrase] = useState("");
+  const [again, setAgain] = useState("");
+  const { isBusy, error, run } = useTask();
+  const [isDone, setDone] = useState(false);
+  const isLong = passphrase.length >= LEAST_PASSPHRASE;
+  const save = (): Promise<void> => {
+    setDone(false);
+    return run(async () => {
+      saveText("quorate-keys.json", await exportBackup(await readRecords(), passphrase));
+      setDone(true);
+      setPassphrase("");
+      setAgain("");
+    });
+  };
+  return (
+    <div className="stack">
+      <p>Only this passphrase opens the file, and nobody can reset it.</p>
+      <div className="grid-2">
+        <TextField
+          label="Passphrase for the file"
+          type="password"
+          value={passphrase}
+          onChange={setPassphrase}
+          hint={`${LEAST_PASSPHRASE} characters or more. Several words are best.`}
+        />
+        <TextField
+          label="Repeat the passphrase"
+          type="password"
+          value={again}
+          onChange={setAgain}
+          error={again !== "" && again !== passphrase ? "The passphrases don't match." : undefined}
+        />
+      </div>
+      <div className="row">
+        <Button isDisabled={!isLong || again !== passphrase || isBusy} onPress={() => void save()}>
+          Export the keys
+        </Button>
+        {isBusy ? <Wait>Encrypting</Wait> : undefined}
+      </div>
+      {error ? <ErrorNote error={error} /> : undefined}
+      {isDone ? (
+        <Note tone="good">
+          <p>quorate-keys.json is in your downloads. Keep the passphrase somewhere else.</p>
+        </Note>
+      ) : undefined}
+    </div>
+  );
+}
+
+function Import(): ReactNode {
+  const [file, setFile] = useState<File>();
+  const [passphrase, setPassphrase] = useState("");
+  const [plan, setPlan] = useState<ImportPlan>();
+  const { isBusy, error, run } = useTask();
+  const [done, setDone] = useState<string>();
+  const open = (chosen: File): Promise<void> =>
+    run(async () => setPlan(planImport(await openBackup(chosen, passphrase), await readRecords())));
+  const take = (entries: ImportPlan["add"]): Promise<void> =>
+    run(async () => {
+      await importRecords(entries);
+      setDone(`${count(entries.length, "record is", "records are")} in this browser now.`);
+      setPlan(undefined);
+      setFile(undefined);
+      setPassphrase("");
+    });
+  return (
+    <div className="stack">
+      <FileDrop
+        label={file === undefined ? "Drop the exported file here" : file.name}
+        button="Choose the file"
+        accept={[".json", "application/json"]}
+        onFiles={([chosen]) => {
+          setFile(chosen);
+          setPlan(undefined);
+          setDone(undefined);
+        }}
+      />
+      <TextField label="Its passphrase" type="password" value={passphrase} onChange={setPassphrase} />
+      <div className="row">
+        <Button
+          isDisabled={file === undefined || passphrase === "" || isBusy}
+          onPress={() => {
+            if (file !== undefined) void open(file);
+          }}
+        >
+          Open the file
+        </Button>
+        {isBusy ? <Wait>Opening the file</Wait> : undefined}
+      </div>
+      {error ? <ErrorNote error={error} /> : undefined}
+      {done === undefined ? undefined : (
+        <Note tone="good">
+          <p>{done}</p>
+        </Note>
+      )}
+      {plan === undefined ? undefined : <Plan plan={plan} isBusy={isBusy} onTake={(entries) => void take(entries)} />}
+    </div>
+  );
+}
+
+function Plan({
+  plan: { add, same, differs, damaged },
+  isBusy,
+  onTake,
+}: {
+  readonly plan: ImportPlan;
+  readonly isBusy: boolean;
+  readonly onTake: (entries: ImportPlan["add"]) => void;
+}): ReactNode {
+  return (
+    <div className="stack">
+      <Facts
+        rows={[
+          ["New here", count(add.length, "record")],
+          ["Already here", count(same.length, "record")],
+          ["Different here", count(differs.length, "record")],
+          ["Cannot be read", count(damaged.length, "record")],
+        ]}
+      />
+      <div className="row">
+        <Button isDisabled={add.length === 0 || isBusy} onPress={() => onTake(add)}>
+          Add what is new
+        </Button>
+        {add.length === 0 ? <span className="soft small">The file holds nothing new.</span> : undefined}
+      </div>
+      {differs.length === 0 ? undefined : (
+        <Note tone="warn">
+          <p>
+            {count(differs.length, "record")} of the file {differs.length === 1 ? "is" : "are"} different from what's
+            here. If you replace a newer record, this browser may forget that you paid for a job. Only go ahead if you
+            know the file is newer.
+          </p>
+          <ul className="small">
+            {differs.map(({ store, key }) => (
+              <li key={key}>
+                {titles[store]}: <code>{key}</code>
+              </li>
+            ))}
+          </ul>
+          <Button kind="danger" isSmall isDisabled={isBusy} onPress={() => onTake(differs)}>
+            Replace them with the file's
+          </Button>
+        </Note>
+      )}
+    </div>
+  );
+}

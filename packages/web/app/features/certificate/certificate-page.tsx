@@ -1,0 +1,21 @@
+import type { ReactNode } from "react";
+import { useParams } from "wouter";
+import { CertificateView } from "../../parts/certificate-view.tsx";
+import { routes } from "../../routes.ts";
+import { ButtonLink, Page } from "../../ui/index.ts";
+
+/** A result that somebody shows by a link, checked against the chain. */
+export default function CertificatePage(): ReactNode {
+  const { certificate: part = "" } = useParams<{ certificate?: string }>();
+  return (
+    <Page
+      title="A result to check"
+      lead="Someone says several companies agreed on this result. Your browser checks it against the chain. You don't need a wallet."
+    >
+      <CertificateView key={part} text={routes.certificate(part)} />
+      <div className="row">
+        <ButtonLink href={routes.check}>Check something else</ButtonLink>
+      </div>
+    </Page>
+  );
+}

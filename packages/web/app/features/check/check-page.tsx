@@ -1,0 +1,279 @@
+import { isHandoverSecret } from "@quorate/wire";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { lazy, type ReactNode, useMemo, useState } from "react";
+import { type Address, isHex } from "viem";
+import { useParams } from "wouter";
+import { navigate } from "wouter/use-hash-location";
+import type { NetworkConfig } from "../../../src/config.ts";
+import type { AcceptedReceipts, CheckStep } from "../../../src/receipt-check/index.ts";
+import { knownKeys, knownVerifiers } from "../../connection/asker.ts";
+import { networkKey, useSession } from "../../connection/index.ts";
+import { useSetting } from "../../data/settings.ts";
+import { explain } from "../../lib/explain.ts";
+import { readShared, toLinkPart } from "../../lib/share.ts";
+import { receiveReceipt } from "../../parts/receipt-link.ts";
+import { routes } from "../../routes.ts";
+import {
+  Button,
+  ButtonLink,
+  Card,
+  Disclosure,
+  ErrorNote,
+  FileDrop,
+  Note,
+  Page,
+  TextField,
+  Wait,
+} from "../../ui/index.ts";
+import { checkInWorker } from "../../workers/check.ts";
+import { Checked, Steps } from "./checked.tsx";
+import { noPapers, personOfPapers, type Terms, TermsForm } from "./terms-form.tsx";
+import { WhoseReceipt } from "./whose.tsx";
+
+/** A receipt, verified in the browser and on chain. */
+export default function CheckPage(): ReactNode {
+  const { receipt: part } = useParams<{ receipt?: string }>();
+  return (
+    <Page
+      title="Check a proof"
+      lead="Did someone show you a result or an answer? Check here that it's real. You don't need a wallet, and they won't know."
+    >
+      {part === undefined ? (
+        <Take />
+      ) : isHandoverSecret(part) ? (
+        <Fetched key={part} secret={part} />
+      ) : (
+        <Check key={part} part={part} />
+      )}
+    </Page>
+  );
+}
+
+const CertificateView = lazy(async () => ({
+  default: (await import("../../parts/certificate-view.tsx")).CertificateView,
+}));
+/** Certificates may show large data, characters. */
+const LONGEST_FILE = 256 * 1024 * 1024;
+
+/** Takes a certificate or a receipt by file or paste. */
+function Take(): ReactNode {
+  const [text, setText] = useState("");
+  const [problem, setProblem] = useState<string>();
+  const [certificate, setCertificate] = useState<string>();
+  const take = (given: string): void => {
+    try {
+      // Links to certificates are packed in a way of their own.
+      if (/^\S*#\/certificate\/\S+$/.test(given.trim())) {
+        setCertificate(given);
+        return;
+      }
+      const json = readShared(given, "a receipt or certificate", LONGEST_FILE);
+      // It may be too long for an address.
+      if ((json as { readonly type?: unknown } | null)?.type === "quorate-certificate") {
+        setCertificate(JSON.stringify(json));
+      } else navigate(`/check/${toLinkPart(json)}`);
+    } catch (error) {
+      setProblem(explain(error).message);
+    }
+  };
+  if (certificate !== undefined) {
+    return (
+      <>
+        <CertificateView text={certificate} />
+        <div className="row">
+          <Button onPress={() => setCertificate(undefined)}>Check something else</Button>
+        </div>
+      </>
+    );
+  }
+  return (
+    <Card title="What did they give you?">
+      <div className="stack-wide">
+        <FileDrop
+          label="Drop the file here"
+          button="Choose a file"
+          accept={[".json", "application/json"]}
+          onFiles={([file]) => {
+            if (file !== undefined) void file.text().then(take);
+          }}
+        />
+        <TextField
+          label="Or paste it"
+          hint="A link, or the text of the file."
+          rows={5}
+          value={text}
+          onChange={(next) => {
+            setText(next);
+            setProblem(undefined);
+          }}
+          error={problem}
+        />
+        <div className="row">
+          <Button kind="primary" isDisabled={text.trim() === ""} onPress={() => take(text)}>
+            Check it
+          </Button>
+        </div>
+      </div>
+    </Card>
+  );
+}
+
+/** How long relays may take to show what a link stands for. */
+const FETCH_MS = 15_000;
+
+/** A receipt that relays carry: the link has no more than the key to it. */
+function Fetched({ secret }: { readonly secret: string }): ReactNode {
+  const { relays, networkKey } = useSession();
+  const receipt = useQuery({
+    queryKey: ["handed-receipt", networkKey, secret],
+    retry: false,
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: ({ signal }) =>
+      receiveReceipt(secret, relays, { signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]) }),
+  });
+  if (receipt.error !== null) return <ErrorNote error={receipt.error} onRetry={() => void receipt.refetch()} />;
+  if (receipt.data === undefined) return <Wait>Loading the receipt</Wait>;
+  return <Check part={toLinkPart(receipt.data)} />;
+}
+
+function Check({ part }: { readonly part: string }): ReactNode {
+  const { networks, network: selected } = useSession();
+  const given = useMemo(() => {
+    try {
+      return { json: readShared(part, "a receipt") };
+    } catch (error) {
+      return { error };
+    }
+  }, [part]);
+  const network = useMemo(() => networkOf(given.json, networks.all) ?? selected, [given.json, networks.all, selected]);
+  if (given.json === undefined) {
+    return (
+      <ErrorNote error={given.error}>
+        <ButtonLink isSmall href={routes.check}>
+          Check another one
+        </ButtonLink>
+      </ErrorNote>
+    );
+  }
+  if (network.queryMarket === undefined) {
+    return (
+      <Note tone="warn">
+        <p>You can't check receipts on {network.name}. Choose another network in Settings.</p>
+      </Note>
+    );
+  }
+  return <OnNetwork json={given.json} part={part} network={network} market={network.queryMarket} />;
+}
+
+/** The network that a receipt is of, among those of this browser. */
+function networkOf(json: unknown, all: readonly NetworkConfig[]): NetworkConfig | undefined {
+  const { chainId, market } = (json ?? {}) as { readonly chainId?: unknown; readonly market?: unknown };
+  return all.find(
+    (network) =>
+      network.chainId === chainId &&
+      typeof market === "string" &&
+      network.queryMarket?.toLowerCase() === market.toLowerCase(),
+  );
+}
+
+function OnNetwork({
+  json,
+  part,
+  network,
+  market,
+}: {
+  readonly json: unknown;
+  readonly part: string;
+  readonly network: NetworkConfig;
+  readonly market: Address;
+}): ReactNode {
+  const key = networkKey(network);
+  const trusted = useSetting<readonly Address[]>(`check/${key}`);
+  const [terms, setTerms] = useState<Terms>({ days: "30", papers: noPapers, challenge: "", signature: "" });
+  const [steps, setSteps] = useState<readonly CheckStep[]>([]);
+  const providers = trusted.value ?? [];
+  const accepts: AcceptedReceipts = {
+    chainId: network.chainId,
+    market,
+    providers,
+    verifiers: knownVerifiers(network),
+    verificationKeys: knownKeys(network),
+    // The page shows the statement, and whoever reads it decides.
+    statement: "anything",
+    // `headlineOf` adds the comparison as the reader types, without verifying the proof again.
+    person: "anybody",
+    maxAgeS: Number(terms.days) * 86_400,
+    challenge:
+      terms.challenge !== "" && isHex(terms.signature.trim())
+        ? { text: terms.challenge, signature: terms.signature.trim() as `0x${string}` }
+        : undefined,
+  };
+  const query = useQuery({
+    queryKey: ["check", key, part, providers, terms.days, accepts.challenge],
+    enabled: trusted.isLoaded,
+    retry: false,
+    staleTime: Number.POSITIVE_INFINITY,
+    placeholderData: keepPreviousData,
+    queryFn: async ({ signal }) => {
+      setSteps([]);
+      const onStep = (step: CheckStep): void => setSteps((before) => [...before, step]);
+      return checkInWorker(json, { accepts, rpc: network.rpc, onStep }, signal);
+    },
+  });
+  const checked = query.data;
+  const receipt = checked?.verdict === "refused" ? undefined : checked?.receipt;
+  const shown = receipt?.person ?? 0n;
+  const { person, problem } = useMemo(() => personOfPapers(terms.papers, shown), [terms.papers, shown]);
+  const whose =
+    receipt?.person === 0n
+      ? "nobody"
+      : person === undefined
+        ? "open"
+        : person === receipt?.person
+          ? "theirs"
+          : "another";
+  return (
+    <>
+      {receipt === undefined ? undefined : (
+        <WhoseReceipt
+          receipt={receipt}
+          papers={terms.papers}
+          onChange={(papers) => setTerms((before) => ({ ...before, papers }))}
+          problem={problem}
+          whose={whose}
+        />
+      )}
+      {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
+      {checked === undefined ? (
+        query.error === null ? (
+          <Card title="Checking">
+            <div className="stack">
+              <Wait>{steps.length === 0 ? "Checking the proof" : `Comparing it with ${network.name}`}</Wait>
+              <Steps steps={steps} />
+            </div>
+          </Card>
+        ) : undefined
+      ) : (
+        <Checked
+          checked={checked}
+          network={network}
+          trusted={providers}
+          onTrust={(next) => void trusted.write(next)}
+          onRetry={() => void query.refetch()}
+          isChecking={query.isFetching}
+          whose={whose}
+          name={terms.papers.name.trim()}
+        >
+          {checked.receipt === undefined ? undefined : (
+            <Disclosure title="More to check">
+              <TermsForm terms={terms} onChange={setTerms} receipt={checked.receipt} />
+            </Disclosure>
+          )}
+        </Checked>
+      )}
+      <div className="row">
+        <ButtonLink href={routes.check}>Check something else</ButtonLink>
+      </div>
+    </>
+  );
+}

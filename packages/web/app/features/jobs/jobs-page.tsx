@@ -1,0 +1,225 @@
+import { type ReactNode, useMemo } from "react";
+import type { Address } from "viem";
+import { useNames, useSession } from "../../connection/index.ts";
+import { jobsOf, useTaskRuns } from "../../data/task-runs.ts";
+import { count, shortHex } from "../../lib/format.ts";
+import { useAddressQuery } from "../../lib/location.ts";
+import { useMarket } from "../../market/index.ts";
+import { Age, JobLink, JobTable } from "../../parts/job-table.tsx";
+import { providersOf } from "../../parts/seats.ts";
+import { routes } from "../../routes.ts";
+import { Button, ButtonLink, Card, Checkbox, Empty, ErrorNote, Page, Select, TextField, Wait } from "../../ui/index.ts";
+import { filterJobs, type JobFilter, PAGE_SIZE, readFilter, type StatusFilter, writeFilter } from "./job-list.ts";
+import styles from "./jobs.module.css";
+import { useOwnRequests } from "./use-own-requests.ts";
+import { useRunCells } from "./use-run-cells.tsx";
+
+const statusOptions: readonly { readonly id: StatusFilter; readonly label: string }[] = [
+  { id: "all", label: "Any status" },
+  { id: "open", label: "Running" },
+  { id: "accepted", label: "Done" },
+  { id: "inconclusive", label: "No result" },
+];
+
+/** All jobs of the market, with filters that live in the address. */
+export default function JobsPage(): ReactNode {
+  const { model, isCurrent } = useMarket("model", "isCurrent");
+  const { account } = useSession();
+  const [query, setQuery] = useAddressQuery();
+  const filter = readFilter(query);
+  const cells = useRunCells();
+  const jobs = useMemo(
+    () => filterJobs(model.jobs.values(), readFilter(query), account?.address),
+    [model.jobs, query, account?.address],
+  );
+  const pages = Math.max(1, Math.ceil(jobs.length / PAGE_SIZE));
+  const page = Math.min(filter.page, pages);
+  const change = (changes: Partial<JobFilter>): void => setQuery(writeFilter({ ...filter, page: 1, ...changes }));
+  const isFiltered = writeFilter({ ...filter, page: 1 }).size > 0;
+  return (
+    <Page
+      title="Jobs"
+      lead="Yours first, then everybody's. Only whoever requested a job can read its result."
+      actions={
+        <ButtonLink kind="primary" href={routes.request}>
+          New job
+        </ButtonLink>
+      }
+    >
+      <OwnRuns />
+      <OwnRequests />
+      <OwnJobs />
+      <Card title="All jobs here">
+        <div className="stack">
+          <Filters filter={filter} onChange={change} />
+          <div className="row-apart">
+            <span className="soft small" role="status">
+              {count(jobs.length, "job")}
+              {isFiltered ? ` of ${model.jobs.size} match` : " in all"}
+            </span>
+            {isFiltered ? (
+              <Button kind="quiet" isSmall onPress={() => setQuery(new URLSearchParams())}>
+                Show all jobs
+              </Button>
+            ) : undefined}
+          </div>
+          {jobs.length > 0 ? (
+            <JobTable label="Jobs" cells={cells} jobs={jobs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)} />
+          ) : isFiltered ? (
+            <Empty>No job matches these filters.</Empty>
+          ) : isCurrent ? (
+            <Empty>There are no jobs here yet.</Empty>
+          ) : (
+            <Wait>Reading the jobs from the chain</Wait>
+          )}
+          {pages > 1 ? (
+            <nav className="row-apart" aria-label="Pages of the list">
+              <Button isSmall isDisabled={page === 1} onPress={() => change({ page: page - 1 })}>
+                Newer jobs
+              </Button>
+              <span className="soft small">
+                Page {page} of {pages}
+              </span>
+              <Button isSmall isDisabled={page === pages} onPress={() => change({ page: page + 1 })}>
+                Older jobs
+              </Button>
+            </nav>
+          ) : undefined}
+        </div>
+      </Card>
+    </Page>
+  );
+}
+
+const ANY = "any";
+
+function Filters({
+  filter,
+  onChange,
+}: {
+  readonly filter: JobFilter;
+  readonly onChange: (changes: Partial<JobFilter>) => void;
+}): ReactNode {
+  const { model } = useMarket("model");
+  const { account, network } = useSession();
+  const nameOf = useNames();
+  const providers = useMemo(() => [...providersOf(model).values()].map(({ provider }) => provider), [model]);
+  const tokens = useMemo(() => {
+    const seen = [...model.jobs.values()].map(({ facts }) => facts.terms.token);
+    return distinct([...network.tokens.map(({ address }) => address), ...seen]);
+  }, [model, network]);
+  const label = (address: Address): string => {
+    const { name } = nameOf(address);
+    return name === undefined ? shortHex(address) : `${name} (${shortHex(address)})`;
+  };
+  return (
+    <div className={styles.filters}>
+      <TextField label="ID contains" value={filter.text} onChange={(text) => onChange({ text })} placeholder="0x…" />
+      <Select
+        label="Status"
+        value={filter.status}
+        onChange={(status) => onChange({ status })}
+        options={statusOptions}
+      />
+      <Select
+        label="Company"
+        value={filter.provider?.toLowerCase() ?? ANY}
+        onChange={(id) => onChange({ provider: id === ANY ? undefined : (id as Address) })}
+        options={[
+          { id: ANY, label: "Any company" },
+          ...distinct([...providers, ...(filter.provider === undefined ? [] : [filter.provider])]).map((address) => ({
+            id: address.toLowerCase(),
+            label: label(address),
+          })),
+        ]}
+      />
+      {tokens.length > 1 ? (
+        <Select
+          label="Token"
+          value={filter.token?.toLowerCase() ?? ANY}
+          onChange={(id) => onChange({ token: id === ANY ? undefined : (id as Address) })}
+          options={[
+            { id: ANY, label: "Any token" },
+            ...tokens.map((address) => ({ id: address.toLowerCase(), label: label(address) })),
+          ]}
+        />
+      ) : undefined}
+      <div className={styles.mine}>
+        <Checkbox isSelected={filter.isMine} onChange={(isMine) => onChange({ isMine })}>
+          {account === undefined ? "Mine (connect a wallet to see them)" : "Only mine"}
+        </Checkbox>
+      </div>
+    </div>
+  );
+}
+
+function distinct(addresses: readonly Address[]): readonly Address[] {
+  return [...new Map(addresses.map((address) => [address.toLowerCase(), address])).values()];
+}
+
+/** What the connected account requested, newest first. */
+function OwnJobs(): ReactNode {
+  const { model } = useMarket("model");
+  const { account } = useSession();
+  const jobs = useMemo(
+    () => filterJobs(model.jobs.values(), { ...readFilter(new URLSearchParams()), isMine: true }, account?.address),
+    [model.jobs, account?.address],
+  );
+  const cells = useRunCells();
+  if (account === undefined || jobs.length === 0) return;
+  return (
+    <Card title="Your jobs" aside={<a href={routes.account}>What you spent</a>}>
+      <JobTable isShort label="Your jobs" cells={cells} jobs={jobs.slice(0, MOST_OWN)} />
+    </Card>
+  );
+}
+
+/** The filter below shows all of them. */
+const MOST_OWN = 5;
+
+/** Programs that this browser runs for many inputs. */
+function OwnRuns(): ReactNode {
+  const { networkKey } = useSession();
+  const { value: runs = [] } = useTaskRuns(networkKey);
+  if (runs.length === 0) return;
+  return (
+    <Card title="Your programs with many inputs">
+      <ul className="stack-tight" aria-label="Your programs with many inputs">
+        {runs.map((run) => {
+          const { all, paid } = jobsOf(run);
+          return (
+            <li key={run.id} className="row-apart">
+              <a href={routes.tasks(run.id)}>{run.label}</a>
+              <span className="soft small">
+                {Math.min(Object.keys(run.costs).length * run.perJob, run.count)} of {count(run.count, "result")}
+                {paid < all ? ", waiting for you" : ""}; started <Age at={Math.floor(run.createdAt / 1000)} />
+              </span>
+            </li>
+          );
+        })}
+      </ul>
+    </Card>
+  );
+}
+
+/** What this browser asked for and the chain does not know yet. */
+function OwnRequests(): ReactNode {
+  const { requests, error } = useOwnRequests();
+  if (error) return <ErrorNote error={error} />;
+  if (requests.length === 0) return;
+  return (
+    <Card title="Waiting for offers, or for you">
+      <ul className="stack-tight" aria-label="Waiting for offers, or for you">
+        {requests.map(({ jobId, createdAt, publishedAt }) => (
+          <li key={jobId} className="row-apart">
+            <JobLink jobId={jobId} />
+            <span className="soft small">
+              {publishedAt === undefined ? "didn't reach anybody" : "companies were asked"}{" "}
+              <Age at={Math.floor(createdAt / 1000)} />
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,38 @@
+import { getRunCost } from "@quorate/sdk/jobs";
+import type { ComponentProps } from "react";
+import { Amount } from "../../connection/index.ts";
+import { JobLink, JobStatusCell, type JobTable } from "../../parts/job-table.tsx";
+import { useOwnRuns } from "../../parts/own-runs.ts";
+import { Badge } from "../../ui/index.ts";
+
+/** Cells of the job table that show what only this browser knows: which jobs belong together, and which result was wrong. */
+export function useRunCells(): NonNullable<ComponentProps<typeof JobTable>["cells"]> {
+  const { findRun } = useOwnRuns();
+  return {
+    job({ facts: { jobId, terms } }) {
+      const run = findRun(jobId);
+      if (run === undefined || run.attempts.length < 2) return <JobLink jobId={jobId} />;
+      const cost = <Amount value={getRunCost(run)} token={terms.token} />;
+      return (
+        <div className="stack-tight">
+          <JobLink jobId={jobId} />
+          {run.attempts[0]?.jobId === jobId ? (
+            <span className="soft small">First of two rounds</span>
+          ) : run.attempts.at(-1)?.end === undefined ? (
+            <span className="soft small">Second round. The first cost {cost}</span>
+          ) : (
+            <span className="soft small">Second round. Both cost {cost}</span>
+          )}
+        </div>
+      );
+    },
+    status(job) {
+      const attempt = findRun(job.facts.jobId)?.attempts.find(({ jobId }) => jobId === job.facts.jobId);
+      return attempt?.end?.outcome === "wrong" ? (
+        <Badge tone="bad">Differs from your run</Badge>
+      ) : (
+        <JobStatusCell job={job} />
+      );
+    },
+  };
+}

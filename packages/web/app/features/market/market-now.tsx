@@ -1,0 +1,203 @@
+import { type ReactNode, useMemo } from "react";
+import { type Address, isAddressEqual } from "viem";
+import { AddressName, Amount, useProfiles, useSession, useToken } from "../../connection/index.ts";
+import { count, formatAmount, formatNumber } from "../../lib/format.ts";
+import { locale } from "../../lib/locale.ts";
+import {
+  bucketFor,
+  figuresOf,
+  type JobOutcome,
+  jobOutcomes,
+  moneyOf,
+  payments,
+  useChainTime,
+  useMarket,
+} from "../../market/index.ts";
+import { JobTable } from "../../parts/job-table.tsx";
+import { isOnline } from "../../parts/online.ts";
+import { type Series, TimeBars } from "../../parts/time-bars.tsx";
+import { TokenChoice, useTokenChoice } from "../../parts/token-choice.tsx";
+import { routes } from "../../routes.ts";
+import { Card, Empty, ErrorNote, Stat, Wait } from "../../ui/index.ts";
+import styles from "./market.module.css";
+
+const NEWEST_JOBS = 6;
+const SHOWN_PROVIDERS = 8;
+
+/** What the market does right now: figures, newest jobs, who is online. */
+export default function MarketNow(): ReactNode {
+  const { model, head, isCurrent, problem } = useMarket("model", "head", "isCurrent", "problem");
+  const { network } = useSession();
+  const isEmpty = model.jobs.size === 0 && model.questions.size === 0;
+  const { token, onChange } = useTokenChoice();
+  return (
+    <>
+      {head === undefined && problem === undefined ? (
+        <Wait>Waiting for the first block of {network.name}</Wait>
+      ) : undefined}
+      <TokenChoice label="Show amounts in" token={token} onChange={onChange} />
+      <Figures token={token} />
+      {isEmpty ? (
+        isCurrent && <Empty>Nothing has happened on this market yet. The first job can be yours.</Empty>
+      ) : (
+        <>
+          <Charts token={token} />
+          <div className={styles.sides}>
+            <Card title="Newest jobs" aside={<a href={routes.jobs}>See all jobs</a>}>
+              {model.jobs.size === 0 ? (
+                <Empty>There are no jobs yet.</Empty>
+              ) : (
+                <JobTable isShort label="Newest jobs" jobs={[...model.jobs.values()].slice(-NEWEST_JOBS).reverse()} />
+              )}
+            </Card>
+            <Online token={token} />
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+function Figures({ token }: { readonly token: Address }): ReactNode {
+  const { model } = useMarket("model");
+  const { profiles, isLoaded } = useProfiles();
+  // Signs of life run out while nothing else changes.
+  useChainTime("calm");
+  const figures = useMemo(() => figuresOf(model), [model]);
+  const money = useMemo(() => moneyOf(model, token), [model, token]);
+  const { jobs, questions } = figures;
+  const settled = jobs.accepted + jobs.inconclusive;
+  const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000)).length;
+  const others = new Set([...model.jobs.values()].map(({ facts }) => facts.terms.token.toLowerCase()));
+  others.delete(token.toLowerCase());
+  return (
+    <Card title="This market so far">
+      <div className="stack">
+        <div className={styles.figures}>
+          <Stat label="Jobs finished" value={settled} note={`${jobs.open} still running`} />
+          <Stat
+            label="Got a result"
+            value={settled === 0 ? "–" : percent.format(jobs.accepted / settled)}
+            note={settled === 0 ? "no job has finished yet" : `${jobs.accepted} of ${count(settled, "job")}`}
+          />
+          <Stat
+            label="Paid to companies"
+            value={<Amount value={money.paidForJobs + money.paidForAnswers} token={token} />}
+            note={
+              <>
+                <Amount value={money.paidForAnswers} token={token} /> of it for questions
+              </>
+            }
+          />
+          <Stat
+            label="Held by contracts"
+            value={<Amount value={money.inEscrow} token={token} />}
+            note={
+              <>
+                and <Amount value={money.inBonds} token={token} /> the companies can lose
+              </>
+            }
+          />
+          <Stat label="Questions answered" value={questions.answered} note={`${questions.asked} asked`} />
+          <Stat
+            label="Companies online"
+            value={isLoaded ? online : "–"}
+            note={isLoaded ? `of ${profiles.size} in all` : "asking who is there"}
+          />
+        </div>
+        {others.size === 0 ? undefined : (
+          <p className="soft small">Money in {count(others.size, "other token")} isn't counted here.</p>
+        )}
+      </div>
+    </Card>
+  );
+}
+
+const percent = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 1 });
+
+const outcomeSeries: readonly Series<JobOutcome>[] = [
+  { id: "accepted", title: "with a result", colour: "var(--chart-1)" },
+  { id: "inconclusive", title: "no result", colour: "var(--chart-2)" },
+  { id: "open", title: "still running", colour: "var(--chart-3)" },
+];
+const paymentSeries: readonly Series<"jobs" | "answers">[] = [
+  { id: "jobs", title: "for jobs", colour: "var(--chart-1)" },
+  { id: "answers", title: "for answers", colour: "var(--chart-3)" },
+];
+
+function Charts({ token }: { readonly token: Address }): ReactNode {
+  const { model } = useMarket("model");
+  const unit = useToken(token);
+  const outcomes = useMemo(() => jobOutcomes(model), [model]);
+  const paid = useMemo(() => payments(model, token, unit.decimals), [model, token, unit.decimals]);
+  const bucket = useMemo(() => bucketFor([...outcomes, ...paid]), [outcomes, paid]);
+  const since = outcomes[0]?.at;
+  const { jobs } = useMemo(() => figuresOf(model), [model]);
+  const money = useMemo(() => moneyOf(model, token), [model, token]);
+  return (
+    <div className="grid-2">
+      <Card title="Jobs over time">
+        {outcomes.length === 0 ? (
+          <Empty>There are no jobs yet.</Empty>
+        ) : (
+          <TimeBars
+            events={outcomes}
+            series={outcomeSeries}
+            bucket={bucket}
+            since={since}
+            unit="jobs"
+            summary={`Jobs opened by ${bucket.title}: ${jobs.accepted} with a result, ${jobs.inconclusive} without, ${jobs.open} still running.`}
+          />
+        )}
+      </Card>
+      <Card title="Paid over time">
+        {paid.length === 0 ? (
+          <Empty>Nobody has paid in {unit.symbol} yet.</Empty>
+        ) : (
+          <TimeBars
+            events={paid}
+            series={paymentSeries}
+            bucket={bucket}
+            since={since}
+            unit={unit.symbol}
+            summary={`Paid by ${bucket.title}: ${formatAmount(money.paidForJobs, unit)} for jobs, ${formatNumber(money.paidForAnswers, unit.decimals)} ${unit.symbol} for answers.`}
+          />
+        )}
+      </Card>
+    </div>
+  );
+}
+
+function Online({ token }: { readonly token: Address }): ReactNode {
+  const { profiles, isLoaded, error } = useProfiles();
+  useChainTime("calm");
+  const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
+  return (
+    <Card title="Companies online" aside={<a href={routes.providers}>All of them</a>}>
+      {error ? (
+        <ErrorNote error={error} />
+      ) : !isLoaded ? (
+        <Wait>Asking who is online</Wait>
+      ) : online.length === 0 ? (
+        <Empty>Nobody is online right now.</Empty>
+      ) : (
+        <ul className={styles.providers} aria-label="Companies online">
+          {online.slice(0, SHOWN_PROVIDERS).map(({ profile }) => (
+            <li key={profile.provider} className={styles.provider}>
+              <AddressName address={profile.provider} />
+              <span className="soft small">
+                {(profile.body.prices ?? [])
+                  .filter((price) => isAddressEqual(price.token, token))
+                  .map(({ from }) => (
+                    <span key={token}>
+                      from <Amount value={from} token={token} />
+                    </span>
+                  ))}
+              </span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Card>
+  );
+}

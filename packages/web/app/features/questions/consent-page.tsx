@@ -1,0 +1,168 @@
+import { type ConsentRequest, consentRequestToJson, describeStatement, queryOfQuestion } from "@quorate/proofs";
+import { type ConsentFile, receiveRequest } from "@quorate/sdk/queries";
+import { isHandoverSecret } from "@quorate/wire";
+import { useQuery } from "@tanstack/react-query";
+import { type ReactNode, useMemo, useState } from "react";
+import { isAddressEqual, numberToHex } from "viem";
+import { useParams } from "wouter";
+import { useDemo } from "../../connection/demo.ts";
+import { useSession } from "../../connection/index.ts";
+import { useSubjectDomains } from "../../connection/subject.ts";
+import { useSetting } from "../../data/settings.ts";
+import { toLinkPart } from "../../lib/share.ts";
+import { routes } from "../../routes.ts";
+import { Button, ButtonLink, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
+import { Given } from "./consent/given.tsx";
+import { Paste } from "./consent/paste.tsx";
+import { Question } from "./consent/question.tsx";
+import { Refusal } from "./consent/refusal.tsx";
+import { requestOf } from "./consent/request-of.ts";
+import { Review } from "./consent/review.tsx";
+import { consentSetting } from "./consent-file.ts";
+import { AsDemoPerson } from "./demo/as-demo-person.tsx";
+import { NoQueryMarket } from "./parts.tsx";
+import { Unlock } from "./unlock.tsx";
+import { useReturnAddress } from "./use-return-address.ts";
+
+/** How long relays may take to show what a link stands for. */
+const FETCH_MS = 15_000;
+
+/** What the subject opens: what will and will not be learned, yes or no. */
+export default function ConsentPage(): ReactNode {
+  const { request: part } = useParams<{ request?: string }>();
+  const { network } = useSession();
+  return (
+    <Page
+      title="Someone's asking about you"
+      lead="They get an answer only if you agree. See what they'd learn, then decide."
+    >
+      {network.queryMarket === undefined ? (
+        <NoQueryMarket />
+      ) : part === undefined ? (
+        <Paste />
+      ) : isHandoverSecret(part) ? (
+        <Fetched key={part} secret={part} />
+      ) : (
+        <Shown key={part} part={part} />
+      )}
+    </Page>
+  );
+}
+
+/** A request that relays carry: the link has no more than the key to it. */
+function Fetched({ secret }: { readonly secret: string }): ReactNode {
+  const { relays, networkKey } = useSession();
+  const request = useQuery({
+    queryKey: ["handed-request", networkKey, secret],
+    retry: false,
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: ({ signal }) =>
+      receiveRequest(secret, { relays, signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]) }),
+  });
+  if (request.error !== null) return <ErrorNote error={request.error} onRetry={() => void request.refetch()} />;
+  if (request.data === undefined) return <Wait>Loading the question</Wait>;
+  return <Shown part={toLinkPart(consentRequestToJson(request.data))} secret={secret} />;
+}
+
+function Shown({ part, secret }: { readonly part: string; readonly secret?: string }): ReactNode {
+  const read = useMemo(() => {
+    try {
+      const request = requestOf(part);
+      return { request, statement: describeStatement(request.statement), query: queryOfQuestion(request) };
+    } catch (error) {
+      return { error };
+    }
+  }, [part]);
+  if (read.request === undefined) {
+    return (
+      <ErrorNote error={read.error}>
+        <ButtonLink isSmall href={routes.consentEmpty}>
+          Open another request
+        </ButtonLink>
+      </ErrorNote>
+    );
+  }
+  return <Request request={read.request} statement={read.statement} query={read.query} secret={secret} />;
+}
+
+function Request({
+  request,
+  statement,
+  query,
+  secret,
+}: {
+  readonly request: ConsentRequest;
+  readonly statement: string;
+  readonly query: bigint;
+  /** Of the short link that it came by, if it did. */
+  readonly secret: string | undefined;
+}): ReactNode {
+  const queryId = numberToHex(query, { size: 32 });
+  const { network } = useSession();
+  const { domains, isWaiting } = useSubjectDomains();
+  const given = useSetting<ConsentFile>(consentSetting(queryId));
+  const [hasDeclined, setDeclined] = useState(false);
+  const { back, problem } = useReturnAddress(request.askerName);
+  const demo = useDemo();
+  const domain = domains.find(({ provider }) => isAddressEqual(provider, request.provider));
+  const isHere =
+    request.chainId === network.chainId &&
+    network.queryMarket !== undefined &&
+    isAddressEqual(request.market, network.queryMarket);
+  return (
+    <>
+      <Question request={request} statement={statement} back={back} problem={problem} />
+      {!isHere ? (
+        <Refusal code="CONSENT_REFUSED_MARKET" message="" />
+      ) : given.value !== undefined ? (
+        <Given file={given.value} back={back} secret={secret} />
+      ) : hasDeclined ? (
+        <Note tone="good">
+          <p>
+            <strong>You said no.</strong> Nothing was signed or sent, and they aren't told. You can open this link again
+            if you change your mind.
+          </p>
+          <div className="row">
+            <Button isSmall onPress={() => setDeclined(false)}>
+              Look again
+            </Button>
+            {back === undefined ? undefined : (
+              <ButtonLink isSmall href={back}>
+                Go back to {new URL(back).host}
+              </ButtonLink>
+            )}
+          </div>
+        </Note>
+      ) : domain === undefined && isWaiting ? (
+        <Wait>Connecting to the data provider</Wait>
+      ) : domain === undefined ? (
+        <Note tone="warn">
+          <p>
+            <strong>You haven't used this data provider here before.</strong> The request gives its address as{" "}
+            <code>{request.providerUrl}</code>, but anyone can write a request, so the app doesn't follow it. Add the
+            data provider under My records with details you trust, then open this link again.
+          </p>
+          <ButtonLink isSmall href={routes.records}>
+            My records
+          </ButtonLink>
+        </Note>
+      ) : demo?.isAbout(request.subjectKey) === true ? (
+        <AsDemoPerson demo={demo}>
+          {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
+        </AsDemoPerson>
+      ) : (
+        <Unlock
+          domain={domain}
+          dataset={request.dataset}
+          title="What they'd learn"
+          label="Show me"
+          words="Open your record to see what the answer would be. Your wallet signs twice to unlock it. You aren't agreeing to anything yet, and nothing is sent."
+          wallet="Connect the wallet you enrolled with."
+          actions={<Button onPress={() => setDeclined(true)}>No</Button>}
+        >
+          {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
+        </Unlock>
+      )}
+    </>
+  );
+}

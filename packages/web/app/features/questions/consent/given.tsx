@@ -1,0 +1,98 @@
+import { type ConsentFile, returnWithConsent, sendConsent } from "@quorate/sdk/queries";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useOwnQuestion } from "../../../connection/asker.ts";
+import { useSession } from "../../../connection/index.ts";
+import { formatMoment } from "../../../lib/format.ts";
+import { downloadJson } from "../../../lib/share.ts";
+import { CopyTextButton } from "../../../parts/shared-link.tsx";
+import { routes } from "../../../routes.ts";
+import { Button, ButtonLink, Card, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import styles from "../questions.module.css";
+
+/** The consent, and how it reaches the asker. */
+export function Given({
+  file,
+  back,
+  secret,
+}: {
+  readonly file: ConsentFile;
+  /** Where the person came from; undefined if it was sent the link by hand. */
+  readonly back: string | undefined;
+  /** Of the short link that the request came by: the consent goes back the same way. */
+  readonly secret: string | undefined;
+}): ReactNode {
+  const text = JSON.stringify(file);
+  const { relays, networkKey } = useSession();
+  const { question } = useOwnQuestion(file.query);
+  const sent = useQuery({
+    queryKey: ["send-consent", networkKey, secret, file.query],
+    enabled: secret !== undefined,
+    retry: false,
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: async ({ signal }) => {
+      await sendConsent(secret ?? "", file, { relays, signal });
+      return true;
+    },
+  });
+  if ((question !== undefined && back === undefined) || sent.data === true) {
+    return (
+      <Card title="You agreed">
+        <div className="stack">
+          <Note tone="good">
+            <p>
+              {question === undefined
+                ? "They have your consent. You can close this page."
+                : "Now go back to the question to get the answer."}
+            </p>
+          </Note>
+          {question === undefined ? undefined : (
+            <div className="row">
+              <ButtonLink kind="primary" href={routes.question(file.query)}>
+                Back to the question
+              </ButtonLink>
+            </div>
+          )}
+        </div>
+      </Card>
+    );
+  }
+  return (
+    <Card title="You agreed">
+      <div className="stack">
+        <Note tone="good">
+          <p>
+            Your consent is for this question only, until {formatMoment(file.notAfter)}. It's encrypted for the data
+            provider, so the asker can pass it on but not read it.
+          </p>
+        </Note>
+        {secret === undefined ? undefined : sent.error === null ? (
+          <Wait>Sending it</Wait>
+        ) : (
+          <ErrorNote error={sent.error} onRetry={() => void sent.refetch()} />
+        )}
+        <p>{back === undefined ? "Send this text back to whoever asked you." : "Go back with it, and you're done."}</p>
+        <div className="row">
+          {back === undefined ? undefined : (
+            <ButtonLink kind="primary" href={returnWithConsent(back, file)}>
+              Go back to {new URL(back).host}
+            </ButtonLink>
+          )}
+          <CopyTextButton
+            kind={back === undefined ? "primary" : "secondary"}
+            text={text}
+            label="Copy the consent"
+            done="Copied: now send it"
+          />
+          <Button onPress={() => downloadJson("consent.json", file)}>Download as a file</Button>
+          <ButtonLink kind="quiet" href={routes.records}>
+            My records
+          </ButtonLink>
+        </div>
+        <Disclosure title="Show the text">
+          <pre className={styles.raw}>{text}</pre>
+        </Disclosure>
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,95 @@
+import { FatalError, fromLinkPart } from "@quorate/core";
+import { describeStatement, getChallengeAddress } from "@quorate/proofs";
+import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
+import { type ReactNode, useMemo } from "react";
+import { useParams } from "wouter";
+import { useSession } from "../../connection/index.ts";
+import { routes } from "../../routes.ts";
+import { ButtonLink, Card, ErrorNote, Facts, Note, Page } from "../../ui/index.ts";
+import { NoQueryMarket } from "./parts.tsx";
+import { AboutMyself } from "./prove/about-myself.tsx";
+import styles from "./questions.module.css";
+import { useReturnAddress } from "./use-return-address.ts";
+
+/** A site wants to know something about the visitor, who asks about themselves and takes the receipt there. */
+export default function ProvePage(): ReactNode {
+  const { network } = useSession();
+  const { wish: part = "" } = useParams<{ wish: string }>();
+  const { back, problem } = useReturnAddress();
+  const read = useMemo(() => {
+    if (back === undefined) return;
+    try {
+      return { wish: parseReceiptWish(readPart(part), back) };
+    } catch (error) {
+      return { error };
+    }
+  }, [part, back]);
+  return (
+    <Page
+      title="A site wants to know something about you"
+      lead="See the answer first, then decide if the site gets it. It only gets this answer, not your records."
+    >
+      {network.queryMarket === undefined ? (
+        <NoQueryMarket />
+      ) : back === undefined || read === undefined ? (
+        <ErrorNote
+          error={
+            new FatalError(
+              "LINK_INVALID",
+              problem ?? "The link doesn't say where you return to. Ask the site for another one.",
+            )
+          }
+        />
+      ) : read.wish === undefined ? (
+        <ErrorNote error={read.error}>
+          <ButtonLink isSmall href={back}>
+            Go back to {new URL(back).host}
+          </ButtonLink>
+        </ErrorNote>
+      ) : (
+        <Wished wish={read.wish} back={back} />
+      )}
+    </Page>
+  );
+}
+
+function readPart(part: string): unknown {
+  try {
+    return fromLinkPart(part);
+  } catch {
+    return undefined;
+  }
+}
+
+function Wished({ wish, back }: { readonly wish: ReceiptWish; readonly back: string }): ReactNode {
+  // A question is about the day on which it is asked.
+  const statement = useMemo(() => ({ ...wish.statement, asOf: Math.floor(Date.now() / 1_000) }), [wish]);
+  return (
+    <>
+      <Card title="The question">
+        <div className="stack">
+          <p className={styles.sentence}>Is it true that {describeStatement(statement)}?</p>
+          <Facts
+            rows={[
+              ["Wanted by", new URL(back).host],
+              ["Takes you back to", <code key="b">{back}</code>],
+            ]}
+          />
+          {wish.challenge === undefined || getChallengeAddress(wish.challenge) !== undefined ? undefined : (
+            <Note tone="warn">
+              <p>
+                This site doesn't confirm the page that you return to. Continue only if you came here from{" "}
+                {new URL(back).host} yourself, and not by a link that someone sent you.
+              </p>
+            </Note>
+          )}
+        </div>
+      </Card>
+      <AboutMyself statement={statement} returning={{ back, challenge: wish.challenge }} />
+      <p className="soft small">
+        Are your records somewhere else, or not linked to your wallet yet? Start at{" "}
+        <a href={routes.records}>My records</a>, then open the site's link again.
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,146 @@
+import type { Statement } from "@quorate/proofs";
+import {
+  offerFor,
+  type PreparedQuery,
+  type QueryClient,
+  requestConsent,
+  type SubjectClient,
+} from "@quorate/sdk/queries";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import type { Address } from "viem";
+import { navigate } from "wouter/use-hash-location";
+import { useQueryClient } from "../../../connection/asker.ts";
+import { Amount, useNames, useSession } from "../../../connection/index.ts";
+import { type SubjectDomain, useSubjectDomains } from "../../../connection/subject.ts";
+import { writeSetting } from "../../../data/settings.ts";
+import { Button, ButtonLink, Card, ErrorNote, Facts, Note, Select, Wait } from "../../../ui/index.ts";
+import { Review } from "../consent/review.tsx";
+import { type Returning, returningSetting } from "../returning.ts";
+import { Unlock } from "../unlock.tsx";
+import { useDataset } from "../use-dataset.ts";
+
+/** A question that somebody asks about themselves: by the provider that has their records, with the key of their wallet. */
+export function AboutMyself({
+  statement,
+  returning,
+}: {
+  readonly statement: Statement;
+  readonly returning: Returning;
+}): ReactNode {
+  const { domains, isWaiting } = useSubjectDomains();
+  const nameOf = useNames();
+  const [chosen, setChosen] = useState<string>();
+  const domain = domains.find(({ provider }) => provider === chosen) ?? domains[0];
+  if (domain === undefined) {
+    return isWaiting ? (
+      <Wait>Connecting to data providers</Wait>
+    ) : (
+      <Note tone="warn">
+        <p>The app doesn't know who has your records. Add the data provider under My records.</p>
+      </Note>
+    );
+  }
+  return (
+    <>
+      {domains.length < 2 ? undefined : (
+        <Card title="Who has your records?">
+          <Select
+            label="Data provider"
+            value={domain.provider}
+            onChange={setChosen}
+            options={domains.map(({ provider, url }) => ({
+              id: provider,
+              label: nameOf(provider).name ?? provider,
+              note: url,
+            }))}
+          />
+        </Card>
+      )}
+      <Unlock
+        key={domain.provider}
+        domain={domain}
+        title="Open your records"
+        label="Unlock my records"
+        words="Your wallet signs twice to unlock them. Nothing goes to the site."
+        wallet="Connect the wallet you enrolled with."
+      >
+        {(subject) => <Ask subject={subject} domain={domain} statement={statement} returning={returning} />}
+      </Unlock>
+    </>
+  );
+}
+
+function Ask({
+  subject,
+  domain,
+  statement,
+  returning,
+}: {
+  readonly subject: SubjectClient;
+  readonly domain: SubjectDomain;
+  readonly statement: Statement;
+  readonly returning: Returning;
+}): ReactNode {
+  const { networkKey } = useSession();
+  const client = useQueryClient();
+  const dataset = useDataset(domain.url);
+  const states = useQuery({
+    queryKey: ["subject", networkKey, domain.provider, subject.publicKey[0].toString()],
+    queryFn: () => subject.states(),
+  });
+  const [asked, setAsked] = useState<PreparedQuery>();
+  const preparing = useMutation({
+    mutationFn: async () => {
+      const card = await subject.card();
+      const { queryId, ...prepared } = await requestConsent(client as QueryClient, {
+        providerUrl: domain.url,
+        card,
+        statement,
+        // The next page shows the price before anything is paid.
+        maxPrice: null,
+        person: states.data?.[0]?.persons[card.dataset],
+        askerName: "yourself",
+        label: `For ${new URL(returning.back).host}`,
+      });
+      await writeSetting(returningSetting(queryId), returning);
+      setAsked({ queryId, ...prepared });
+    },
+  });
+  if (asked !== undefined) {
+    return (
+      <Review
+        request={asked.consentRequest}
+        subject={subject}
+        onConsent={() => navigate(`/questions/${asked.queryId}`)}
+        onDecline={() => setAsked(undefined)}
+      />
+    );
+  }
+  const offer =
+    dataset.data === undefined
+      ? undefined
+      : offerFor(dataset.data, statement.kind === "scorecard" ? "scorecard" : "sealed-answer");
+  return (
+    <Card title="Ask about yourself">
+      <div className="stack">
+        {offer === undefined ? undefined : (
+          <Facts rows={[["You pay", <Amount key="p" value={offer.price} token={offer.token as Address} />]]} />
+        )}
+        <div className="row">
+          <Button
+            kind="primary"
+            isDisabled={client === undefined || !states.isFetched || preparing.isPending}
+            onPress={() => preparing.mutate()}
+          >
+            Show me the answer first
+          </Button>
+          <ButtonLink href={returning.back}>No, go back</ButtonLink>
+          {preparing.isPending ? <Wait>Checking the data provider against the chain</Wait> : undefined}
+        </div>
+        <p className="soft small">You don't pay yet, and the site gets nothing yet.</p>
+        {preparing.error === null ? undefined : <ErrorNote error={preparing.error} />}
+      </div>
+    </Card>
+  );
+}

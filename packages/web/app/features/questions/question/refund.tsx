@@ -1,0 +1,62 @@
+import { isQuorateError } from "@quorate/core";
+import { finishQuery, type QueryClient } from "@quorate/sdk/queries";
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
+import { Amount } from "../../../connection/index.ts";
+import { routes } from "../../../routes.ts";
+import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { Again } from "./again.tsx";
+import { useIsAsker } from "./use-is-asker.tsx";
+
+/** The provider's time is over: the money is the asker's again. */
+export function Overdue({ record, view }: OwnQuestion): ReactNode {
+  const client = useQueryClient();
+  const { canSign, notice } = useIsAsker(record);
+  const refunding = useMutation({
+    mutationFn: async () => {
+      await finishQuery(client as QueryClient, record.queryId, { withoutKey: true }).catch((error: unknown) => {
+        if (!isQuorateError(error, "QUERY_EXPIRED")) throw error;
+      });
+    },
+  });
+  const { price = 0n } = view;
+  const { token } = record.offer;
+  return (
+    <Card title="No answer came">
+      <div className="stack">
+        <p>
+          Take back the <Amount value={price} token={token} /> you paid. The money goes to your available balance for
+          questions. The data provider loses its bond.
+        </p>
+        {notice}
+        <div className="row">
+          <Button kind="primary" isDisabled={!canSign || refunding.isPending} onPress={() => refunding.mutate()}>
+            Get my money back
+          </Button>
+          {refunding.isPending ? <Wait>Confirm in your wallet, then wait for the chain</Wait> : undefined}
+        </div>
+        {refunding.error === null ? undefined : <ErrorNote error={refunding.error} />}
+      </div>
+    </Card>
+  );
+}
+
+/** The money came back. */
+export function Expired({ record, view }: OwnQuestion): ReactNode {
+  const { price = 0n } = view;
+  return (
+    <>
+      <Note>
+        <p>
+          The data provider didn't answer and lost its bond. Your <Amount value={price} token={record.offer.token} />{" "}
+          came back. Withdraw the money under Account, or use it for another question.
+        </p>
+        <ButtonLink isSmall href={routes.account}>
+          Account
+        </ButtonLink>
+      </Note>
+      <Again record={record} />
+    </>
+  );
+}

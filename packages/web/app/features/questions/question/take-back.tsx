@@ -1,0 +1,58 @@
+import { challengeMessage, checkChallengeDestination, type Receipt, receiptToJson } from "@quorate/proofs";
+import { type QueryRecord, returnWithReceipt } from "@quorate/sdk/queries";
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useSession } from "../../../connection/index.ts";
+import { Button, ErrorNote, Wait } from "../../../ui/index.ts";
+import type { Returning } from "../returning.ts";
+import { useIsAsker } from "./use-is-asker.tsx";
+
+/** Takes the receipt to the site that wanted it, signed if it asked for that. */
+export function TakeBack({
+  record,
+  receipt,
+  returning: { back, challenge },
+}: {
+  readonly record: QueryRecord;
+  readonly receipt: Receipt;
+  readonly returning: Returning;
+}): ReactNode {
+  const { questions } = useSession();
+  const { canSign, notice } = useIsAsker(record);
+  const { host } = new URL(back);
+  const going = useMutation({
+    mutationFn: async () => {
+      // An earlier version may have stored this address.
+      if (challenge !== undefined) checkChallengeDestination(challenge, back);
+      const wallet = questions?.wallet;
+      const signature =
+        challenge === undefined || wallet?.account === undefined
+          ? undefined
+          : await wallet.signMessage({ account: wallet.account, message: challengeMessage(receipt, challenge) });
+      location.assign(returnWithReceipt(back, { receipt: receiptToJson(receipt), signature }));
+    },
+  });
+  return (
+    <div className="stack">
+      <p>
+        {host} gets this answer with its proof, and can show both to others.
+        {challenge === undefined ? "" : " Your wallet signs that the receipt is yours."}
+      </p>
+      <p>
+        You go back to <code>{back}</code>
+      </p>
+      {challenge === undefined ? undefined : notice}
+      <div className="row">
+        <Button
+          kind="primary"
+          isDisabled={going.isPending || (challenge !== undefined && !canSign)}
+          onPress={() => going.mutate()}
+        >
+          Take the receipt to {host}
+        </Button>
+        {going.isPending && challenge !== undefined ? <Wait>Confirm in your wallet</Wait> : undefined}
+      </div>
+      {going.error === null ? undefined : <ErrorNote error={going.error} />}
+    </div>
+  );
+}

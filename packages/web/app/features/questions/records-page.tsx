@@ -1,0 +1,126 @@
+import type { SubjectClient } from "@quorate/sdk/queries";
+import { useQuery } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import { isAddressEqual } from "viem";
+import { useDemo } from "../../connection/demo.ts";
+import { AddressName, useNames, useSession } from "../../connection/index.ts";
+import { type SubjectDomain, useSubjectDomains } from "../../connection/subject.ts";
+import { Button, Card, Disclosure, Facts, Page, Select, Wait } from "../../ui/index.ts";
+import { AsDemoPerson } from "./demo/as-demo-person.tsx";
+import { NoQueryMarket } from "./parts.tsx";
+import { AddProvider } from "./records/add-provider.tsx";
+import { Enrol } from "./records/enrol.tsx";
+import { Log } from "./records/log.tsx";
+import { OwnCard } from "./records/own-card.tsx";
+import { Records } from "./records/records.tsx";
+import { Unlock } from "./unlock.tsx";
+
+const OTHER = "other";
+
+/** The subject's own records: enrolling, what is on record, who asked. */
+export default function RecordsPage(): ReactNode {
+  const { network } = useSession();
+  const { domains, isWaiting } = useSubjectDomains();
+  const nameOf = useNames();
+  const [chosen, setChosen] = useState<string>();
+  const demo = useDemo();
+  const [isDemo, setDemo] = useState(false);
+  const first = domains[0]?.provider.toLowerCase();
+  const selected = chosen ?? first ?? OTHER;
+  const domain = domains.find(({ provider }) => provider.toLowerCase() === selected);
+  return (
+    <Page
+      title="My records"
+      lead="Your employer, your bank and others keep records about you. See what they say and who has asked about them. Nobody gets an answer unless you agree."
+    >
+      {network.queryMarket === undefined ? (
+        <NoQueryMarket />
+      ) : domains.length === 0 && isWaiting ? (
+        <Wait>Connecting to data providers</Wait>
+      ) : (
+        <>
+          <Card title="Who has your records?">
+            <div className="stack">
+              <Select
+                label="Data provider"
+                value={selected}
+                onChange={setChosen}
+                options={[
+                  ...domains.map(({ provider, url }) => ({
+                    id: provider.toLowerCase(),
+                    label: nameOf(provider).name ?? provider,
+                    note: url,
+                  })),
+                  { id: OTHER, label: "Another data provider", note: "by its address" },
+                ]}
+              />
+              {domain === undefined ? <AddProvider onAdded={setChosen} /> : <DomainFacts domain={domain} />}
+            </div>
+          </Card>
+          {domain === undefined ? undefined : demo !== undefined && isDemo ? (
+            <AsDemoPerson demo={demo}>{(subject) => <Unlocked domain={domain} subject={subject} />}</AsDemoPerson>
+          ) : (
+            <Unlock
+              key={domain.provider}
+              domain={domain}
+              title="Open your records"
+              label="Unlock my records"
+              words="Your wallet signs twice, and the signature unlocks your records. The same wallet unlocks them on any device. Nothing is sent."
+              wallet="Connect a wallet. Use the same one each time."
+              actions={
+                demo !== undefined && isAddressEqual(demo.person.provider, domain.provider) ? (
+                  <Button kind="quiet" onPress={() => setDemo(true)}>
+                    Try it as {demo.person.name}, who doesn't exist
+                  </Button>
+                ) : undefined
+              }
+            >
+              {(subject) => <Unlocked domain={domain} subject={subject} />}
+            </Unlock>
+          )}
+        </>
+      )}
+    </Page>
+  );
+}
+
+function DomainFacts({ domain }: { readonly domain: SubjectDomain }): ReactNode {
+  return (
+    <Facts
+      rows={[
+        ["Account", <AddressName key="a" address={domain.provider} />],
+        ["Address on the web", <code key="u">{domain.url}</code>],
+      ]}
+    />
+  );
+}
+
+function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonly subject: SubjectClient }): ReactNode {
+  const { networkKey } = useSession();
+  const key = subject.publicKey[0].toString();
+  const states = useQuery({
+    queryKey: ["subject", networkKey, domain.provider, key],
+    queryFn: () => subject.states(),
+  });
+  const kept = states.data ?? [];
+  if (!states.isFetched) return <Wait>Loading your records</Wait>;
+  if (kept.length === 0) {
+    return (
+      <Card title="Enter your code">
+        <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
+      </Card>
+    );
+  }
+  return (
+    <>
+      <Records subject={subject} onRead={() => void states.refetch()} />
+      <OwnCard subject={subject} />
+      <Log subject={subject} consents={kept.flatMap(({ consents }) => consents)} />
+      <Card>
+        <Disclosure title="Enter another code">
+          <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
+        </Disclosure>
+      </Card>
+    </>
+  );
+}

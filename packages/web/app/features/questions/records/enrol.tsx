@@ -1,0 +1,63 @@
+import { type Papers, personOf } from "@quorate/proofs";
+import { readEnrolmentCode, type SubjectClient } from "@quorate/sdk/queries";
+import { useMutation } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import { PapersFields } from "../../../parts/papers-fields.tsx";
+import { Button, ErrorNote, TextField, Wait } from "../../../ui/index.ts";
+
+const noPapers: Papers = { name: "", birthDate: "", documentNumber: "" };
+
+/** Binds the records behind a provider's code to the subject's key. */
+export function Enrol({
+  subject,
+  onEnrolled,
+}: {
+  readonly subject: SubjectClient;
+  readonly onEnrolled: () => void;
+}): ReactNode {
+  const [code, setCode] = useState("");
+  const [papers, setPapers] = useState(noPapers);
+  const hasPapers = Object.values(papers).some((text) => text !== "");
+  const problem = hasPapers ? problemOf(papers) : undefined;
+  const enrolling = useMutation({
+    mutationFn: () => subject.enrol({ code: readEnrolmentCode(code), ...(hasPapers ? { papers } : {}) }),
+    onSuccess: onEnrolled,
+  });
+  return (
+    <div className="stack">
+      <p>
+        The data provider gave you a code when you showed your ID. It links your records to your wallet. Everything you
+        type goes to the data provider, encrypted.
+      </p>
+      <TextField
+        label="Your code"
+        value={code}
+        onChange={setCode}
+        placeholder="XXXX-XXXX-XXXX-XXXX"
+        hint="Spaces, dashes and lower case are fine. It works once."
+      />
+      <PapersFields papers={papers} onChange={setPapers} />
+      <p className="soft small">{problem ?? "Leave the ID details empty if you didn't show an ID."}</p>
+      <div className="row">
+        <Button
+          kind="primary"
+          isDisabled={code.trim().length < 8 || problem !== undefined || enrolling.isPending}
+          onPress={() => enrolling.mutate()}
+        >
+          Link my records
+        </Button>
+        {enrolling.isPending ? <Wait>Waiting for the data provider</Wait> : undefined}
+      </div>
+      {enrolling.error === null ? undefined : <ErrorNote error={enrolling.error} />}
+    </div>
+  );
+}
+
+function problemOf(papers: Papers): string | undefined {
+  try {
+    personOf(papers);
+    return;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}

@@ -1,0 +1,45 @@
+import { toJson } from "@quorate/proofs";
+import type { SubjectClient } from "@quorate/sdk/queries";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useSession } from "../../../connection/index.ts";
+import { downloadJson, toDenseLinkPart } from "../../../lib/share.ts";
+import { SharedLink } from "../../../parts/shared-link.tsx";
+import { routes } from "../../../routes.ts";
+import { Button, Card, ErrorNote, Wait } from "../../../ui/index.ts";
+
+/** The card to hand to whoever may ask. */
+export function OwnCard({ subject }: { readonly subject: SubjectClient }): ReactNode {
+  const { networkKey } = useSession();
+  const query = useQuery({
+    queryKey: ["card", networkKey, subject.publicKey[0].toString()],
+    queryFn: () => subject.card(),
+    staleTime: Number.POSITIVE_INFINITY,
+  });
+  const json = query.data === undefined ? undefined : toJson(query.data);
+  return (
+    <Card title="Your card">
+      <div className="stack">
+        <p>
+          Give this to anyone who may ask about you. It only says where your records are. You still decide on every
+          question.
+        </p>
+        {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
+        {json === undefined ? (
+          query.error === null ? (
+            <Wait>Making your card</Wait>
+          ) : undefined
+        ) : (
+          <SharedLink
+            fragment={routes.askAbout(toDenseLinkPart(json))}
+            label="Link to your card"
+            copyLabel="Copy the link"
+            codeLabel="QR code of your card"
+          >
+            <Button onPress={() => downloadJson("card.json", json)}>Download as a file</Button>
+          </SharedLink>
+        )}
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,261 @@
+import type { Address } from "@quorate/core";
+import type { JobWishes } from "@quorate/sdk";
+import { JOB_LIMITS } from "@quorate/sdk/jobs";
+import type { ReactNode } from "react";
+import { Amount, useToken } from "../../connection/index.ts";
+import { count, formatDuration, wholeNumber } from "../../lib/format.ts";
+import { Term } from "../../parts/term.tsx";
+import { Checkbox, Disclosure, Table, TextField } from "../../ui/index.ts";
+import type { DraftTerms } from "./draft.ts";
+import { describeEndings } from "./endings.ts";
+import type { ReadTerms, TermsContext } from "./terms.ts";
+
+/** Everything that has a good value already, each explained where it stands. */
+export function Advanced({
+  terms,
+  context,
+  typed,
+  onChange,
+  children,
+}: {
+  readonly terms: ReadTerms;
+  readonly context: TermsContext;
+  readonly typed: DraftTerms;
+  readonly onChange: (terms: Partial<DraftTerms>) => void;
+  readonly children: ReactNode;
+}): ReactNode {
+  const { fields, problems } = terms;
+  const { symbol } = context;
+  const field = (
+    name: keyof typeof fields,
+  ): { value: string; error: string | undefined; onChange: (v: string) => void } => ({
+    value: fields[name] ?? "",
+    error: problems[name],
+    onChange: (value) => onChange({ [name]: value }),
+  });
+  return (
+    <Disclosure title="Advanced" isOpenAtFirst={Object.keys(problems).length > 0}>
+      <div className="stack-wide">
+        <section className="stack">
+          <h3>Companies</h3>
+          <div className="grid-2">
+            <TextField
+              label="Maximum price per company"
+              unit={symbol}
+              inputMode="decimal"
+              hint={<AskingHint context={context} />}
+              {...field("priceCeiling")}
+            />
+            <TextField
+              label="Companies"
+              inputMode="numeric"
+              hint={
+                <>
+                  From {JOB_LIMITS.seats.min} to {JOB_LIMITS.seats.max}. Each computes on its own, and has a{" "}
+                  <Term of="seat">seat</Term> in this job.
+                </>
+              }
+              {...field("seats")}
+            />
+            <TextField
+              label="How many must agree"
+              inputMode="numeric"
+              hint={
+                <>
+                  The <Term of="quorum">quorum</Term>. More than half, so two answers can't both win. More is safer, but
+                  you may get no result.
+                </>
+              }
+              {...field("quorum")}
+            />
+            <TextField
+              label="Bond per company"
+              unit={symbol}
+              inputMode="decimal"
+              hint={
+                <>
+                  A company loses its <Term of="bond">bond</Term> if it's late. After a wrong answer, the bond is{" "}
+                  <Term of="quarantine">put on hold</Term>.
+                </>
+              }
+              {...field("bond")}
+            />
+            <TextField
+              label="Spare companies"
+              inputMode="numeric"
+              hint={
+                <>
+                  A <Term of="spare">spare</Term> takes over if another company is late or declines. It can read your
+                  data too.
+                </>
+              }
+              {...field("spares")}
+            />
+            <TextField
+              label="Non-voting companies"
+              inputMode="numeric"
+              hint={
+                <>
+                  A <Term of="shadow">shadow</Term> is paid to compute, but its answer doesn't count. That's how a
+                  company on <Term of="probation">probation</Term> earns back trust.
+                </>
+              }
+              {...field("shadows")}
+            />
+          </div>
+          <Checkbox
+            isSelected={typed.acceptProbation === true}
+            onChange={(acceptProbation) => onChange({ acceptProbation })}
+          >
+            Allow companies on probation.{" "}
+            <span className="soft">They recently gave an answer that most others contradicted.</span>
+          </Checkbox>
+        </section>
+        <section className="stack">
+          <h3>Time</h3>
+          <div className="grid-2">
+            <TextField
+              label="Time to answer the request"
+              unit="s"
+              inputMode="numeric"
+              hint={
+                <InWords seconds={fields.offerWindow}>until companies have made their offers, and you've paid.</InWords>
+              }
+              {...field("offerWindow")}
+            />
+            <TextField
+              label="Time to compute"
+              unit="s"
+              inputMode="numeric"
+              hint={<InWords seconds={fields.commitWindow}>until each has locked in its answer.</InWords>}
+              {...field("commitWindow")}
+            />
+            <TextField
+              label="Time to reveal answers"
+              unit="s"
+              inputMode="numeric"
+              hint={<InWords seconds={fields.revealWindow}>to show them. It ends early once all have.</InWords>}
+              {...field("revealWindow")}
+            />
+          </div>
+          <Checkbox
+            isSelected={terms.wishes?.setVotes ?? typed.setVotes === true}
+            onChange={(setVotes) => onChange({ setVotes })}
+          >
+            Let them lock in their answers together.{" "}
+            <span className="soft">It saves transactions. If they can't, each does it on its own.</span>
+          </Checkbox>
+        </section>
+        <section className="stack">
+          <h3>Fees</h3>
+          <div className="grid-2">
+            <TextField
+              label="Settlement fee"
+              unit={symbol}
+              inputMode="decimal"
+              hint={
+                <>
+                  For whoever <Term of="settle">finishes the job</Term> on the chain, so everybody gets paid.
+                </>
+              }
+              {...field("carrierFee")}
+            />
+            <TextField
+              label="No-result fee"
+              unit="% of the price"
+              inputMode="decimal"
+              hint="For a company that did its work, though there's no result in the end."
+              {...field("calloutPercent")}
+            />
+            <TextField
+              label="Standby fee"
+              unit="% of the price"
+              inputMode="decimal"
+              hint="For a spare company that wasn't needed."
+              {...field("standbyPercent")}
+            />
+          </div>
+        </section>
+        {terms.wishes === undefined ? undefined : <Endings wishes={terms.wishes} token={context.token} />}
+        {children}
+      </div>
+    </Disclosure>
+  );
+}
+
+function AskingHint({ context }: { readonly context: TermsContext }): ReactNode {
+  const unit = useToken(context.token);
+  const [lowest] = context.asking;
+  const highest = context.asking.at(-1);
+  if (lowest === undefined || highest === undefined) {
+    return "No company online has published a price. Enter what the work is worth to you.";
+  }
+  return (
+    <>
+      {count(context.asking.length, "company", "companies")} {context.asking.length === 1 ? "asks" : "ask"}{" "}
+      <Amount value={lowest} token={context.token} />
+      {highest === lowest ? (
+        ""
+      ) : (
+        <>
+          {" "}
+          to <Amount value={highest} token={context.token} />
+        </>
+      )}{" "}
+      or more. You pay what they offer, never more than this.
+      {unit.isConfigured ? "" : " Nobody has checked this token's name and unit."}
+    </>
+  );
+}
+
+function InWords({
+  seconds,
+  children,
+}: {
+  readonly seconds: string | undefined;
+  readonly children: ReactNode;
+}): ReactNode {
+  const value = wholeNumber(seconds ?? "");
+  return (
+    <>
+      {Number.isFinite(value) && value > 0 ? `${formatDuration(value)} ` : ""}
+      {children}
+    </>
+  );
+}
+
+function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token: Address }): ReactNode {
+  return (
+    <section className="stack">
+      <h3>How it can end</h3>
+      <p className="soft small">
+        The rules of the contract, with every company at the maximum price. What they don't earn returns to your
+        balance.
+      </p>
+      <Table
+        label="How the job can end, and what that costs"
+        rows={describeEndings(wishes)}
+        keyOf={({ title }) => title}
+        columns={[
+          {
+            title: "Ending",
+            cell: ({ title, note }) => (
+              <>
+                <strong>{title}</strong>
+                <div className="soft small">{note}</div>
+              </>
+            ),
+          },
+          { title: "To companies", isNumber: true, cell: ({ paid }) => <Amount value={paid} token={token} /> },
+          {
+            title: "Settlement",
+            isNumber: true,
+            cell: ({ settlementFee }) => <Amount value={settlementFee} token={token} />,
+          },
+          { title: "Back to you", isNumber: true, cell: ({ refunded }) => <Amount value={refunded} token={token} /> },
+          { title: "Bonds", cell: ({ bonds }) => bonds },
+        ]}
+      />
+    </section>
+  );
+}

@@ -1,0 +1,78 @@
+import { languages } from "@quorate/runtimes";
+import { SquarePen } from "lucide-react";
+import type { ReactNode } from "react";
+import { programWords } from "../../parts/program-words.ts";
+import { Button, Disclosure } from "../../ui/index.ts";
+import { type Example, examples } from "./examples.ts";
+import { FindProgram } from "./find-program.tsx";
+import styles from "./request.module.css";
+
+type Entry = { readonly key: string; readonly title: string; readonly note: string; readonly onPress: () => void };
+
+/** What can be done with a table, and own programs. */
+export function ChooseProgram({
+  onReady,
+  onPublished,
+  onExample,
+  onWrite,
+}: {
+  readonly onReady: (name: string) => void;
+  /** Gets the signed file of a program that somebody else published. */
+  readonly onPublished: (file: string) => void;
+  readonly onExample: (example: Example) => void;
+  readonly onWrite: () => void;
+}): ReactNode {
+  const entriesOf = (isForOthers: boolean): readonly Entry[] =>
+    programWords
+      .filter((words) => words.isForOthers === isForOthers)
+      .map(({ name, title, note }) => ({ key: name, title, note, onPress: () => onReady(name) }));
+  return (
+    <div className="stack">
+      <Entries title="Others have to believe the result" entries={entriesOf(true)} />
+      <Entries title="Everyday" entries={entriesOf(false)} />
+      <div className="stack-tight">
+        <h3>Something else</h3>
+        <div className="row">
+          <Button onPress={onWrite}>
+            <SquarePen size={16} aria-hidden />
+            Write a program
+          </Button>
+          <span className="soft small">
+            Or drop your own above: {languages.map(({ title }) => title).join(", ")}, JavaScript or WebAssembly.
+          </span>
+        </div>
+      </div>
+      <Disclosure title="Examples with public data">
+        <Entries
+          entries={examples.map((example) => ({
+            key: example.id,
+            title: example.title,
+            note: example.note,
+            onPress: () => onExample(example),
+          }))}
+        />
+      </Disclosure>
+      <Disclosure title="A program that somebody else published">
+        <FindProgram onTake={(_, file) => onPublished(file)} />
+      </Disclosure>
+    </div>
+  );
+}
+
+function Entries({ title, entries }: { readonly title?: string; readonly entries: readonly Entry[] }): ReactNode {
+  return (
+    <div className="stack-tight">
+      {title === undefined ? undefined : <h3>{title}</h3>}
+      <ul className={styles.programs}>
+        {entries.map((entry) => (
+          <li key={entry.key}>
+            <button type="button" className={styles.program} onClick={entry.onPress}>
+              <strong>{entry.title}</strong>
+              <span className="soft small">{entry.note}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

@@ -1,0 +1,158 @@
+import { FileText } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { count } from "../../lib/format.ts";
+import { Card, ErrorNote, FileDrop, Note } from "../../ui/index.ts";
+import { addFiles, type DraftFile, engineNameOf, limitsFor, once } from "./draft.ts";
+import { FileRow, readFile } from "./file-row.tsx";
+import { whatWasRead } from "./table/how-read.ts";
+import { OwnTables } from "./table/own-tables.tsx";
+import { filesForOwn, type Prepared } from "./table/prepare.ts";
+import type { Sheet } from "./table/sheet.ts";
+import { SheetView } from "./table/sheet-view.tsx";
+import type { StoredDraft } from "./use-draft.ts";
+
+/** Takes whatever somebody brings, and shows how it was understood. */
+export function DataCard({
+  stored,
+  prepared,
+  children,
+}: {
+  readonly stored: StoredDraft;
+  readonly prepared: Prepared;
+  readonly children?: ReactNode;
+}): ReactNode {
+  const { draft, files, latest, change, changeFiles } = stored;
+  const [said, setSaid] = useState<readonly string[]>([]);
+  const [failure, setFailure] = useState<unknown>();
+  const [pair, setPair] = useState<{
+    readonly lists: readonly DraftFile[];
+    readonly place: number;
+    readonly sheet: Sheet;
+  }>();
+  const join = async (lists: readonly DraftFile[]): Promise<void> => {
+    const joined = await (await import("./table/sheet.ts")).sideBySide(lists);
+    setPair("sheet" in joined ? { lists, ...joined } : undefined);
+    if ("sheet" in joined) return;
+    changeFiles({ ...latest().files, data: [joined.file] });
+    change({ columns: joined.columns, reading: { header: 1, delimiter: "," } });
+    setSaid([
+      "Your two files are now side by side in one table.",
+      ...joined.reports.map((report, n) => `${lists[n]?.name}: ${whatWasRead(report).join(" ")}`),
+    ]);
+  };
+  const take = async (dropped: readonly File[]): Promise<void> => {
+    setFailure(undefined);
+    setPair(undefined);
+    const given = await Promise.all(dropped.map(readFile));
+    const program = given.find(({ name }) => engineNameOf(name) !== undefined);
+    const { draft, files } = latest();
+    const isReady = draft.source === "ready";
+    const lists =
+      given.length === 1 && files.data[0]?.name !== "lists.csv" && files.data[0]?.name !== given[0]?.name
+        ? [...files.data.map((file) => ({ ...file, reading: draft.reading })), ...given]
+        : given;
+    if (program === undefined && isReady && draft.example?.startsWith("compare@") && lists.length === 2)
+      return join(lists);
+    if (program === undefined && (isReady || files.program === undefined)) {
+      // One table, by any name: what will read it is chosen next.
+      changeFiles({ ...files, data: given.slice(0, 1) });
+      change({ columns: isReady ? {} : undefined, reading: undefined });
+      setSaid(
+        given.length > 1
+          ? [
+              `Only ${given[0]?.name} is used. Put everything into one table. To compare two files, choose “Compare two lists” first.`,
+            ]
+          : [],
+      );
+      return;
+    }
+    const isNew = program !== undefined && (isReady || draft.source === "example" || files.program === undefined);
+    const { readableFile } = await import("./table/readable.ts");
+    const isWritten = !isNew && draft.source === "editor";
+    const readable = await Promise.all(given.map((file) => readableFile(file, { isWritten })));
+    const before = isNew ? { ...(await filesForOwn(latest(), isWritten)), program: undefined } : latest().files;
+    const added = addFiles(before, readable);
+    setSaid(added.said);
+    changeFiles(added.files);
+    const name = added.files.program?.name;
+    if (isNew && name !== undefined) {
+      change({
+        source: "file",
+        example: undefined,
+        published: undefined,
+        columns: undefined,
+        reading: undefined,
+        limits: limitsFor(name),
+        ...once,
+      });
+      if (isReady || draft.source === "example") change({ args: "", label: "" });
+    }
+  };
+  return (
+    <Card title="Your data">
+      <div className="stack">
+        <FileDrop
+          label={
+            files.data.length === 0 ? "Drop a spreadsheet here: Excel, OpenDocument or CSV" : "Drop another file here"
+          }
+          button="Choose a file"
+          isMultiple
+          onFiles={(dropped) => void take(dropped).catch(setFailure)}
+        />
+        {failure === undefined ? undefined : <ErrorNote error={failure} />}
+        {said.map((words) => (
+          <Note key={words}>
+            <p>{words}</p>
+          </Note>
+        ))}
+        {files.data.length === 0 ? undefined : (
+          <ul className="stack-tight" aria-label="Data files">
+            {files.data.map((file, index) => (
+              <li key={file.name}>
+                <FileRow
+                  file={file}
+                  note={
+                    index === 0 && prepared.sheet?.doubts.length === 0
+                      ? count(prepared.sheet.rows.length, "line")
+                      : undefined
+                  }
+                  icon={<FileText size={18} aria-hidden />}
+                  onRemove={() => {
+                    changeFiles({ ...files, data: files.data.filter(({ name }) => name !== file.name) });
+                    if (draft.stdin === file.name) change({ stdin: "" });
+                  }}
+                />
+              </li>
+            ))}
+          </ul>
+        )}
+        {prepared.problem === undefined || pair !== undefined ? undefined : (
+          <Note tone="bad">
+            <p>{prepared.problem}</p>
+          </Note>
+        )}
+        {pair !== undefined ? (
+          <SheetView
+            label={`Your table ${pair.lists[pair.place]?.name}`}
+            sheet={pair.sheet}
+            answers={pair.lists[pair.place]?.reading}
+            onRead={(reading) =>
+              void join(pair.lists.map((file, n) => (n === pair.place ? { ...file, reading } : file))).catch(setFailure)
+            }
+          />
+        ) : prepared.sheet === undefined ? undefined : (
+          <SheetView
+            label="Your table"
+            sheet={prepared.sheet}
+            answers={{ ...draft.reading, columns: draft.columns }}
+            onRead={({ columns, ...reading }) =>
+              change({ reading, ...(draft.source === "ready" && { columns: columns ?? {} }) })
+            }
+          />
+        )}
+        {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
+        {children}
+      </div>
+    </Card>
+  );
+}

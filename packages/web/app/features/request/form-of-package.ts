@@ -1,0 +1,56 @@
+import { type Package, programFileOf } from "@quorate/core";
+import { programOfHash, settingsOf } from "@quorate/programs";
+import { identifyProgram } from "@quorate/sdk";
+import { emptyDraft, isSource } from "./draft.ts";
+import type { Draft } from "./use-draft.ts";
+
+const MIB = 1024 * 1024;
+
+/**
+ * The form that a package could be made of: for jobs whose own form this browser doesn't have, such as those of earlier versions.
+ *
+ * @param pkg - Program and data of a job.
+ * @param label - Of the job.
+ * @returns Undefined where its program is missing. Of many inputs, none is in the form: it waits for new ones.
+ */
+export function formOfPackage(pkg: Package, label: string = ""): Draft | undefined {
+  const { manifest, files } = pkg;
+  const name = programFileOf(pkg);
+  const bytes = files.get(name);
+  if (bytes === undefined) return undefined;
+  const identified = identifyProgram(pkg);
+  const ready = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
+  // What an interpreter is told stands before the script.
+  const args = name === manifest.program ? manifest.args : manifest.args.slice(manifest.args.indexOf(name) + 1);
+  const later = ready?.options.filter(({ comesLater }) => comesLater !== undefined) ?? [];
+  const isLater = (arg: string): boolean => later.some((option) => option.name in settingsOf([arg]));
+  const { fuel, memoryBytes, outputBytes, wallTimeMs } = manifest.limits;
+  const { tasks } = manifest;
+  // Each task of a run for files names one that no other task names.
+  const inputs = new Set(tasks?.map((task) => [task.stdin, ...task.args].find((arg) => files.has(arg ?? ""))));
+  const each = tasks && (inputs.size === tasks.length && !inputs.has(undefined) ? "files" : "lines");
+  const isLeftOut = (file: string): boolean =>
+    file === name || Object.hasOwn(manifest.shared ?? {}, file) || (each === "files" && inputs.has(file));
+  return {
+    draft: {
+      ...emptyDraft,
+      ...(ready === undefined
+        ? { source: isSource(name) ? "editor" : "file" }
+        : { source: "ready", example: `${ready.name}@${ready.version}`, columns: {} }),
+      args: args.filter((arg) => !isLater(arg)).join("\n"),
+      stdin: manifest.stdin ?? "",
+      label,
+      each,
+      limits: {
+        fuelMillions: String(Math.ceil(fuel / 1_000_000)),
+        memoryMiB: String(Math.ceil(memoryBytes / MIB)),
+        outputKiB: String(Math.ceil(outputBytes / 1024)),
+        wallTimeS: String(Math.ceil(wallTimeMs / 1000)),
+      },
+    },
+    files: {
+      program: { name, bytes },
+      data: [...files].flatMap(([file, content]) => (isLeftOut(file) ? [] : [{ name: file, bytes: content }])),
+    },
+  };
+}

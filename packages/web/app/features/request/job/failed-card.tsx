@@ -1,0 +1,47 @@
+import { engines } from "@quorate/sandbox";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import type { Hex } from "viem";
+import { Card, Note, Wait } from "../../../ui/index.ts";
+import { run } from "../../../workers/run.ts";
+import { buildParts } from "../draft.ts";
+import styles from "../request.module.css";
+import { prepareFiles } from "../table/prepare.ts";
+import { causeWords } from "../try-words.ts";
+import { RunAgain } from "./run-again.tsx";
+import { useForm } from "./use-form.ts";
+
+/** A program that failed everywhere, in its own words: companies tell only that it did, so it runs here once more. */
+export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
+  const findForm = useForm();
+  const { data, isPending } = useQuery({
+    queryKey: ["why it failed", jobId],
+    staleTime: Number.POSITIVE_INFINITY,
+    retry: false,
+    queryFn: async ({ signal }) => {
+      const form = await findForm(jobId);
+      if (form === undefined || form.draft.each !== undefined) return null;
+      const built = buildParts(form.draft, await prepareFiles(form), engines);
+      const ended = built.problems === undefined ? await run(built, signal) : undefined;
+      return ended?.kind === "failed" ? { said: ended.diagnostics.trim(), cause: causeWords(ended.cause) } : null;
+    },
+  });
+  return (
+    <Card title="The program failed">
+      <div className="stack">
+        <Note tone="bad">
+          <p>
+            It couldn't finish, and the companies agree on that. They did the work, so they were paid. {data?.cause}
+          </p>
+        </Note>
+        {isPending ? <Wait>Finding out why</Wait> : undefined}
+        {data?.said ? (
+          <section className={styles.source} aria-label="What the program said">
+            <pre>{data.said}</pre>
+          </section>
+        ) : undefined}
+        <RunAgain jobId={jobId} label="Edit and run again" />
+      </div>
+    </Card>
+  );
+}

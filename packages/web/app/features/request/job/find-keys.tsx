@@ -1,0 +1,91 @@
+import { isQuorateError } from "@quorate/core";
+import { type ReactNode, useEffect, useState } from "react";
+import type { Hex } from "viem";
+import { unlockSecret, useRequester, useSecret, useSession } from "../../../connection/index.ts";
+import { useTask } from "../../../lib/use-task.ts";
+import { routes } from "../../../routes.ts";
+import { Button, ButtonLink, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+
+/** A settled job whose keys are not in this browser. Its requester's wallet may make them again. */
+export function FindKeys({
+  jobId,
+  requester,
+}: {
+  readonly jobId: Hex;
+  readonly requester: Hex | undefined;
+}): ReactNode {
+  const { account } = useSession();
+  const isMine = account !== undefined && account.address.toLowerCase() === requester?.toLowerCase();
+  return (
+    <Note>
+      <p>Only whoever requested this job can read the result. This browser doesn't have the keys.</p>
+      {isMine ? account.isContract === true ? <Backup /> : <Derive jobId={jobId} /> : undefined}
+    </Note>
+  );
+}
+
+function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
+  const { jobs } = useSession();
+  const secret = useSecret();
+  const requester = useRequester();
+  const asking = useTask();
+  const [missing, setMissing] = useState<unknown>();
+  const error = asking.error ?? missing;
+
+  useEffect(() => {
+    if (secret === undefined) return;
+    let isHere = true;
+    // Whatever needs the keys finds them; the page hears of the record from the key store.
+    requester.resume(jobId).catch((thrown: unknown) => {
+      if (isHere) setMissing(thrown);
+    });
+    return () => {
+      isHere = false;
+    };
+  }, [secret, requester, jobId]);
+
+  const ask = (): Promise<void> => {
+    setMissing(undefined);
+    return asking.run(async () => {
+      await unlockSecret(jobs);
+    });
+  };
+
+  if (isQuorateError(error, "JOB_UNKNOWN")) {
+    return (
+      <>
+        <p>Your wallet can't make them again: this job was requested with random keys.</p>
+        <Backup />
+      </>
+    );
+  }
+  return (
+    <>
+      <p>
+        If you let your wallet open it in other browsers, you can read it here. Your wallet signs the same words twice,
+        for free.
+      </p>
+      {error === undefined ? undefined : <ErrorNote error={error} />}
+      {asking.isBusy ? (
+        <Wait>Waiting for your wallet to sign the same words twice</Wait>
+      ) : secret !== undefined && error === undefined ? (
+        <Wait>Looking for the job's keys</Wait>
+      ) : (
+        <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => void ask()}>
+          Open it with my wallet
+        </Button>
+      )}
+    </>
+  );
+}
+
+function Backup(): ReactNode {
+  return (
+    <>
+      <p>Open it in the browser that requested it, or bring its keys here in a file.</p>
+      <ButtonLink isSmall href={routes.account}>
+        Bring keys from a file
+      </ButtonLink>
+    </>
+  );
+}

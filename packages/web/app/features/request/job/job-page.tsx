@@ -1,0 +1,182 @@
+import { getJobOutcome } from "@quorate/sdk/jobs";
+import type { ReactNode } from "react";
+import { type Hex, isHash } from "viem";
+import { useParams } from "wouter";
+import { useSession } from "../../../connection/index.ts";
+import { shortHex } from "../../../lib/format.ts";
+import { useHub, useMarket } from "../../../market/index.ts";
+import { useNews } from "../../../parts/use-news.tsx";
+import type { Word } from "../../../parts/verdicts.ts";
+import { routes } from "../../../routes.ts";
+import { Badge, Button, ButtonLink, Empty, ErrorNote, Note, Page, Wait } from "../../../ui/index.ts";
+import { DraftedView } from "./drafted-view.tsx";
+import { FirstRound } from "./first-round.tsx";
+import { OffersView } from "./offers-view.tsx";
+import { OpeningView } from "./opening-view.tsx";
+import type { JobStage } from "./stage.ts";
+import { type KnownJob, useJobView } from "./use-job.ts";
+import { getEnd, type PageRun, useRun } from "./use-run.ts";
+import { WatchView } from "./watch-view.tsx";
+import { endWord } from "./words.ts";
+
+/** One job, by its stage. */
+export default function JobPage(): ReactNode {
+  const { id = "" } = useParams<{ id: string }>();
+  const jobId = id.toLowerCase();
+  if (!isHash(jobId)) {
+    return (
+      <Page title="There's no such job" lead="The address of a job ends with its id: 0x and 64 hex digits.">
+        <div>
+          <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
+        </div>
+      </Page>
+    );
+  }
+  return <Job key={jobId} jobId={jobId} />;
+}
+
+const leads: Readonly<Partial<Record<JobStage, string>>> = {
+  published: "Companies are sending their prices. You pay once enough of those you chose have answered.",
+};
+
+function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
+  const page = useRun(jobId);
+  const { stage, record, error } = page.current;
+  const title = record?.label ?? `Job ${shortHex(jobId)}`;
+  const word = runWord(page) ?? stageWord(page.current);
+  const news = useNews(title, getNews(page));
+  return (
+    <Page
+      title={title}
+      tab={news.tab}
+      lead={leads[stage]}
+      actions={
+        <>
+          {word === undefined ? undefined : <Badge tone={word.tone}>{word.text}</Badge>}
+          {news.button}
+        </>
+      }
+    >
+      {error === undefined || error === null ? undefined : <ErrorNote error={error} />}
+      {page.current === page.first || stage === "reading" ? undefined : <FirstRound page={page} />}
+      <Stage page={page} />
+    </Page>
+  );
+}
+
+/** The requester's job is done only when its result is here and checked. */
+function getNews({ current, consent, output, error, plan }: PageRun): Parameters<typeof useNews>[1] {
+  const settled = current.job?.facts.settled;
+  if (output !== undefined) return "done";
+  if (current.stage === "open") return "running";
+  if (settled === undefined) return undefined;
+  if (current.record === undefined) return getJobOutcome(settled) === "result" ? "done" : "failed";
+  return consent === undefined && (error ?? plan) !== undefined ? "failed" : "running";
+}
+
+/** Where the requester knows more than the chain. */
+function runWord(page: PageRun): Word | undefined {
+  if (page.current.stage !== "settled" || page.current.record === undefined) return undefined;
+  const outcome = getEnd(page)?.outcome;
+  if (outcome === undefined) return { text: "checking", tone: "info" };
+  return outcome === "wrong" ? { text: "differs from your run", tone: "bad" } : undefined;
+}
+
+function stageWord({ stage, job }: KnownJob): Word | undefined {
+  switch (stage) {
+    case "drafted":
+      return { text: "not sent", tone: "warn" };
+    case "published":
+      return { text: "asking companies", tone: "info" };
+    case "opening":
+      return { text: "paying", tone: "info" };
+    case "open":
+      return { text: "running", tone: "info" };
+    case "settled":
+      return job?.facts.settled === undefined ? { text: "done", tone: "neutral" } : endWord(job.facts.settled);
+    default:
+      return undefined;
+  }
+}
+
+function Stage({ page }: { readonly page: PageRun }): ReactNode {
+  const { stage, record } = page.current;
+  const { network } = useSession();
+  switch (stage) {
+    case "reading":
+      return <Wait>Reading the job from the chain</Wait>;
+    case "unknown":
+      return <Unknown />;
+    case "unread":
+      return <Unread />;
+    case "elsewhere":
+      return (
+        <Note tone="warn">
+          <p>
+            This job is on another network, chain id {record?.chainId}. You're on {network.name}. Choose its network in
+            the settings.
+          </p>
+          <ButtonLink isSmall href={routes.settings}>
+            Networks and settings
+          </ButtonLink>
+        </Note>
+      );
+    case "drafted":
+      return <DraftedView jobId={page.current.jobId} />;
+    case "published":
+      return record === undefined ? undefined : <OffersView record={record} page={page} />;
+    case "opening":
+      return record === undefined ? undefined : <OpeningView record={record} page={page} />;
+    case "open":
+    case "settled":
+      return <Open page={page} />;
+    default:
+      return stage satisfies never;
+  }
+}
+
+function Open({ page }: { readonly page: PageRun }): ReactNode {
+  const { current, error, canSend, resume } = page;
+  const view = useJobView(current, page.view);
+  // A settled job's own cards show its errors.
+  const hasError = error !== undefined && (view === undefined || current.stage === "open");
+  return (
+    <div className="stack-wide">
+      {hasError ? <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again" /> : undefined}
+      {view !== undefined ? (
+        <WatchView page={page} view={view} />
+      ) : current.stage === "open" && canSend ? (
+        // The contract may report the job as open before its events arrive, even before the payment's receipt does.
+        <Wait>Your payment went through. Loading the job</Wait>
+      ) : (
+        <Wait>Reading the job's history from the chain</Wait>
+      )}
+    </div>
+  );
+}
+
+function Unknown(): ReactNode {
+  return (
+    <Empty>
+      <p>
+        Nobody started a job with this id here. If it still waits for offers, only the browser that made it knows it.
+      </p>
+      <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
+    </Empty>
+  );
+}
+
+function Unread(): ReactNode {
+  const { isCurrent, since } = useMarket("isCurrent", "since");
+  const { readAll } = useHub();
+  if (!isCurrent) return <Wait>Reading the market's history from the chain</Wait>;
+  return (
+    <Empty>
+      <p>
+        This job is older than what your browser has read, which begins at block {since ?? 0}. Reading everything may
+        take a while.
+      </p>
+      <Button onPress={() => void readAll()}>Read all of it</Button>
+    </Empty>
+  );
+}

@@ -1,0 +1,35 @@
+import type { JobRecord } from "@quorate/sdk";
+import type { Hex } from "viem";
+import { useRequester, useSession } from "../../../connection/index.ts";
+import { jobStore } from "../../../data/stores.ts";
+import { readRuns, readWork } from "../../../data/task-runs.ts";
+import { formOfRun } from "../tasks/form-of-run.ts";
+import { type Draft, formOf, keepForm } from "../use-draft.ts";
+
+/**
+ * Finds the form that a job was made of: as this browser kept it, or made again from program and data on the relays.
+ * That of a job with many inputs waits for new ones.
+ *
+ * @returns Throws `PACKAGE_NOT_ON_RELAYS` where it's gone; undefined for a job that no form could make.
+ */
+export function useForm(): (jobId: Hex) => Promise<Draft | undefined> {
+  const requester = useRequester();
+  const { networkKey } = useSession();
+  return async (jobId) => {
+    const kept = await formOf(jobId);
+    if (kept !== undefined) return kept;
+    const run = (await readRuns(networkKey)).find(({ jobs }) =>
+      Object.values(jobs).some((id) => id.toLowerCase() === jobId.toLowerCase()),
+    );
+    const work = run && (await readWork(run.id));
+    if (work !== undefined) return formOfRun(work);
+    const [record, pkg, { formOfPackage }] = await Promise.all([
+      jobStore.get(jobId) as Promise<JobRecord | undefined>,
+      requester.fetchPackage(jobId),
+      import("../form-of-package.ts"),
+    ]);
+    const form = formOfPackage(pkg, record?.label);
+    if (form !== undefined) await keepForm(jobId, form);
+    return form;
+  };
+}

@@ -1,0 +1,85 @@
+import { type JobFacts, ZERO_ADDRESS } from "@quorate/core";
+import type { JobView } from "@quorate/sdk";
+import type { ReactNode } from "react";
+import { AddressName, Amount } from "../../../../connection/index.ts";
+import { formatDuration, shortHex } from "../../../../lib/format.ts";
+import { Term } from "../../../../parts/term.tsx";
+import { Card, Facts, Hash, Moment } from "../../../../ui/index.ts";
+
+/** What the requester laid down. */
+export function TermsCard({
+  view,
+  facts,
+}: {
+  readonly view: JobView;
+  readonly facts: JobFacts | undefined;
+}): ReactNode {
+  const { terms, openedAt } = view;
+  if (terms === undefined) return;
+  return (
+    <Card title="Terms">
+      <Facts
+        rows={[
+          ["Job id", <Hash key="id" value={view.jobId} label="job id" />],
+          ["Requested by", <AddressName key="requester" address={terms.requester} />],
+          ...(openedAt === undefined ? [] : [["Started", <Moment key="opened" at={openedAt} />] as const]),
+          [
+            <Term key="name" of="escrow">
+              Held by the contract
+            </Term>,
+            <Amount key="escrow" value={view.money.escrow} token={terms.token} />,
+          ],
+          [
+            <Term key="name" of="bond">
+              Bond per company
+            </Term>,
+            <Amount key="bond" value={terms.bond} token={terms.token} />,
+          ],
+          [
+            <Term key="name" of="settle">
+              Settlement fee
+            </Term>,
+            <Amount key="fee" value={terms.carrierFee} token={terms.token} />,
+          ],
+          [
+            <Term key="name" of="no-result-fee">
+              No-result fee
+            </Term>,
+            `${terms.calloutBps / 100} % of the price`,
+          ],
+          [
+            <Term key="name" of="spare">
+              Standby fee
+            </Term>,
+            `${terms.standbyBps / 100} % of the price`,
+          ],
+          [
+            <Term key="name" of="commitment">
+              Time to compute
+            </Term>,
+            formatDuration(terms.commitWindow),
+          ],
+          [
+            <Term key="name" of="reveal">
+              Time to reveal answers
+            </Term>,
+            formatDuration(terms.revealWindow),
+          ],
+          ...(terms.callback === ZERO_ADDRESS
+            ? []
+            : [["Contract to notify", <AddressName key="callback" address={terms.callback} />] as const]),
+          ...(facts === undefined
+            ? []
+            : [
+                [
+                  <Term key="name" of="package">
+                    Program and data
+                  </Term>,
+                  <code key="package">{shortHex(facts.request.packageHash)}</code>,
+                ] as const,
+              ]),
+        ]}
+      />
+    </Card>
+  );
+}

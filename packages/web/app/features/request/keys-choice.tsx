@@ -1,0 +1,64 @@
+import type { ReactNode } from "react";
+import { unlockSecret, useSecret, useSession } from "../../connection/index.ts";
+import { useTask } from "../../lib/use-task.ts";
+import { Button, Checkbox, ErrorNote, Note, Wait } from "../../ui/index.ts";
+
+/** Where the keys of the job come from. */
+export function KeysChoice({
+  derivedKeys,
+  onDerivedKeys,
+}: {
+  readonly derivedKeys: boolean;
+  readonly onDerivedKeys: (derived: boolean) => void;
+}): ReactNode {
+  const { jobs, account } = useSession();
+  const secret = useSecret();
+  const asking = useTask();
+  const unlock = (): Promise<void> =>
+    asking.run(async () => {
+      try {
+        await unlockSecret(jobs);
+      } catch (thrown) {
+        onDerivedKeys(false);
+        throw thrown;
+      }
+    });
+  const isContract = account?.isContract === true;
+  return (
+    <div className="stack">
+      <h3>Who can open the result</h3>
+      <p className="soft">This browser keeps the keys of the job. If you lose them, you lose the result.</p>
+      {isContract ? (
+        <Note>
+          <p>
+            Your account is a contract, so your wallet can't make the keys again. Save a copy of them on the account
+            page.
+          </p>
+        </Note>
+      ) : (
+        <Checkbox isSelected={derivedKeys} onChange={onDerivedKeys}>
+          Let my wallet open it in other browsers too.{" "}
+          <span className="soft">
+            It signs the same words twice, for free. Never sign these words on another site: it could read your jobs.
+          </span>
+        </Checkbox>
+      )}
+      {derivedKeys && !isContract ? (
+        secret !== undefined ? (
+          <Note tone="good">
+            <p>Your wallet can open this job in any browser.</p>
+          </Note>
+        ) : asking.isBusy ? (
+          <Wait>Waiting for the wallet to sign the same words twice</Wait>
+        ) : (
+          <div>
+            <Button isDisabled={account === undefined} onPress={() => void unlock()}>
+              Sign now
+            </Button>
+          </div>
+        )
+      ) : undefined}
+      {asking.error === undefined ? undefined : <ErrorNote error={asking.error} />}
+    </div>
+  );
+}

@@ -1,0 +1,208 @@
+import { isLocalChain } from "@quorate/chain";
+import { FatalError, isQuorateError } from "@quorate/core";
+import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs";
+import { engines } from "@quorate/sandbox";
+import { type DrawProgress, drawSeed, fixedDrawOf } from "@quorate/sdk";
+import { useMutation } from "@tanstack/react-query";
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import { useSession } from "../../connection/index.ts";
+import { Connect } from "../../shell/connect.tsx";
+import { Button, Disclosure, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
+import { buildParts, type DraftFiles } from "./draft.ts";
+import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
+import type { Prepared } from "./table/prepare.ts";
+import type { StoredDraft } from "./use-draft.ts";
+import type { Ready } from "./use-ready.ts";
+
+/** The seed of a draw: from a beacon once the list is locked, or typed. */
+export function LaterNumber({
+  stored,
+  ready: { program, later, isTrial, isFixed },
+  prepared: { files },
+}: {
+  readonly stored: StoredDraft;
+  readonly ready: Ready;
+  readonly prepared: Prepared;
+}): ReactNode {
+  const { jobs, account, network } = useSession();
+  const { drawName = "" } = stored.draft;
+  const list = files?.data[0]?.bytes;
+  const isLocal = isLocalChain(network.chainId);
+  const [progress, setProgress] = useState<DrawProgress>();
+  const stopper = useRef<AbortController>(undefined);
+  useEffect(() => () => stopper.current?.abort(), []);
+  const nameOf = (kind: "number" | "source"): string =>
+    program.options.find(({ comesLater }) => comesLater === kind)?.name ?? kind;
+  const drawing = useMutation({
+    mutationFn: async ({ given, ...options }: { readonly given: DraftFiles; readonly nothingIsPending?: boolean }) => {
+      stopper.current = new AbortController();
+      setProgress(undefined);
+      const parts = buildParts({ ...stored.draft, later: undefined }, given, engines);
+      const [fixed] = given.data;
+      if (parts.problems !== undefined || fixed === undefined)
+        throw new FatalError("FORM_INCOMPLETE", "Finish the settings above first.");
+      // After a reload, only the same name finds this draw again.
+      await stored.flush();
+      const { seed, source } = await drawSeed(jobs, {
+        draw: fixedDrawOf(parts, [nameOf("number"), nameOf("source")]),
+        name: drawName.trim() === "" ? undefined : drawName,
+        // The page promises drand, so no block may stand in for it.
+        seedFrom: isLocal ? undefined : "beacon",
+        beaconRelays: network.beaconRelays ?? (isLocal ? network.relays : undefined),
+        confirmations: network.confirmations,
+        signal: stopper.current.signal,
+        onProgress: setProgress,
+        ...options,
+      });
+      const settings = { [nameOf("number")]: seed, [nameOf("source")]: source };
+      stored.change({ later: settingsOfDraw(fixed.bytes, settings, parts.manifest.args) });
+    },
+  });
+  if (files === undefined || list === undefined) return undefined;
+  return (
+    <div className="stack">
+      {isFixed ? (
+        <Note tone="good">
+          <Decided from={later[nameOf("source")] ?? ""} />
+          <p>The list and the settings can't change any more.</p>
+          {jobs.wallet === undefined ? undefined : (
+            <Button
+              isSmall
+              kind="quiet"
+              isDisabled={drawing.isPending}
+              onPress={() => drawing.mutate({ given: files })}
+            >
+              Read the number again
+            </Button>
+          )}
+        </Note>
+      ) : isTrial ? (
+        <Note>
+          {isLocal ? (
+            <p>
+              <strong>First lock the list, then a test beacon decides.</strong> On a real chain it's drand, a public
+              source of random numbers. Anybody can predict the test beacon, so this draw is only for trying things out.
+            </p>
+          ) : (
+            <p>
+              <strong>First lock the list, then drand decides.</strong> That's a public source of random numbers, run
+              jointly by many organizations. Its number comes ten minutes after your list and settings are locked on the
+              chain, so you can't choose it.
+            </p>
+          )}
+          <TextField
+            label="Name of the draw"
+            hint="Tell participants this name and your account beforehand. The name becomes public, and your account can use it only once. Without a name, the certificate warns that you could have tried again."
+            value={drawName}
+            isDisabled={drawing.isPending}
+            onChange={(value) => stored.change({ drawName: value })}
+          />
+          {drawing.isPending ? (
+            <Waiting progress={progress} />
+          ) : account === undefined ? (
+            <Connect />
+          ) : (
+            <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => drawing.mutate({ given: files })}>
+              Lock the list and draw
+            </Button>
+          )}
+        </Note>
+      ) : (
+        <Note>
+          <p>
+            <strong>The number that decides was typed.</strong> Nothing checks where it comes from, so the certificate
+            will say that you could have chosen the winners.
+          </p>
+          <Button isSmall onPress={() => stored.change({ later: undefined })}>
+            Use a number that others can check
+          </Button>
+        </Note>
+      )}
+      {drawing.error === null ? undefined : (
+        <ErrorNote error={drawing.error}>
+          {isQuorateError(drawing.error, "TRANSACTION_UNKNOWN") ? (
+            <Button isSmall onPress={() => drawing.mutate({ given: files, nothingIsPending: true })}>
+              My wallet shows nothing pending: send again
+            </Button>
+          ) : undefined}
+        </ErrorNote>
+      )}
+      {isFixed || drawing.isPending ? undefined : (
+        <Disclosure title="Type the number yourself">
+          <div className="stack">
+            <p className="soft">
+              Before anybody can know the number, tell people the list and where the number will come from. Nothing else
+              shows them that you didn't choose it.
+            </p>
+            <div className="grid-2">
+              {program.options
+                .filter(({ comesLater }) => comesLater !== undefined)
+                .map(({ name, about }) => (
+                  <TextField
+                    key={name}
+                    label={name}
+                    hint={about}
+                    value={(later[name] ?? "").replace(TYPED_SEED, "")}
+                    onChange={(value) =>
+                      stored.change({
+                        later: settingsOfList(list, markTypedSeed(program, { ...later, [name]: value })),
+                      })
+                    }
+                  />
+                ))}
+            </div>
+          </div>
+        </Disclosure>
+      )}
+    </div>
+  );
+}
+
+function Waiting({ progress }: { readonly progress: DrawProgress | undefined }): ReactNode {
+  if (progress === undefined || progress.step === "deployed") return <Wait>Locking the list</Wait>;
+  const minutes = progress.step === "waiting" ? Math.ceil(progress.secondsLeft / 60) : 0;
+  return (
+    <>
+      {minutes > 1 ? (
+        <Wait>The list is locked. The number comes in about {minutes} minutes</Wait>
+      ) : (
+        <Wait>The list is locked. Waiting for the number that decides</Wait>
+      )}
+      <p className="soft small">
+        You can close this page. Come back and press the same button, and the same number decides.
+      </p>
+    </>
+  );
+}
+
+/** Where the seed of a locked draw came from. */
+function Decided({ from }: { readonly from: string }): ReactNode {
+  const source = parseSeedSource(from) ?? readDrawSource(from);
+  if (source === undefined) return undefined;
+  const name = "id" in source && "name" in source.id ? source.id.name : undefined;
+  return (
+    <>
+      {"block" in source ? (
+        <p>
+          <strong>Block {source.block.toString()} decided.</strong> Your list was locked before it, but whoever made
+          that block could have chosen the number.
+        </p>
+      ) : source.beacon === "drand quicknet" ? (
+        <p>
+          <strong>Round {source.round} of drand decided.</strong> Your list was locked before it, and this browser
+          checked its signature.
+        </p>
+      ) : (
+        <p>
+          <strong>Round {source.round} of the test beacon decided.</strong> Your list was locked before it, and this
+          browser checked its signature.
+        </p>
+      )}
+      {name === undefined ? (
+        <p>The draw has no announced name, so the certificate will say that other tries can't be ruled out.</p>
+      ) : (
+        <p>Your account has used the name “{name}”, and can't draw under it again.</p>
+      )}
+    </>
+  );
+}

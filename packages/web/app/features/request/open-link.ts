@@ -1,0 +1,119 @@
+import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
+import type { Program } from "@quorate/programs";
+import { readProgram } from "@quorate/sdk";
+import { readShared } from "../../lib/share.ts";
+import { story, storyTable } from "../../parts/story.ts";
+import { type DraftFile, emptyDraft, limitsFor, noFiles, once, type RequestDraft } from "./draft.ts";
+import { settingsOfExample } from "./fixed-list.ts";
+import type { Draft, StoredDraft } from "./use-draft.ts";
+
+/**
+ * Puts a ready program into the form; the data stay.
+ *
+ * @param stored - The form.
+ * @param name - Of one of Quorate's.
+ * @param published - Signed file of one that somebody else published.
+ * @throws FatalError `LINK_INVALID` when there is none of this name.
+ */
+export async function chooseProgram(
+  { latest, change, changeFiles }: StoredDraft,
+  name: string | undefined,
+  published?: string,
+): Promise<void> {
+  const next = await readyForm(name, published);
+  const { draft, files } = latest();
+  changeFiles({ program: next.files.program, data: files.data.slice(0, 1) });
+  change({ ...next.draft, step: draft.step, terms: draft.terms, companies: draft.companies });
+}
+
+/** A form with a ready program. */
+async function readyForm(
+  name: string | undefined,
+  published: string | undefined,
+): Promise<Draft & { readonly program: Program }> {
+  const { findProgram } = await import("@quorate/programs");
+  const program = published === undefined ? findProgram(name ?? "") : await readProgram(published);
+  if (program === undefined)
+    throw new FatalError("LINK_INVALID", `There is no program called ${name}. Choose one below.`);
+  const file: DraftFile = { name: `${program.name}.js`, bytes: utf8(await program.source()) };
+  return {
+    program,
+    draft: {
+      ...emptyDraft,
+      source: "ready",
+      example: `${program.name}@${program.version}`,
+      published,
+      limits: limitsFor(file.name),
+      columns: {},
+      ...once,
+    },
+    files: { ...noFiles, program: file },
+  };
+}
+
+/** A program in a link: what somebody wrote, without any data. */
+type SharedProgram = { readonly name: string; readonly text: string; readonly args: string };
+
+/** Longest program that a link carries, characters of the link. */
+const LONGEST_LINK = 8_000;
+
+/**
+ * What a link to the program of a form has behind `#/request?`; undefined where it would be too long.
+ *
+ * @param draft - The form, without its data.
+ * @param program - Of the form.
+ */
+export function linkOf(
+  draft: Pick<RequestDraft, "source" | "example" | "published" | "args">,
+  program: DraftFile | undefined,
+): string | undefined {
+  if (program === undefined) return undefined;
+  const [name = ""] = (draft.example ?? "").split("@");
+  if (draft.source === "ready" && draft.published === undefined)
+    return String(new URLSearchParams({ program: name, ...(draft.args !== "" && { settings: draft.args }) }));
+  if (program.name.endsWith(".wasm")) return undefined;
+  const shared: SharedProgram = {
+    name: program.name,
+    text: new TextDecoder().decode(program.bytes),
+    args: draft.args,
+  };
+  const part = toDenseLinkPart(shared);
+  return part.length > LONGEST_LINK ? undefined : `code=${part}`;
+}
+
+/**
+ * The form that a link asks for.
+ *
+ * @param query - Of the address.
+ * @returns Undefined where the address asks for none.
+ * @throws FatalError for a link that can't be read.
+ */
+export async function formOfLink(query: URLSearchParams): Promise<Draft | undefined> {
+  const [name, code] = [query.get("program"), query.get("code")];
+  if (code !== null) {
+    const { name: file, text, args } = (readShared(code, "a link to a program") ?? {}) as SharedProgram;
+    if (![file, text, args].every((part) => typeof part === "string"))
+      throw new FatalError("LINK_INVALID", "This link has no program in it.");
+    return {
+      draft: { ...emptyDraft, source: "editor", args, limits: limitsFor(file), label: "" },
+      files: { ...noFiles, program: { name: file, bytes: utf8(text) } },
+    };
+  }
+  if (name === null) return undefined;
+  const { program, ...form } = await readyForm(name, undefined);
+  // A link never brings the number that decides a draw.
+  const settings = (query.get("settings") ?? "")
+    .split("\n")
+    .filter((line) => program.options.some((option) => !option.comesLater && line.startsWith(`${option.name}=`)));
+  if (query.get("example") !== "yes" || name !== story.program)
+    return { ...form, draft: { ...form.draft, args: settings.join("\n") } };
+  const bytes = utf8(storyTable);
+  return {
+    draft: {
+      ...form.draft,
+      ...settingsOfExample(program, story.settings, bytes),
+      label: story.label,
+    },
+    files: { ...form.files, data: [{ name: story.file, bytes }] },
+  };
+}

@@ -1,0 +1,104 @@
+import { runtimeOf } from "@quorate/runtimes";
+import { FileCode2 } from "lucide-react";
+import { lazy, type ReactNode, Suspense } from "react";
+import { Button, Choices, Disclosure, Wait } from "../../ui/index.ts";
+import { BLANK_PROGRAMS, type DraftFile, engineWords, isSource, limitsFor } from "./draft.ts";
+import { FileRow } from "./file-row.tsx";
+import { offers } from "./offers.ts";
+import styles from "./request.module.css";
+import type { StoredDraft } from "./use-draft.ts";
+
+const Editor = lazy(() => import("./editor.tsx"));
+
+type Written = keyof typeof BLANK_PROGRAMS;
+
+/** The program's file, and its text to read or to write. */
+export function OwnProgram({
+  stored,
+  onEdit,
+}: {
+  readonly stored: StoredDraft;
+  /** Makes the program one's own. */
+  readonly onEdit: () => void;
+}): ReactNode {
+  const { draft, files, change, changeFiles } = stored;
+  const { program } = files;
+  if (program === undefined) return undefined;
+  const language = runtimeOf(program.name)?.name ?? "javascript";
+  const isWritten = draft.source === "editor";
+  const isUntouched = isWritten && Object.values(BLANK_PROGRAMS).includes(textOf(program) as never);
+  return (
+    <div className="stack">
+      {isUntouched ? (
+        <Choices<Written>
+          label="Which language?"
+          value={program.name as Written}
+          onChange={(name) => {
+            changeFiles({ ...files, program: written(BLANK_PROGRAMS[name], name) });
+            change({ limits: limitsFor(name) });
+          }}
+          options={[
+            { id: "program.js", title: "JavaScript" },
+            { id: "program.py", title: "Python" },
+          ]}
+        />
+      ) : undefined}
+      {draft.source === "ready" ? undefined : (
+        <FileRow
+          file={program}
+          note={engineWords(program.name, new Map([[program.name, program.bytes]]))}
+          icon={<FileCode2 size={18} aria-hidden />}
+        />
+      )}
+      {!isSource(program.name) ? undefined : isWritten ? (
+        <>
+          <Suspense fallback={<Wait>Loading the editor</Wait>}>
+            <Editor
+              key={program.name}
+              language={language}
+              label={`Source of ${program.name}`}
+              text={textOf(program)}
+              onChange={(text) => changeFiles({ ...files, program: written(text, program.name) })}
+            />
+          </Suspense>
+          <Disclosure title="What a program can use">
+            <ul className="stack-tight">
+              {offers(language).map(({ code, about }) => (
+                <li key={code}>
+                  <code>{code}</code> <span className="soft">{about}</span>
+                </li>
+              ))}
+            </ul>
+            <p className="soft small">There's no network, and no clock. So everybody gets the same result.</p>
+          </Disclosure>
+          <p className="soft small">
+            The result is secret, but everybody can see if your program fails. Write a yes or no as output instead.
+          </p>
+        </>
+      ) : (
+        <Disclosure title="Read the program">
+          <div className="stack">
+            {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard */}
+            <section className={styles.source} aria-label={`Source of ${program.name}`} tabIndex={0}>
+              <pre>{textOf(program)}</pre>
+            </section>
+            <div>
+              <Button isSmall onPress={onEdit}>
+                Change it
+              </Button>
+            </div>
+          </div>
+        </Disclosure>
+      )}
+    </div>
+  );
+}
+
+/** A program as it is written. */
+export function written(text: string, name: string): DraftFile {
+  return { name, bytes: new TextEncoder().encode(text) };
+}
+
+function textOf({ bytes }: DraftFile): string {
+  return new TextDecoder().decode(bytes);
+}

@@ -1,0 +1,249 @@
+import { lazy, type ReactNode, Suspense } from "react";
+import type { Task } from "../../lib/use-task.ts";
+import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
+import { ChooseProgram } from "./choose-program.tsx";
+import { DataCard } from "./data-card.tsx";
+import {
+  BLANK_PROGRAMS,
+  type DraftLimits,
+  emptyDraft,
+  limitsFor,
+  limitsOfTime,
+  once,
+  type PartProblems,
+} from "./draft.ts";
+import { type Example, loadExample } from "./examples.ts";
+import { chooseProgram } from "./open-link.ts";
+import { OwnProgram, written } from "./own-program.tsx";
+import { filesForOwn, type Prepared } from "./table/prepare.ts";
+import { HowOften } from "./tasks/how-often.tsx";
+import type { KnownTasks } from "./tasks/use-tasks.ts";
+import type { StoredDraft } from "./use-draft.ts";
+import type { Ready } from "./use-ready.ts";
+
+const ReadyProgram = lazy(() => import("./ready-program.tsx"));
+
+const NO_STDIN = "-";
+
+/** First step: somebody's data, and what should happen with it. */
+export function ProgramStep({
+  stored,
+  known,
+  ready,
+  prepared,
+  problems,
+  loading,
+}: {
+  readonly stored: StoredDraft;
+  readonly known: KnownTasks;
+  readonly ready: Ready | undefined;
+  readonly prepared: Prepared;
+  readonly problems: PartProblems | undefined;
+  /** Loads the program that was chosen. */
+  readonly loading: Task;
+}): ReactNode {
+  const { draft, files, change, changeFiles } = stored;
+  const takeExample = async (example: Example): Promise<void> => {
+    changeFiles(await loadExample(example));
+    change({
+      source: "example",
+      example: example.id,
+      args: example.args.join("\n"),
+      stdin: "",
+      label: example.title,
+      limits: emptyDraft.limits,
+      columns: undefined,
+      published: undefined,
+      ...once,
+    });
+  };
+  const write = async (): Promise<void> => {
+    const own = await filesForOwn(stored.latest(), true);
+    changeFiles({ ...own, program: written(BLANK_PROGRAMS["program.js"], "program.js") });
+    change({
+      source: "editor",
+      example: undefined,
+      args: "",
+      stdin: "",
+      reading: undefined,
+      limits: limitsFor("program.js"),
+      ...once,
+    });
+  };
+  const edit = (): void => {
+    // The program goes on reading the columns that it knows.
+    if (prepared.files !== undefined) changeFiles(prepared.files);
+    const settings = Object.entries({ ...ready?.settings, ...ready?.later });
+    change({
+      source: "editor",
+      example: undefined,
+      published: undefined,
+      columns: undefined,
+      later: undefined,
+      args: settings.map(([name, value]) => `${name}=${value}`).join("\n"),
+    });
+  };
+  const title = ready?.program.title ?? (draft.source === "example" ? draft.label : "Your program");
+  return (
+    <div className="stack-wide">
+      <DataCard stored={stored} prepared={prepared} />
+      <Card
+        title={files.program === undefined ? "What do you want to do with it?" : title}
+        aside={
+          files.program === undefined ? undefined : (
+            <Button
+              isSmall
+              kind="quiet"
+              onPress={() => {
+                // The next program begins with the table as it was brought.
+                changeFiles({ ...files, program: undefined, data: files.data.map((file) => file.from?.file ?? file) });
+                change({
+                  ...(draft.source !== "ready" && { reading: files.data[0]?.from?.reading }),
+                  source: "example",
+                  example: undefined,
+                  published: undefined,
+                  columns: undefined,
+                  ...once,
+                  args: "",
+                  label: "",
+                });
+              }}
+            >
+              Choose something else
+            </Button>
+          )
+        }
+      >
+        <div className="stack">
+          {loading.isBusy ? <Wait>Loading it</Wait> : undefined}
+          {loading.error === undefined ? undefined : <ErrorNote error={loading.error} />}
+          {files.program === undefined ? (
+            <ChooseProgram
+              onReady={(name) => void loading.run(() => chooseProgram(stored, name))}
+              onPublished={(file) => void loading.run(() => chooseProgram(stored, undefined, file))}
+              onExample={(example) => void loading.run(() => takeExample(example))}
+              onWrite={() => void loading.run(write)}
+            />
+          ) : undefined}
+          {draft.source === "ready" && files.program !== undefined ? (
+            <Suspense fallback={<Wait>Loading the program</Wait>}>
+              {ready === undefined ? undefined : <ReadyProgram stored={stored} ready={ready} prepared={prepared} />}
+            </Suspense>
+          ) : undefined}
+          <OwnProgram stored={stored} onEdit={edit} />
+          {files.program === undefined || draft.source === "ready" ? undefined : (
+            <>
+              <Disclosure title="Run it for each line or file" isOpenAtFirst={draft.each !== undefined}>
+                <div className="stack">
+                  <HowOften stored={stored} known={known} />
+                </div>
+              </Disclosure>
+              <Options stored={stored} problems={problems} />
+            </>
+          )}
+          {known.kind === "refused" && draft.each === undefined ? (
+            <Note tone="bad">
+              <p>{known.problem}</p>
+            </Note>
+          ) : undefined}
+        </div>
+      </Card>
+    </div>
+  );
+}
+
+/** What most programs need not care about. */
+function Options({
+  stored: { draft, files, change },
+  problems,
+}: {
+  readonly stored: StoredDraft;
+  readonly problems: PartProblems | undefined;
+}): ReactNode {
+  return (
+    <Disclosure
+      title="Arguments, input and limits"
+      isOpenAtFirst={problems !== undefined && Object.keys(problems.limits).length > 0}
+    >
+      <div className="stack">
+        <div className="grid-2">
+          <TextField
+            label="Arguments"
+            hint={
+              draft.each === undefined
+                ? "One per line. Python finds them in sys.argv, JavaScript as args."
+                : `One per line. ${draft.each === "lines" ? "{column} stands for a cell" : "{file} stands for the file's name"}.`
+            }
+            rows={3}
+            value={draft.args}
+            onChange={(args) => change({ args })}
+            error={problems?.args}
+          />
+          <Select
+            label="Standard input"
+            hint={problems?.stdin ?? "A data file that the program reads as its input."}
+            value={draft.stdin === "" ? NO_STDIN : draft.stdin}
+            onChange={(name) => change({ stdin: name === NO_STDIN ? "" : name })}
+            options={[{ id: NO_STDIN, label: "None" }, ...files.data.map(({ name }) => ({ id: name, label: name }))]}
+          />
+        </div>
+        <Limits
+          limits={draft.limits}
+          problems={problems?.limits ?? {}}
+          onChange={(limits) => change({ limits: { ...draft.limits, ...limits } })}
+        />
+      </div>
+    </Disclosure>
+  );
+}
+
+function Limits({
+  limits,
+  problems,
+  onChange,
+}: {
+  readonly limits: DraftLimits;
+  readonly problems: PartProblems["limits"];
+  readonly onChange: (limits: Partial<DraftLimits>) => void;
+}): ReactNode {
+  return (
+    <div className="grid-2">
+      <TextField
+        label="Compute limit"
+        unit="million steps"
+        inputMode="numeric"
+        hint="It follows the time limit. Every company stops at the same step."
+        value={limits.fuelMillions}
+        onChange={(fuelMillions) => onChange({ fuelMillions })}
+        error={problems.fuelMillions}
+      />
+      <TextField
+        label="Memory"
+        unit="MiB"
+        inputMode="numeric"
+        hint="For the program and its interpreter."
+        value={limits.memoryMiB}
+        onChange={(memoryMiB) => onChange({ memoryMiB })}
+        error={problems.memoryMiB}
+      />
+      <TextField
+        label="Output"
+        unit="KiB"
+        inputMode="numeric"
+        hint="Largest result."
+        value={limits.outputKiB}
+        onChange={(outputKiB) => onChange({ outputKiB })}
+        error={problems.outputKiB}
+      />
+      <TextField
+        label="Time"
+        unit="s"
+        inputMode="numeric"
+        hint="After that, a company gives up."
+        value={limits.wallTimeS}
+        onChange={(wallTimeS) => onChange(limitsOfTime(wallTimeS))}
+        error={problems.wallTimeS}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,59 @@
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import { useAddressQuery } from "../../lib/location.ts";
+import { Button, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
+import { isDisposable } from "./draft.ts";
+import { formOfLink } from "./open-link.ts";
+import { RequestForm } from "./request-form.tsx";
+import { type StoredDraft, useDraft } from "./use-draft.ts";
+
+/** A job, from nothing to its publication. */
+export default function RequestPage(): ReactNode {
+  const stored = useDraft();
+  const { isOpening, error } = useLinked(stored);
+  return (
+    <Page
+      title="New job"
+      lead="Bring your data, choose what to do with it, and see the result at once. Then let companies check it."
+    >
+      {error === undefined ? undefined : <ErrorNote error={error} />}
+      {stored?.aside === undefined ? undefined : (
+        <Note>
+          <p>You were working on another job. It's still here.</p>
+          <div className="row">
+            <Button isSmall onPress={() => void stored.aside?.takeBack()}>
+              Go back to it
+            </Button>
+            <Button isSmall kind="quiet" onPress={() => void stored.aside?.forget()}>
+              Forget it
+            </Button>
+          </div>
+        </Note>
+      )}
+      {stored === undefined || isOpening ? <Wait>Loading the form</Wait> : <RequestForm stored={stored} />}
+    </Page>
+  );
+}
+
+/** Opens what the address asks for: a program, with its example if it says so. */
+function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boolean; readonly error: unknown } {
+  const [query, setQuery] = useAddressQuery();
+  const [error, setError] = useState<unknown>();
+  const latest = useRef({ stored, setQuery });
+  latest.current = { stored, setQuery };
+  const isRead = stored !== undefined;
+  const wanted = ["program", "code", "own"].some((name) => query.has(name)) ? query.toString() : undefined;
+  useEffect(() => {
+    if (!isRead || wanted === undefined) return;
+    setError(undefined);
+    const open = async (): Promise<void> => {
+      const { stored: now } = latest.current;
+      const form = await formOfLink(new URLSearchParams(wanted));
+      if (form !== undefined) await now?.replace(form);
+      else if (now !== undefined && isDisposable(now)) await now.clear();
+    };
+    open()
+      .catch(setError)
+      .finally(() => latest.current.setQuery(new URLSearchParams()));
+  }, [isRead, wanted]);
+  return { isOpening: wanted !== undefined, error };
+}

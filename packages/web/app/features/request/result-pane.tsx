@@ -1,0 +1,175 @@
+import { cautionsOf, runtimeOf } from "@quorate/runtimes";
+import { hitLimit } from "@quorate/sdk";
+import type { Tasks } from "@quorate/sdk/tasks";
+import { Play, Square } from "lucide-react";
+import { type ReactNode, useMemo } from "react";
+import { formatBytes } from "../../lib/format.ts";
+import { locale } from "../../lib/locale.ts";
+import type { Headings } from "../../parts/result.ts";
+import { ResultView } from "../../parts/result-view.tsx";
+import { Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
+import type { TriedRun } from "../../workers/run.ts";
+import type { Parts } from "./draft.ts";
+import { NeededLimits } from "./needed-limits.tsx";
+import styles from "./request.module.css";
+import { TriedTasks } from "./tasks/tried-tasks.tsx";
+import { tryWords } from "./try-words.ts";
+import type { useLiveRun } from "./use-live-run.ts";
+
+const wholes = new Intl.NumberFormat(locale);
+
+/** What the program gives in this browser, beside what it's made of. */
+export function ResultPane({
+  parts,
+  tasks,
+  hasRun,
+  isTrial,
+  waitsFor,
+  live,
+  headings,
+}: {
+  readonly headings: Headings;
+  readonly parts: Parts | undefined;
+  readonly tasks: Tasks | undefined;
+  /** This content ran to its end here before. */
+  readonly hasRun: boolean;
+  /** A draw with an old number. */
+  readonly isTrial: boolean;
+  /** What is missing before it can run, in words. */
+  readonly waitsFor: string | undefined;
+  readonly live: ReturnType<typeof useLiveRun>;
+}): ReactNode {
+  const { state, isAutomatic, start, stop } = live;
+  const cautions = useMemo(() => (parts === undefined ? [] : cautionsOf(parts)), [parts]);
+  const isBusy = state.kind === "loading" || state.kind === "running";
+  return (
+    <aside className={styles.result} aria-label="Result">
+      <Card title="Result" aside={<span className="soft small">in this browser, for free</span>}>
+        <div className="stack">
+          {parts === undefined || waitsFor !== undefined ? (
+            <p className="soft">{waitsFor ?? "It appears here."}</p>
+          ) : (
+            <>
+              {isAutomatic && state.kind === "done" && state.run.kind === "ok" ? undefined : (
+                <div className="row">
+                  {isBusy ? (
+                    <>
+                      <Wait>
+                        {state.kind === "loading"
+                          ? `Loading ${runtimeOf(parts.manifest.program, parts.files)?.title ?? "the program"}`
+                          : "Running"}
+                      </Wait>
+                      {state.kind === "running" ? (
+                        <Button isSmall onPress={stop}>
+                          <Square size={16} aria-hidden />
+                          Stop
+                        </Button>
+                      ) : undefined}
+                    </>
+                  ) : (
+                    <Button kind={state.kind === "idle" && !hasRun ? "primary" : "secondary"} onPress={start}>
+                      <Play size={16} aria-hidden />
+                      {state.kind === "done" || hasRun ? "Run it again" : "Run it here"}
+                    </Button>
+                  )}
+                </div>
+              )}
+              {state.kind === "idle" && hasRun ? (
+                <p className="soft">It ran here before, on the same data.</p>
+              ) : undefined}
+              {state.kind === "idle" && !hasRun && tasks !== undefined && tasks.tasks.length > 3 ? (
+                <p className="soft">
+                  Three of your {wholes.format(tasks.tasks.length)} inputs show what all of them take.
+                </p>
+              ) : undefined}
+              {cautions.map((words) => (
+                <Note key={words} tone="warn">
+                  <p>{words}</p>
+                </Note>
+              ))}
+              {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
+              {state.kind !== "done" ? undefined : state.tried !== undefined && tasks !== undefined ? (
+                <TriedTasks tasks={tasks} tried={state.tried} />
+              ) : (
+                <Tried
+                  headings={headings}
+                  run={state.run}
+                  isTrial={isTrial}
+                  outputLimit={parts.manifest.limits.outputBytes}
+                />
+              )}
+              {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (
+                <NeededLimits pkg={parts} />
+              ) : undefined}
+            </>
+          )}
+        </div>
+      </Card>
+    </aside>
+  );
+}
+
+function needsMore(run: TriedRun): boolean {
+  return "usage" in run ? hitLimit(run) : run.kind === "out-of-time";
+}
+
+function Tried({
+  run: ended,
+  isTrial,
+  outputLimit,
+  headings,
+}: {
+  readonly headings: Headings;
+  readonly run: TriedRun;
+  readonly isTrial: boolean;
+  readonly outputLimit: number;
+}): ReactNode {
+  const { tone, title, text } = tryWords(ended);
+  const said = "diagnostics" in ended ? ended.diagnostics.trim() : "";
+  const output =
+    said === "" ? undefined : (
+      <section className={styles.source} aria-label="What the program said">
+        <pre>{said}</pre>
+      </section>
+    );
+  return (
+    <>
+      {ended.kind === "ok" ? (
+        <>
+          {isTrial ? (
+            <Note tone="warn">
+              <p>
+                <strong>This is a trial.</strong> The real draw needs a number that nobody knows yet.
+              </p>
+            </Note>
+          ) : undefined}
+          <ResultView bytes={ended.output} name="result" headings={headings} />
+        </>
+      ) : (
+        <>
+          <Note tone={tone}>
+            <p>
+              <strong>{title}.</strong> {text}
+            </p>
+          </Note>
+          {output}
+        </>
+      )}
+      {"usage" in ended ? (
+        <Disclosure title="How it ran">
+          <div className="stack">
+            <Facts
+              rows={[
+                ["Time here", `${wholes.format(Math.round(ended.usage.elapsedMs))} ms`],
+                ["Memory", formatBytes(ended.usage.memoryBytes)],
+                ["Output", `${formatBytes(ended.usage.outputBytes)} of ${formatBytes(outputLimit)}`],
+                ["Computing", `${wholes.format(ended.usage.fuel)} steps`],
+              ]}
+            />
+            {ended.kind === "ok" ? output : undefined}
+          </div>
+        </Disclosure>
+      ) : undefined}
+    </>
+  );
+}

@@ -1,0 +1,47 @@
+import type { TableDoubt } from "@quorate/tables";
+import { listLines } from "./how-read.ts";
+
+/**
+ * What the reader of tables asks, in the page's language, and in words that mean the same wherever people live: "1.234" doesn't.
+ *
+ * @param doubt - Of a table.
+ */
+export function doubtWords(doubt: TableDoubt): TableDoubt {
+  const { option, column, line, lines = [], readings } = doubt;
+  const worded = (question: string, meaningOf: (value: string | number, meaning: string) => string): TableDoubt => ({
+    ...doubt,
+    question,
+    readings: readings.map(({ value, meaning }) => ({ value, meaning: meaningOf(value, meaning) })),
+  });
+  switch (option) {
+    case "decimal":
+      return worded(`What marks the decimals in “${column}”?`, (value) =>
+        value === "." ? "A point: 1.5 is one and a half" : "A comma: 1,5 is one and a half",
+      );
+    case "dates":
+      return { ...doubt, question: `Which day is this, in “${column}”?` };
+    case "encoding":
+      return { ...doubt, question: "Which spelling is right?" };
+    case "delimiter":
+      return { ...doubt, question: "Which way are the columns divided?" };
+    case "sheet":
+      return worded("Which sheet do you mean?", (value, meaning) => `${value}: ${meaning}`);
+    case "header":
+      return worded(`Is line ${line} a heading?`, (value) =>
+        value === 0 ? "It's part of the list" : value === line ? "It's a heading" : `The heading is in line ${value}`,
+      );
+    case "lines":
+      return worded(`This may be a title, total or remark. Does it count? (${listLines(lines)})`, countWords);
+    case "hiddenRows":
+      return worded(`The workbook hides something. Does it count? (${listLines(lines)})`, countWords);
+    case "column":
+      return worded(
+        /^\d+$/.test(column ?? "") ? `Which column is choice ${column}?` : `Which column is “${column}”?`,
+        (value, meaning) => (value === "" ? "None of them" : meaning),
+      );
+  }
+}
+
+function countWords(value: string | number): string {
+  return value === "keep" ? "Count it" : "Leave it out";
+}

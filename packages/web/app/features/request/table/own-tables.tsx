@@ -1,0 +1,70 @@
+import { safeFileNames } from "@quorate/core";
+import { type ReactNode, useMemo, useState } from "react";
+import { Button, ErrorNote, Note } from "../../../ui/index.ts";
+import { type DraftFile, isTable, isText } from "../draft.ts";
+import type { StoredDraft } from "../use-draft.ts";
+import { asItIs, useSheet } from "./prepare.ts";
+import type { Reading } from "./sheet.ts";
+import { SheetView } from "./sheet-view.tsx";
+
+/** Of tables that go as they are: somebody may bring hundreds. */
+const MOST_SHOWN = 3;
+
+/** The tables of somebody's own program, as it gets them. */
+export function OwnTables({ stored }: { readonly stored: StoredDraft }): ReactNode {
+  const { data, each = [] } = stored.files;
+  return [
+    ...data.filter(isTable).filter(({ from }, place) => from !== undefined || place < MOST_SHOWN),
+    ...each.filter(({ from }) => from?.isInDoubt),
+  ].map((file) => <OwnTable key={file.name} file={file} stored={stored} />);
+}
+
+function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored: StoredDraft }): ReactNode {
+  const { from } = file;
+  const original = from?.file ?? file;
+  const { sheet, problem } = useSheet(original, from?.reading, from !== undefined);
+  const shown = useMemo(() => (from === undefined ? asItIs(file, sheet) : sheet), [from, file, sheet]);
+  const [failure, setFailure] = useState<unknown>();
+  const put = (next: DraftFile): void => {
+    const { files } = stored.latest();
+    const others = files.data.filter((other) => other !== file).map(({ name }) => name);
+    const name = safeFileNames([...others, next.name]).at(-1) as string;
+    const swap = (other: DraftFile): DraftFile => (other === file ? { ...next, name } : other);
+    stored.changeFiles({ ...files, data: files.data.map(swap), each: files.each?.map(swap) });
+  };
+  const convert = (reading?: Reading): void => {
+    setFailure(undefined);
+    import("./readable.ts").then(({ converted }) => converted(original, reading)).then(put, setFailure);
+  };
+  const isUnreadable = useMemo(() => problem !== undefined && !isText(file.bytes), [problem, file]);
+  return (
+    <>
+      {from !== undefined ? (
+        <Note>
+          <p>
+            Your program gets <code>{file.name}</code>, converted to UTF-8 with commas.
+          </p>
+          <Button isSmall onPress={() => put(original)}>
+            Use the original instead
+          </Button>
+        </Note>
+      ) : isUnreadable ? (
+        <Note tone="warn">
+          <p>Your program gets {file.name} exactly as it is.</p>
+          <p>{problem}</p>
+        </Note>
+      ) : sheet !== undefined && shown === undefined && stored.draft.source !== "example" ? (
+        <Note>
+          <p>Your program gets {file.name} exactly as it is.</p>
+          <Button isSmall onPress={() => convert()}>
+            Read it as a table
+          </Button>
+        </Note>
+      ) : undefined}
+      {failure === undefined ? undefined : <ErrorNote error={failure} />}
+      {shown === undefined ? undefined : (
+        <SheetView label={`Your table ${file.name}`} sheet={shown} answers={from?.reading} onRead={convert} />
+      )}
+    </>
+  );
+}

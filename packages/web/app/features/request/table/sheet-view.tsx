@@ -1,0 +1,99 @@
+import { type Answers, withAnswer } from "@quorate/tables";
+import type { ReactNode } from "react";
+import { count } from "../../../lib/format.ts";
+import { Button, Disclosure, Note, Select, Table } from "../../../ui/index.ts";
+import styles from "../request.module.css";
+import { doubtWords } from "./doubt-words.ts";
+import { howRead, listLines, whatWasRead } from "./how-read.ts";
+import type { Sheet } from "./sheet.ts";
+
+const SHOWN_ROWS = 5;
+
+type SheetRow = { readonly cells: readonly string[]; readonly key: string };
+
+/** The first lines of a table, how it was read, and what only a person knows. */
+export function SheetView({
+  label,
+  sheet,
+  answers = {},
+  onRead,
+}: {
+  readonly label: string;
+  readonly sheet: Sheet;
+  /** What was said about it so far. */
+  readonly answers?: Answers | undefined;
+  readonly onRead: (answers: Answers) => void;
+}): ReactNode {
+  const { columns, rows, understood, doubts, leftOut, report } = sheet;
+  const { kinds, sheets = [] } = understood;
+  const read = howRead(sheet);
+  const totals = leftOut.filter(({ why }) => /total|remark/.test(why)).map(({ line }) => line);
+  const hasAnswers = Object.keys(answers).some((option) => option !== "columns");
+  return (
+    <>
+      {sheets.length < 2 ? undefined : (
+        <Select
+          label="Sheet"
+          value={understood.sheet ?? ""}
+          onChange={(name) => onRead({ sheet: name })}
+          options={sheets.map((name) => ({ id: name, label: name }))}
+        />
+      )}
+      {doubts.map(doubtWords).map((doubt) => (
+        <Note key={`${doubt.option}${doubt.question}`} tone="warn">
+          <p>
+            {doubt.question} {doubt.text === undefined ? undefined : <code>{doubt.text}</code>}
+          </p>
+          <div className="row">
+            {doubt.readings.map(({ value, meaning }) => (
+              <Button key={value} isSmall onPress={() => onRead(withAnswer(answers, doubt, value))}>
+                {meaning}
+              </Button>
+            ))}
+          </div>
+        </Note>
+      ))}
+      <div className={styles.sheet}>
+        <Table
+          isWide
+          label={label}
+          rows={rows.slice(0, SHOWN_ROWS).map((cells, index) => ({ cells, key: String(index) }))}
+          keyOf={({ key }) => key}
+          columns={columns.map((title, place) => ({
+            title,
+            isNumber: kinds[place]?.kind === "number",
+            cell: ({ cells }: SheetRow) => cells[place],
+          }))}
+        />
+      </div>
+      {rows.length <= SHOWN_ROWS ? undefined : (
+        <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
+      )}
+      {report === undefined ? undefined : <p>{whatWasRead(report).join(" ")}</p>}
+      {read.length + totals.length === 0 && !hasAnswers ? undefined : (
+        <Disclosure title="How it was read">
+          <ul className="stack-tight">
+            {read.map((words) => (
+              <li key={words}>{words}</li>
+            ))}
+          </ul>
+          <div className="row">
+            {totals.length === 0 ? undefined : (
+              <Button
+                isSmall
+                onPress={() => onRead({ ...answers, keepLines: [...(answers.keepLines ?? []), ...totals] })}
+              >
+                Count {listLines(totals)} as data
+              </Button>
+            )}
+            {hasAnswers ? (
+              <Button isSmall onPress={() => onRead({})}>
+                Answer the questions again
+              </Button>
+            ) : undefined}
+          </div>
+        </Disclosure>
+      )}
+    </>
+  );
+}

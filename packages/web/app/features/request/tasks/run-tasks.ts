@@ -1,0 +1,140 @@
+import { isQuorateError } from "@quorate/core";
+import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate/sdk";
+import { type BatchProblem, estimateCost, type JobClient } from "@quorate/sdk/jobs";
+import {
+  changeRun,
+  getResultCache,
+  isComplete,
+  jobsOf,
+  readRun,
+  readWork,
+  saveProgress,
+  type TaskRun,
+} from "../../../data/task-runs.ts";
+import { explain } from "../../../lib/explain.ts";
+
+/** What a run is at. */
+export type RunStep = "paying" | "working" | "checking" | "returning";
+
+/** Gas of the transactions that a job needs of who asks, twice over. */
+const GAS_PER_JOB = 4_000_000n;
+
+/** What {@link runTasks} works with. */
+export type RunPorts = {
+  /** Key of the run's network. */
+  readonly network: string;
+  /** Of the account that asks and pays. */
+  readonly client: JobClient;
+  /** That account, if it's one of the run's own. */
+  readonly purse: MarketClient | undefined;
+  /** The owner's wallet, which fills it. */
+  readonly wallet: MarketClient;
+  /** Somebody waits for a prompt: gas may cost more than when that account was filled. */
+  readonly mayAsk: boolean;
+  /** The user asked to request jobs without results again, and saw what that can cost. */
+  readonly retry: boolean;
+  readonly signal: AbortSignal;
+  readonly formatAmount: (amount: bigint) => string;
+  readonly onStep: (step: RunStep) => void;
+  /** Told why a job gave no results; the others go on. */
+  readonly onProblem: (words: string) => void;
+};
+
+/**
+ * Works on a run until all jobs have ended, from wherever it was. What is open goes on without it.
+ *
+ * @param id - Run.
+ * @param ports - Accounts, signal, who is told.
+ * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
+ */
+export async function runTasks(id: string, ports: RunPorts): Promise<void> {
+  const { network, client, purse, signal, onStep, retry } = ports;
+  const [run, work] = await Promise.all([readRun(network, id), readWork(id)]);
+  if (run === undefined || work === undefined) return;
+  if (!isComplete(run)) {
+    if (purse !== undefined && (run.purseState !== "full" || ports.mayAsk)) {
+      onStep("paying");
+      await fill(run, purse, ports);
+      await changeRun(network, id, () => ({ purseState: "full" }));
+    }
+    onStep("working");
+    const { perJob, wishes: options, secondPanel = false, jobs, costs, leftOut = [], progress } = run;
+    const hasBegun = run.secondPanel === undefined || Object.keys(jobs).length > 0;
+    const earlier = {
+      jobs,
+      costs,
+      lost: progress?.lost ?? 0n,
+      leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
+    };
+    const { runBatch } = await import("../workflow.ts");
+    const { problems } = await runBatch(
+      client,
+      {
+        id,
+        fingerprint: id,
+        package: work,
+        tasks: work.tasks,
+        label: run.label,
+        perJob,
+        options,
+        secondPanel,
+        retry,
+        earlier: hasBegun ? earlier : undefined,
+      },
+      {
+        signal,
+        cache: getResultCache(id),
+        onProgress: (now) => saveProgress(network, id, now),
+        onEvent: ({ type }) => onStep(type === "localRun" ? "checking" : "working"),
+      },
+    );
+    for (const problem of problems) ports.onProblem(await explainProblem(problem, ports));
+  }
+  const ended = await readRun(network, id);
+  if (purse === undefined || ended === undefined || !isComplete(ended)) return;
+  onStep("returning");
+  await emptyPurse(ended, purse, ports);
+}
+
+/** Gives back what the account of a run has left. */
+export async function emptyPurse(
+  run: TaskRun,
+  purse: MarketClient,
+  { network, signal }: Pick<RunPorts, "network" | "signal">,
+): Promise<void> {
+  await emptyAccount(purse, { token: run.wishes.token, to: run.owner, signal });
+  // What is open may still return something.
+  const isEmpty = Object.keys(run.costs).length === jobsOf(run).paid;
+  await changeRun(network, run.id, () => ({ purseState: isEmpty ? "empty" : undefined }));
+}
+
+/** The most that a run's unpaid jobs can cost. */
+export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
+  const { all, paid } = jobsOf(run);
+  return estimateCost([], { options: run.wishes, secondPanel: run.secondPanel ?? false, jobs: all - paid });
+}
+
+/** A wallet that can't cover second panels too pays in what the first ones need. */
+async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPorts): Promise<void> {
+  const { token } = run.wishes;
+  const { jobs, maxCost, maxTotal } = estimateRest(run);
+  const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
+  const funds = await getFunds(wallet, { token, account: run.owner });
+  await fundAccount(wallet, {
+    account: purse.wallet?.account?.address ?? run.owner,
+    token,
+    amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
+    gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
+    signal,
+  });
+}
+
+async function explainProblem(
+  { error, jobId }: BatchProblem,
+  { client: { requester }, signal, formatAmount }: RunPorts,
+): Promise<string> {
+  const { message } = explain(error);
+  if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
+  const reasons = await requester.diagnoseOffers(jobId, [], { signal, format: formatAmount });
+  return ["Too few companies made an offer.", ...reasons.map((reason) => reason.message)].join(" ");
+}

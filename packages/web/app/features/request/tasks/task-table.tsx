@@ -1,0 +1,40 @@
+import type { TaskResult } from "@quorate/core";
+import { taskTable } from "@quorate/sdk/tasks";
+import { type ReactNode, useMemo } from "react";
+import { DownloadButton } from "../../../parts/result-view.tsx";
+import { LongTable } from "../../../ui/index.ts";
+
+/** Tasks with their results, one a line; what doesn't fit into a cell is a file. */
+export function TaskTable({
+  rows,
+  results,
+  reasons,
+}: {
+  readonly rows: readonly Readonly<Record<string, string>>[];
+  /** Undefined where there are none yet. */
+  readonly results: readonly (TaskResult | undefined)[];
+  /** Why tasks failed, by their number. */
+  readonly reasons: ReadonlyMap<number, string>;
+}): ReactNode {
+  const { lines, columns, files } = useMemo(() => {
+    const table = taskTable(rows, results, reasons);
+    const shown = table.lines.map((line, index) => ({ index, line: results[index] ? line : (rows[index] ?? {}) }));
+    return { ...table, lines: shown, columns: [...new Set(shown.flatMap(({ line }) => Object.keys(line)))] };
+  }, [rows, results, reasons]);
+  return (
+    <LongTable
+      label="Results"
+      rows={lines}
+      keyOf={({ index }) => String(index)}
+      columns={columns.map((column) => ({
+        title: column,
+        cell: ({ line }: (typeof lines)[number]) => {
+          const text = line[column] ?? "";
+          const file = column === "result" ? files.get(text) : undefined;
+          return file === undefined ? text : <DownloadButton bytes={file} name={text} />;
+        },
+      }))}
+      moreLabel={(next, all) => `Show ${next} more of ${all}`}
+    />
+  );
+}

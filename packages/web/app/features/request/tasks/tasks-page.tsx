@@ -1,0 +1,213 @@
+import { type ReactNode, useMemo } from "react";
+import { useParams } from "wouter";
+import { navigate } from "wouter/use-hash-location";
+import { AddressName, Amount, useSession, useTrust } from "../../../connection/index.ts";
+import { forgetRun, isComplete as hasAllResults, jobsOf, type TaskRun, useTaskRuns } from "../../../data/task-runs.ts";
+import { count } from "../../../lib/format.ts";
+import { JobLink } from "../../../parts/job-table.tsx";
+import { useNews } from "../../../parts/use-news.tsx";
+import { routes } from "../../../routes.ts";
+import { Connect } from "../../../shell/connect.tsx";
+import {
+  Button,
+  ButtonLink,
+  Card,
+  Disclosure,
+  Empty,
+  ErrorNote,
+  Note,
+  Page,
+  Progress,
+  Wait,
+} from "../../../ui/index.ts";
+import { RunAgain } from "../job/run-again.tsx";
+import { ResultsCard } from "./results-card.tsx";
+import { estimateRest, type RunStep } from "./run-tasks.ts";
+import { useBatchCost } from "./use-batch-cost.ts";
+import { useResults } from "./use-results.ts";
+import { type Running, useRunning } from "./use-running.ts";
+
+/** One program over many inputs: its progress, and one table of all results. */
+export default function TasksPage(): ReactNode {
+  const { id } = useParams<{ id: string }>();
+  const { networkKey } = useSession();
+  const { isLoaded, value = [] } = useTaskRuns(networkKey);
+  const trust = useTrust();
+  const run = value.find((each) => each.id === id);
+  // A run goes on at once, with the providers that are trusted by then.
+  if (!isLoaded || !trust.isLoaded) return <Wait>Looking for it in this browser</Wait>;
+  if (run !== undefined) return <Run key={run.id} run={run} />;
+  return (
+    <Page title="This run isn't in this browser">
+      <Empty>
+        <p>Open it in the browser where you started it, on the same network.</p>
+        <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
+      </Empty>
+    </Page>
+  );
+}
+
+function Run({ run }: { readonly run: TaskRun }): ReactNode {
+  const { networkKey } = useSession();
+  const running = useRunning(run);
+  const { data, error } = useResults(networkKey, run);
+  const isDone = hasAllResults(run);
+  const news = useNews(run.label, isDone ? "done" : running.step && "running");
+  const [jobId] = Object.values(run.jobs);
+  const progress = <ProgressCard run={run} running={running} />;
+  return (
+    <Page title={run.label} tab={news.tab} actions={news.button} lead={`One program, run ${count(run.count, "time")}.`}>
+      <div className="stack-wide">
+        {isDone ? undefined : progress}
+        {error ? <ErrorNote error={error} /> : undefined}
+        <Checks run={run} />
+        {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
+        {isDone ? progress : undefined}
+        {isDone && jobId !== undefined ? <RunAgain jobId={jobId} /> : undefined}
+      </div>
+    </Page>
+  );
+}
+
+/** What this browser's own runs say about the results. */
+function Checks({ run }: { readonly run: TaskRun }): ReactNode {
+  if (run.progress === undefined || (Object.keys(run.costs).length === 0 && run.progress.dishonest.length === 0))
+    return undefined;
+  const { checked, dishonest, isFinished } = run.progress;
+  return (
+    <>
+      <p className="soft">
+        {isFinished
+          ? `This browser checked ${checked} of ${count(jobsOf(run).all, "job")}.`
+          : "These results can still change. This browser checks a random sample once the jobs have ended."}
+      </p>
+      {dishonest.length === 0 ? undefined : (
+        <Note tone="bad">
+          <p>These providers gave a wrong result, and get no more jobs of this run:</p>
+          <ul>
+            {dishonest.map((provider) => (
+              <li key={provider}>
+                <AddressName address={provider} />
+              </li>
+            ))}
+          </ul>
+          <ButtonLink href={routes.trust}>Choose whom you trust</ButtonLink>
+        </Note>
+      )}
+    </>
+  );
+}
+
+const steps: Readonly<Record<RunStep, string>> = {
+  paying: "Waiting for your wallet. Look for its window",
+  working: "Companies are working on it",
+  checking: "Running a job in this browser, to check it",
+  returning: "Sending back what's left",
+};
+
+function ProgressCard({ run, running }: { readonly run: TaskRun; readonly running: Running }): ReactNode {
+  const { account, networkKey } = useSession();
+  const { costs, perJob, wishes } = run;
+  const { all: jobs, paid: opened } = jobsOf(run);
+  const ended = Object.keys(costs).map(Number);
+  const done = useMemo(
+    () => ended.reduce((sum, number) => sum + Math.min(perJob, run.count - number * perJob), 0),
+    [ended, perJob, run.count],
+  );
+  const isDone = hasAllResults(run);
+  const { total, withoutResults, isComplete } = useBatchCost(run);
+  const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
+  const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
+  const hasMoney = run.purse !== undefined && run.purseState !== "empty";
+  const forget = (): void => void forgetRun(networkKey, run).then(() => navigate(routes.jobs.slice(1)));
+  const { step, problems, error } = running;
+  return (
+    <Card title="Progress">
+      <div className="stack">
+        <Progress label="Results" value={done} max={run.count} note={`${done} of ${run.count}`} />
+        {step === undefined ? undefined : (
+          <Wait>{step === "working" && opened < jobs ? "Looking for companies and paying them" : steps[step]}</Wait>
+        )}
+        {isDone ? undefined : (
+          <p className="soft">
+            {opened === jobs
+              ? "Everything is paid for. You may close this page, and come back for the results."
+              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this page open until all are. If you close it, you can continue later without paying twice.`}
+          </p>
+        )}
+        {problems.map((words) => (
+          <Note key={words} tone="warn">
+            <p>{words}</p>
+          </Note>
+        ))}
+        {error === undefined ? undefined : <ErrorNote error={error} />}
+        {step !== undefined || opened === jobs ? undefined : (
+          <p className="soft">
+            The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.
+          </p>
+        )}
+        {step !== undefined || (isDone && !hasMoney) ? undefined : running.canStart ? (
+          <div className="row">
+            {isDone ? undefined : (
+              <Button kind="primary" onPress={running.start}>
+                {problems.length > 0 || error !== undefined ? "Try again" : "Continue"}
+              </Button>
+            )}
+            {hasMoney ? <Button onPress={running.takeBack}>Send back what's left</Button> : undefined}
+            {!isDone && !hasMoney && opened === ended.length ? <Button onPress={forget}>Forget it</Button> : undefined}
+          </div>
+        ) : account === undefined ? (
+          <Connect kind="primary" />
+        ) : (
+          <p className="soft">Connect the account that started it to continue.</p>
+        )}
+        {ended.length === 0 && total === 0n ? undefined : (
+          <div className="stack-tight">
+            <p>
+              {isDone ? "You paid" : "Paid so far:"} <Amount value={total} token={wishes.token} />
+              {isDone && run.purseState === "empty" ? ". What was left is back in your wallet." : "."}
+            </p>
+            {lost === 0n ? undefined : (
+              <p className="soft">
+                That includes <Amount value={lost} token={wishes.token} /> for jobs that gave no results.
+              </p>
+            )}
+            {isComplete ? undefined : (
+              <p className="soft">This browser is still reading the chain, so it may be more.</p>
+            )}
+            {run.again === undefined ? undefined : <p className="soft">The first try isn't included.</p>}
+          </div>
+        )}
+        {Object.keys(run.jobs).length + replaced.length === 0 ? undefined : (
+          <Disclosure title={`Its ${count(jobs + replaced.length, "job")}`}>
+            <div className="stack">
+              <ul className="stack-tight">
+                {Object.entries(run.jobs).map(([number, jobId]) => (
+                  <li key={number} className="row">
+                    <JobLink jobId={jobId} />
+                    <span className="soft small">
+                      {Number(number) in costs ? "done" : run.opened.includes(Number(number)) ? "open" : "requested"}
+                    </span>
+                  </li>
+                ))}
+                {replaced.map((jobId) => (
+                  <li key={jobId} className="row">
+                    <JobLink jobId={jobId} />
+                    <span className="soft small">no results</span>
+                  </li>
+                ))}
+              </ul>
+              {isDone && !hasMoney ? (
+                <div>
+                  <Button isSmall onPress={forget}>
+                    Forget these results
+                  </Button>
+                </div>
+              ) : undefined}
+            </div>
+          </Disclosure>
+        )}
+      </div>
+    </Card>
+  );
+}

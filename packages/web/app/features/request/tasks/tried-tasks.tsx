@@ -1,0 +1,48 @@
+import { reasonIn, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
+import { type ReactNode, useMemo } from "react";
+import { Note } from "../../../ui/index.ts";
+import styles from "../request.module.css";
+import { TaskTable } from "./task-table.tsx";
+
+/** What became of the tasks that ran here. */
+export function TriedTasks({
+  tasks,
+  tried,
+}: {
+  readonly tasks: Tasks;
+  readonly tried: readonly TriedTask[];
+}): ReactNode {
+  const table = useMemo(
+    () => ({
+      rows: tried.map(({ number }) => tasks.rows[number] ?? {}),
+      results: tried.map(({ result }) => result),
+      reasons: new Map(tried.map(({ said }, index) => [index, reasonIn(said)])),
+    }),
+    [tasks, tried],
+  );
+  const failed = tried.find(({ result }) => result.kind === "failed");
+  return (
+    <div className="stack">
+      {failed === undefined ? (
+        <Note tone="good">
+          <p>
+            <strong>It runs.</strong> Companies use the same engine, so every honest one gets exactly these results.
+          </p>
+        </Note>
+      ) : (
+        <>
+          <Note tone="bad">
+            <p>
+              <strong>The program fails for {Object.values(tasks.rows[failed.number] ?? {}).join(", ")}.</strong> If you
+              send it like this, you pay for the failure too.
+            </p>
+          </Note>
+          <section className={styles.source} aria-label="What the program said">
+            <pre>{failed.said || "It said nothing."}</pre>
+          </section>
+        </>
+      )}
+      <TaskTable {...table} />
+    </div>
+  );
+}

@@ -1,0 +1,30 @@
+import type { MapTask } from "@quorate/sdk";
+import { taskTable } from "@quorate/sdk/tasks";
+import type { TaskRun } from "../../../data/task-runs.ts";
+import type { DraftFile } from "../draft.ts";
+import { storeDraft } from "../use-draft.ts";
+import type { TaskResults } from "./all-results.ts";
+import { formOfRun } from "./form-of-run.ts";
+
+/**
+ * Fills in the form with the program and the inputs that it failed for.
+ *
+ * @param run - Run.
+ * @param all - Its results.
+ * @param failed - Numbers of the tasks.
+ */
+export async function tryAgain(run: TaskRun, { work, rows }: TaskResults, failed: readonly number[]): Promise<void> {
+  const { draft, files } = formOfRun(work);
+  // Where this run tried some of another one again, its own tasks are fewer than the lines of the table.
+  const own = failed.map((number) => work.tasks[run.again?.numbers.indexOf(number) ?? number] as MapTask);
+  const table =
+    taskTable(
+      failed.map((number) => rows[number] ?? {}),
+      failed.map(() => undefined),
+    ).failed ?? "";
+  const each =
+    draft.each === "files"
+      ? own.flatMap(({ files = {} }) => Object.entries(files).map(([name, bytes]) => ({ name, bytes }) as DraftFile))
+      : [{ name: "failed.csv", bytes: new TextEncoder().encode(table), reading: { header: 1, delimiter: "," } }];
+  await storeDraft({ draft: { ...draft, again: { id: run.id, numbers: failed } }, files: { ...files, each } });
+}

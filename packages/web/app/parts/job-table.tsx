@@ -1,0 +1,85 @@
+import { getJobCost, getJobEscrow } from "@quorate/sdk/jobs";
+import type { ReactNode } from "react";
+import { AddressName, Amount } from "../connection/index.ts";
+import { count, shortHex } from "../lib/format.ts";
+import { type MarketJob, stageOf, useChainTime } from "../market/index.ts";
+import { routes } from "../routes.ts";
+import { Badge, type Column, Countdown, Relative, Table } from "../ui/index.ts";
+import styles from "./job-table.module.css";
+import { useJobNames } from "./own-jobs.ts";
+
+/** Where a job stands, with the time that is left. */
+export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
+  const now = useChainTime(job.facts.settled === undefined ? "exact" : "calm");
+  const { title, tone, until, waitsFor } = stageOf(job.facts, now ?? job.facts.openedAt);
+  return (
+    <div className="stack-tight">
+      <div>
+        <Badge tone={tone}>{title}</Badge>
+      </div>
+      {until === undefined ? undefined : (
+        <span className="soft small">
+          <Countdown until={until} now={now} over="time's up" /> {waitsFor}
+        </span>
+      )}
+    </div>
+  );
+}
+
+/** How long ago, by the chain. */
+export function Age({ at }: { readonly at: number }): ReactNode {
+  return <Relative at={at} now={useChainTime("calm")} />;
+}
+
+/** Link to a job by the name that its owner gave it here, else by its short id. */
+export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode {
+  const name = useJobNames()(jobId);
+  return (
+    <a className={styles.job} href={routes.job(jobId)} title={jobId}>
+      {name ?? <code>{shortHex(jobId)}</code>}
+    </a>
+  );
+}
+
+const jobColumn: Column<MarketJob> = { title: "Job", cell: ({ facts }) => <JobLink jobId={facts.jobId} /> };
+const statusColumn: Column<MarketJob> = { title: "Status", cell: (job) => <JobStatusCell job={job} /> };
+
+const columns: readonly Column<MarketJob>[] = [
+  jobColumn,
+  { title: "Requested by", cell: ({ facts }) => <AddressName address={facts.request.requester} /> },
+  statusColumn,
+  {
+    title: "Companies",
+    cell: ({ facts: { terms } }) => <span className="small">{count(terms.seats, "company", "companies")}</span>,
+  },
+  {
+    title: "Paid",
+    isNumber: true,
+    cell: ({ facts }) => (
+      <Amount value={facts.settled === undefined ? getJobEscrow(facts) : getJobCost(facts)} token={facts.terms.token} />
+    ),
+  },
+  { title: "Started", cell: ({ facts }) => <Age at={facts.openedAt} /> },
+];
+
+/** Jobs, one a row. */
+export function JobTable({
+  label,
+  jobs,
+  isShort = false,
+  cells = {},
+}: {
+  readonly label: string;
+  readonly jobs: readonly MarketJob[];
+  /** Leaves out how many computed it. */
+  readonly isShort?: boolean;
+  /** Replaces the cells that say more about your own jobs. */
+  readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };
+}): ReactNode {
+  const shown = isShort ? columns.filter(({ title }) => title !== "Companies") : columns;
+  const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
+    const cell = column === jobColumn ? cells.job : column === statusColumn ? cells.status : undefined;
+    return cell === undefined ? column : { ...column, cell };
+  };
+  return <Table label={label} columns={shown.map(withOwnCell)} rows={jobs} keyOf={({ facts }) => facts.jobId} />;
+}
