@@ -28,7 +28,7 @@ for (const look of looks({ size: "phone", colorScheme: "light" })) {
     await press("button", "Draw the winners");
     await expect(page.getByText("Ada, Fola and Chloe win.")).toBeVisible();
     await sees("example");
-    await press("link", "Let three companies check it");
+    await press("link", "Let three providers check it");
     await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
     await expect(page.getByText("The number that decides was typed.")).toBeVisible();
     await expect(page.getByText("typed by the organizer, not checked: an example").first()).toBeVisible();
@@ -51,7 +51,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await sees("table");
 
     await press("button", "Next: the price");
-    await expect(page.getByText("3 companies check each other")).toBeVisible();
+    await expect(page.getByText("3 providers check each other")).toBeVisible();
     for (const name of TRUSTED) await press("checkbox", name);
     await sees("price");
     await press("button", "Connect a wallet");

@@ -46,7 +46,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
   await setWalletMode(page, "accept");
   await page.getByRole("button", { name: "Try again" }).click();
-  await expect(page.getByText("Looking for companies and paying them")).toBeVisible();
+  await expect(page.getByText("Looking for providers and paying them")).toBeVisible();
   const prompts = await visitor.prompts();
   expect(prompts.slice(-3), "gas money, permit and payment, however many jobs there are").toStrictEqual([
     "eth_sendTransaction",
@@ -57,7 +57,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   // Interrupted under an earlier release, continued, and then closed again while jobs are under way.
   await expect(page.getByText("Its 2 jobs")).toBeVisible();
   await storeAsReleased(page);
-  await expect(page.getByText(/Looking for companies and paying them|Companies are working on it/)).toBeVisible();
+  await expect(page.getByText(/Looking for providers and paying them|Providers are working on it/)).toBeVisible();
   await page.reload();
   await expect(page.getByText("4 of 4")).toBeVisible();
   await expect(page.getByText(/This browser checked [12] of 2 jobs/)).toBeVisible();
@@ -160,8 +160,8 @@ async function fillIn(page: Page): Promise<void> {
   await expect(page.getByText("It runs.")).toBeVisible();
   await page.getByRole("button", { name: "Next: the price" }).click();
   await page.getByRole("button", { name: "Advanced" }).click();
-  await page.getByLabel("Maximum price per company").fill("150");
-  await page.getByLabel("Spare companies", { exact: true }).fill("0");
+  await page.getByLabel("Maximum price per provider").fill("150");
+  await page.getByLabel("Spare providers", { exact: true }).fill("0");
   await expect(page.getByText("4 runs, in 2 jobs")).toBeVisible();
   // The requester trusts them already.
   for (const name of TRUSTED) await expect(page.getByRole("checkbox", { name })).toBeChecked();

@@ -39,7 +39,7 @@ const withJobs: Record<string, (jobs: SampleJobs, market: WebMarket) => View> = 
   }),
   certificate: ({ certificateLink }) => ({ address: certificateLink, shows: "Accepted by 3 of 3 providers" }),
   account: ({ requester }) => ({ address: "#/account", user: requester, shows: "Deposited" }),
-  trust: ({ requester }) => ({ address: "#/trust", user: requester, shows: "Only the 3 companies on your list" }),
+  trust: ({ requester }) => ({ address: "#/trust", user: requester, shows: "Only the 3 providers on your list" }),
 };
 
 const withQuestions: Record<string, (questions: SampleQuestions) => View> = {

@@ -88,7 +88,7 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   await page.getByText("Dune Data", { exact: true }).click();
   await publishRequest(page);
   await expect(page.getByRole("button", { name: "Choose Dune Data" })).toBeVisible();
-  await expect(page.getByText("2 companies will see your data:")).toBeVisible();
+  await expect(page.getByText("2 providers will see your data:")).toBeVisible();
 });
 
 test("a page that sees the paid job before the job's events says that the payment went through", async ({

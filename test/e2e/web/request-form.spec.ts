@@ -4,7 +4,7 @@ import { expect, test } from "./support/fixtures.ts";
 import { holdRequests } from "./support/network.ts";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next: the price" });
-const priceStep = (page: Page) => page.getByRole("region", { name: "Price and companies" });
+const priceStep = (page: Page) => page.getByRole("region", { name: "Price and providers" });
 
 test("a press while an example is loading leads to the price", async ({ visit }) => {
   const { page, open } = await visit();

@@ -26,7 +26,7 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await reload();
   await expect(page.getByRole("button", { name: "Ask for offers" })).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
-  await expect(page.getByLabel("Maximum price per company")).toHaveValue("145");
+  await expect(page.getByLabel("Maximum price per provider")).toHaveValue("145");
 
   // The wallet is asked to sign the request, and the page is gone: nothing is published, and the form is still there.
   await setWalletMode(page, "hold");

@@ -141,7 +141,7 @@ async function runInBrowser(visit: Visit, { program, data, trusted }: Job): Prom
     await expect(page.getByRole("checkbox", { name: organization })).toBeChecked();
   }
   await page.getByRole("button", { name: "Advanced" }).click();
-  const suggestedMaxPrice = parseAmount(await page.getByLabel("Maximum price per company").inputValue());
+  const suggestedMaxPrice = parseAmount(await page.getByLabel("Maximum price per provider").inputValue());
   const likelyCost = findAmount(await page.getByText(/^At most .*, usually/).textContent(), "usually");
   const start = page.getByRole("button", { name: /^Pay up to .* and start$/ });
   const maxTotal = findAmount(await start.textContent(), "Pay up to");

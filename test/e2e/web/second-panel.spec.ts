@@ -36,15 +36,15 @@ test("a colluding majority is caught, and a second panel gives the right result"
 
   // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
   const result = page.getByRole("region", { name: "Result: stocks" });
-  const dissenters = page.getByRole("list", { name: "Companies with a different answer" }).getByRole("listitem");
-  await expect(page.getByText("Too few of the companies you chose can take part.")).toBeVisible();
+  const dissenters = page.getByRole("list", { name: "Providers with a different answer" }).getByRole("listitem");
+  await expect(page.getByText("Too few of the providers you chose can take part.")).toBeVisible();
   await expect(dissenters).toHaveText([/Dune Data/, /Ember Grid/]);
   await expect(result).toHaveCount(0);
   await expect(page.getByText("Show this result to others")).toHaveCount(0);
   await assertPlain(page, "a wrong result");
   await page.getByRole("button", { name: "Block Dune Data" }).click();
   await expect(dissenters.first()).toContainText("blocked");
-  const candidates = page.getByRole("list", { name: "Companies for a second round" });
+  const candidates = page.getByRole("list", { name: "Providers for a second round" });
   for (const name of ["Borealis Labs", "Cirrus Cloud"]) {
     await candidates.getByText(name).click();
     await expect(candidates.getByRole("checkbox", { name })).toBeChecked();

@@ -23,7 +23,7 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   await open("#/");
   await expect(page.getByRole("img", { name: /^Jobs opened by / })).toBeVisible();
   await expect(page.getByRole("img", { name: /^Paid by .* for jobs/ })).toBeVisible();
-  await expect(page.getByRole("list", { name: "Companies online" }).getByRole("listitem").first()).toBeVisible();
+  await expect(page.getByRole("list", { name: "Providers online" }).getByRole("listitem").first()).toBeVisible();
 
   // Totals and prices never mix tokens.
   await page.getByRole("radiogroup", { name: "Show amounts in" }).getByText("WETH").click();
@@ -32,8 +32,8 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   await fillInRequest(page, "150");
   await page.getByRole("radiogroup", { name: "Pay with" }).getByText("WETH").click();
   await expect(page.getByText("Enter an amount in WETH.")).toBeVisible();
-  await page.getByLabel("Maximum price per company").fill("0.05");
-  await expect(page.getByText("No company online can run this for WETH.")).toBeVisible();
+  await page.getByLabel("Maximum price per provider").fill("0.05");
+  await expect(page.getByText("No provider online can run this for WETH.")).toBeVisible();
 
   // Filters live in the address: what is linked is what is seen.
   await open("#/jobs?status=accepted");
@@ -64,13 +64,13 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   await page.evaluate(() => {
     location.hash = "#/trust";
   });
-  await expect(page.getByText("Only the 1 company on your list may run your jobs.")).toBeVisible();
-  await page.getByRole("button", { name: "Add a company" }).click();
+  await expect(page.getByText("Only the 1 provider on your list may run your jobs.")).toBeVisible();
+  await page.getByRole("button", { name: "Add a provider" }).click();
   await expect(page.getByText(/The trust policy cannot be used/)).toBeVisible();
   await expect(page.getByRole("button", { name: "Save" })).toBeDisabled();
   await page.getByRole("button", { name: "Undo changes" }).click();
 
-  // The contact is the word of a company's own website.
+  // The contact is the word of a provider's own website.
   await context.route(`${SITE}.well-known/quorate.json`, (route) =>
     route.fulfill({
       headers: { "access-control-allow-origin": "*" },
@@ -110,7 +110,7 @@ test("money goes into the market and out again, and two tabs agree", async ({ vi
   await expect(page.getByText("300 tUSD", { exact: true }).first()).toBeVisible();
 });
 
-/** A company that names a website, and never works. Returns its account. */
+/** A provider that names a website, and never works. Returns its account. */
 async function publishProfile({ network }: WebMarket): Promise<string> {
   const company = privateKeyToAccount(generatePrivateKey());
   const domain = { chainId: network.chainId, market: network.market };

@@ -75,7 +75,7 @@ test("a ready program is proposed, and a whole draw with its title fits into a Q
   );
   await expect(verdict).not.toContainText("raffle");
   await expect(stranger.page.getByText("Title from the sender, not checked: <b>Spring</b> raffle")).toBeVisible();
-  const providers = stranger.page.getByRole("list", { name: "Companies" });
+  const providers = stranger.page.getByRole("list", { name: "Providers" });
   await expect(providers.getByText("Not on your list")).toHaveCount(3);
   await expect(providers.getByRole("img")).toHaveCount(0);
 });

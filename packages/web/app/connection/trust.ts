@@ -88,7 +88,7 @@ export function useTrust(): Trust {
   };
 }
 
-/** A company that may compute one job. */
+/** A provider that may compute one job. */
 export type ChosenCompany = { readonly provider: Address; readonly organization?: string | undefined };
 
 const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
@@ -97,7 +97,7 @@ const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
  * Keeps who may compute a job, whatever the trust list says.
  *
  * @param jobId - Job.
- * @param companies - Nobody else gets it.
+ * @param providers - Nobody else gets it.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function chooseFor(jobId: Hex, companies: readonly ChosenCompany[]): Promise<void> {
@@ -126,7 +126,7 @@ export function useJobTrust(
   };
 }
 
-/** A policy that takes these companies alone. A block still counts, since it may be newer than the choice. */
+/** A policy that takes these providers alone. A block still counts, since it may be newer than the choice. */
 function policyFor(policy: TrustPolicy, chosen: readonly ChosenCompany[]): TrustPolicy {
   const isChosen = (entry: ChosenCompany): boolean =>
     chosen.some(({ provider }) => isAddressEqual(provider, entry.provider));

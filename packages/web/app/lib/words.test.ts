@@ -90,7 +90,7 @@ test("the list of jobs is filtered by status, requester, provider and id, newest
   assert.deepEqual(ids("id=00002"), [testHash(2)]);
 });
 
-test("a job whose companies agreed on a failure is listed with those that have no result", () => {
+test("a job whose providers agreed on a failure is listed with those that have no result", () => {
   const logs = [Outcome.Ok, Outcome.Failed, Outcome.Report, 0].flatMap((outcome, n) => [
     opened(testHash(n + 1), 2 * n + 1),
     settled(testHash(n + 1), 2 * n + 2, allAligned, outcome !== 0, outcome),

@@ -44,7 +44,7 @@ export function stageOf(facts: JobFacts, now: number): JobStage {
   }
 }
 
-/** Whether there is a result: companies can also agree that the program failed. */
+/** Whether there is a result: providers can also agree that the program failed. */
 function acceptedStage({ settled }: JobFacts): JobStage {
   const status = JobStatus.Accepted;
   const outcome = settled && getJobOutcome(settled);

@@ -182,7 +182,7 @@ function Contents({
       </Card>
       {settlement?.providers === undefined ? undefined : (
         <Card title="Who computed it">
-          <ul className="stack-tight" aria-label="Companies">
+          <ul className="stack-tight" aria-label="Providers">
             {settlement.providers.map((provider) => (
               <Provider key={provider.provider} {...provider} />
             ))}

@@ -49,8 +49,8 @@ const columns: readonly Column<MarketJob>[] = [
   { title: "Requested by", cell: ({ facts }) => <AddressName address={facts.request.requester} /> },
   statusColumn,
   {
-    title: "Companies",
-    cell: ({ facts: { terms } }) => <span className="small">{count(terms.seats, "company", "companies")}</span>,
+    title: "Providers",
+    cell: ({ facts: { terms } }) => <span className="small">{count(terms.seats, "provider", "providers")}</span>,
   },
   {
     title: "Paid",
@@ -76,7 +76,7 @@ export function JobTable({
   /** Replaces the cells that say more about your own jobs. */
   readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };
 }): ReactNode {
-  const shown = isShort ? columns.filter(({ title }) => title !== "Companies") : columns;
+  const shown = isShort ? columns.filter(({ title }) => title !== "Providers") : columns;
   const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
     const cell = column === jobColumn ? cells.job : column === statusColumn ? cells.status : undefined;
     return cell === undefined ? column : { ...column, cell };

@@ -65,7 +65,7 @@ export function ShowToOthers({ jobId }: { readonly jobId: Hex }): ReactNode {
     <Disclosure title="Show this result to others" onOpen={() => setOpened(true)}>
       <div className="stack">
         <p className="soft">
-          Whoever gets the link can check that the companies agreed on this result, without a wallet. You can't take it
+          Whoever gets the link can check that the providers agreed on this result, without a wallet. You can't take it
           back.
         </p>
         <Choices

@@ -42,7 +42,7 @@ function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
     reset();
     setFailure(undefined);
     try {
-      // The money comes first: companies ignore a request from an empty wallet.
+      // The money comes first: providers ignore a request from an empty wallet.
       const [address] = isBurner(connector) ? await connector.getAccounts() : [];
       const [token] = network.tokens;
       if (isLocal && address !== undefined && token !== undefined) {

@@ -64,7 +64,7 @@ function RelayNotice(): ReactNode {
   return (
     <Note tone="warn">
       <p>
-        <strong>Can't reach any company right now.</strong> New jobs and results have to wait. Your money isn't
+        <strong>Can't reach any provider right now.</strong> New jobs and results have to wait. Your money isn't
         affected, and jobs that run go on. The app keeps trying.
       </p>
       <p className="soft small">

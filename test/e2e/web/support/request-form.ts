@@ -5,16 +5,16 @@ import { type Hex, isHash } from "viem";
 
 /** The three cheapest organizations of the local market. */
 export const TRUSTED = ["Dune Data", "Ember Grid", "Aurora Compute"] as const;
-/** What the page of a job says once three companies have agreed. */
-export const AGREED = "3 of 3 companies agreed";
+/** What the page of a job says once three providers have agreed. */
+export const AGREED = "3 of 3 providers agreed";
 /** What it says when enough have been chosen. */
-export const CHOSEN = "3 companies will see your data:";
+export const CHOSEN = "3 providers will see your data:";
 
 /**
- * Fills in the form with the stock example and terms for three companies, up to the price.
+ * Fills in the form with the stock example and terms for three providers, up to the price.
  *
  * @param page the app
- * @param ceiling maximum price per company, whole test dollars
+ * @param ceiling maximum price per provider, whole test dollars
  */
 export async function fillInRequest(page: Page, ceiling: string): Promise<void> {
   await takeExample(page, "Risk and return of five stocks");
@@ -29,21 +29,21 @@ export async function takeExample(page: Page, title: string): Promise<void> {
 }
 
 /**
- * Leads a form whose program runs to the price, without a spare company.
+ * Leads a form whose program runs to the price, without a spare provider.
  *
  * @param page the app
- * @param ceiling maximum price per company, whole test dollars
+ * @param ceiling maximum price per provider, whole test dollars
  */
 export async function goToPrice(page: Page, ceiling: string): Promise<void> {
   // Pressed before the trial run is over, it waits for it.
   await page.getByRole("button", { name: "Next: the price" }).click();
   await page.getByRole("button", { name: "Advanced" }).click();
-  await page.getByLabel("Maximum price per company").fill(ceiling);
-  await page.getByLabel("Spare companies", { exact: true }).fill("0");
+  await page.getByLabel("Maximum price per provider").fill(ceiling);
+  await page.getByLabel("Spare providers", { exact: true }).fill("0");
 }
 
 /**
- * Sends the request without having chosen companies.
+ * Sends the request without having chosen providers.
  *
  * @param page the app
  * @returns the job's id
@@ -62,7 +62,7 @@ export async function jobOfPage(page: Page): Promise<Hex> {
 }
 
 /**
- * Chooses companies as their offers come.
+ * Chooses providers as their offers come.
  *
  * @param page a job that collects offers
  * @param names whom

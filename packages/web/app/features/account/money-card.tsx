@@ -133,7 +133,7 @@ function Transfer({
           value={market}
           onChange={setMarket}
           options={[
-            { id: "jobs", title: "Job market", note: "pays for jobs, holds companies' bonds" },
+            { id: "jobs", title: "Job market", note: "pays for jobs, holds providers' bonds" },
             { id: "questions", title: "Question market", note: "pays for answers, holds data providers' bonds" },
           ]}
         />

@@ -10,7 +10,7 @@ export default function CertificatePage(): ReactNode {
   return (
     <Page
       title="A result to check"
-      lead="Someone says several companies agreed on this result. Your browser checks it against the chain. You don't need a wallet."
+      lead="Someone says several providers agreed on this result. Your browser checks it against the chain. You don't need a wallet."
     >
       <CertificateView key={part} text={routes.certificate(part)} />
       <div className="row">

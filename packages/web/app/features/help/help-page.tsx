@@ -33,7 +33,7 @@ export default function HelpPage(): ReactNode {
 
 function Contents(): ReactNode {
   return (
-    <Page title="Help" lead="These pages and the command line call a company that computes jobs a “provider”.">
+    <Page title="Help" lead="These pages and the command line call a provider that computes jobs a “provider”.">
       <ul className={styles.contents}>
         {Object.entries(helpPages).map(([name, { title, note }]) => (
           <li key={name}>

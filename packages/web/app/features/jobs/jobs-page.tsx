@@ -122,11 +122,11 @@ function Filters({
         options={statusOptions}
       />
       <Select
-        label="Company"
+        label="Provider"
         value={filter.provider?.toLowerCase() ?? ANY}
         onChange={(id) => onChange({ provider: id === ANY ? undefined : (id as Address) })}
         options={[
-          { id: ANY, label: "Any company" },
+          { id: ANY, label: "Any provider" },
           ...distinct([...providers, ...(filter.provider === undefined ? [] : [filter.provider])]).map((address) => ({
             id: address.toLowerCase(),
             label: label(address),
@@ -214,7 +214,7 @@ function OwnRequests(): ReactNode {
           <li key={jobId} className="row-apart">
             <JobLink jobId={jobId} />
             <span className="soft small">
-              {publishedAt === undefined ? "didn't reach anybody" : "companies were asked"}{" "}
+              {publishedAt === undefined ? "didn't reach anybody" : "providers were asked"}{" "}
               <Age at={Math.floor(createdAt / 1000)} />
             </span>
           </li>

@@ -51,13 +51,13 @@ export function Example(): ReactNode {
             <strong>
               {winners.slice(0, -1).join(", ")} and {winners.at(-1)} win.
             </strong>{" "}
-            Ada drew them on her own, and won. Would you believe her? Three companies can confirm that the draw was
+            Ada drew them on her own, and won. Would you believe her? Three providers can confirm that the draw was
             computed correctly. In this example, Ada typed the number that decides. In a real draw, she locks the list
             first, and the number comes from a public source.
           </p>
           <div className="row">
             <ButtonLink kind="primary" href={routes.program(story.program, true)}>
-              Let three companies check it
+              Let three providers check it
               <ArrowRight size={16} aria-hidden />
             </ButtonLink>
           </div>

@@ -21,7 +21,7 @@ export default function HomePage(): ReactNode {
         <header className="stack">
           <h1 className={styles.claim}>Get results that others can believe</h1>
           <p className={styles.lead}>
-            Bring a spreadsheet. Quorate has three companies run the same program on it, each on its own, and you pay
+            Bring a spreadsheet. Quorate has three providers run the same program on it, each on its own, and you pay
             for the answer they agree on.
           </p>
           <Price />
@@ -70,7 +70,7 @@ export default function HomePage(): ReactNode {
   );
 }
 
-/** What three companies ask right now. */
+/** What three providers ask right now. */
 function Price(): ReactNode {
   const { network, isLocal } = useSession();
   const { profiles } = useProfiles();

@@ -81,7 +81,7 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
             note={settled === 0 ? "no job has finished yet" : `${jobs.accepted} of ${count(settled, "job")}`}
           />
           <Stat
-            label="Paid to companies"
+            label="Paid to providers"
             value={<Amount value={money.paidForJobs + money.paidForAnswers} token={token} />}
             note={
               <>
@@ -94,13 +94,13 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
             value={<Amount value={money.inEscrow} token={token} />}
             note={
               <>
-                and <Amount value={money.inBonds} token={token} /> the companies can lose
+                and <Amount value={money.inBonds} token={token} /> the providers can lose
               </>
             }
           />
           <Stat label="Questions answered" value={questions.answered} note={`${questions.asked} asked`} />
           <Stat
-            label="Companies online"
+            label="Providers online"
             value={isLoaded ? online : "–"}
             note={isLoaded ? `of ${profiles.size} in all` : "asking who is there"}
           />
@@ -173,7 +173,7 @@ function Online({ token }: { readonly token: Address }): ReactNode {
   useChainTime("calm");
   const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
   return (
-    <Card title="Companies online" aside={<a href={routes.providers}>All of them</a>}>
+    <Card title="Providers online" aside={<a href={routes.providers}>All of them</a>}>
       {error ? (
         <ErrorNote error={error} />
       ) : !isLoaded ? (
@@ -181,7 +181,7 @@ function Online({ token }: { readonly token: Address }): ReactNode {
       ) : online.length === 0 ? (
         <Empty>Nobody is online right now.</Empty>
       ) : (
-        <ul className={styles.providers} aria-label="Companies online">
+        <ul className={styles.providers} aria-label="Providers online">
           {online.slice(0, SHOWN_PROVIDERS).map(({ profile }) => (
             <li key={profile.provider} className={styles.provider}>
               <AddressName address={profile.provider} />

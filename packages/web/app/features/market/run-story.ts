@@ -5,7 +5,7 @@ import { story, storyTable } from "../../parts/story.ts";
 import { run } from "../../workers/run.ts";
 
 /**
- * Draws the winners of the first page's example in this browser, with the engine that companies use.
+ * Draws the winners of the first page's example in this browser, with the engine that providers use.
  *
  * @param signal - Ends the run.
  * @returns Their names, in the order of the draw.

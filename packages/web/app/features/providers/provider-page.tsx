@@ -23,10 +23,10 @@ export default function ProviderPage(): ReactNode {
   const { address = "" } = useParams<{ address: string }>();
   if (!isAddress(address, { strict: false })) {
     return (
-      <Page title="There's no such company">
+      <Page title="There's no such provider">
         <Empty>
           <p>
-            This address isn't an account. <a href={routes.providers}>See all companies</a>.
+            This address isn't an account. <a href={routes.providers}>See all providers</a>.
           </p>
         </Empty>
       </Page>
@@ -78,7 +78,7 @@ function Provider({ provider }: { readonly provider: Address }): ReactNode {
           ) : isLoaded ? (
             <Empty>
               {isOwn
-                ? "You have no profile yet. Your company's server publishes one."
+                ? "You have no profile yet. Your provider agent publishes one."
                 : "They haven't published anything about themselves."}
             </Empty>
           ) : (

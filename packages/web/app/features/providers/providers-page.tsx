@@ -47,14 +47,14 @@ export default function ProvidersPage(): ReactNode {
     .sort((a, b) => b.record.aligned - a.record.aligned || (a.provider < b.provider ? -1 : 1));
   return (
     <Page
-      title="Companies"
-      lead="Companies compute jobs, and data providers answer questions. See what they charge, and how they've done so far."
+      title="Providers"
+      lead="Providers compute jobs, and data providers answer questions. See what they charge, and how they've done so far."
       actions={<ButtonLink href={routes.trust}>Who you trust</ButtonLink>}
     >
       {error ? <ErrorNote error={error} /> : undefined}
       <Card title="They compute jobs">
         {rows.length > 0 ? (
-          <Table label="Companies that compute jobs" columns={columns} rows={rows} keyOf={({ provider }) => provider} />
+          <Table label="Providers that compute jobs" columns={columns} rows={rows} keyOf={({ provider }) => provider} />
         ) : isLoaded ? (
           <Empty>Nobody is here yet.</Empty>
         ) : (
@@ -67,7 +67,7 @@ export default function ProvidersPage(): ReactNode {
 }
 
 const columns: readonly Column<Row>[] = [
-  { title: "Company", cell: ({ provider }) => <ProviderName provider={provider} /> },
+  { title: "Provider", cell: ({ provider }) => <ProviderName provider={provider} /> },
   { title: "State", cell: ({ profile }) => <OnlineState profile={profile} /> },
   {
     title: "Runs",

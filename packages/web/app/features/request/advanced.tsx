@@ -37,17 +37,17 @@ export function Advanced({
     <Disclosure title="Advanced" isOpenAtFirst={Object.keys(problems).length > 0}>
       <div className="stack-wide">
         <section className="stack">
-          <h3>Companies</h3>
+          <h3>Providers</h3>
           <div className="grid-2">
             <TextField
-              label="Maximum price per company"
+              label="Maximum price per provider"
               unit={symbol}
               inputMode="decimal"
               hint={<AskingHint context={context} />}
               {...field("priceCeiling")}
             />
             <TextField
-              label="Companies"
+              label="Providers"
               inputMode="numeric"
               hint={
                 <>
@@ -69,35 +69,35 @@ export function Advanced({
               {...field("quorum")}
             />
             <TextField
-              label="Bond per company"
+              label="Bond per provider"
               unit={symbol}
               inputMode="decimal"
               hint={
                 <>
-                  A company loses its <Term of="bond">bond</Term> if it's late. After a wrong answer, the bond is{" "}
+                  A provider loses its <Term of="bond">bond</Term> if it's late. After a wrong answer, the bond is{" "}
                   <Term of="quarantine">put on hold</Term>.
                 </>
               }
               {...field("bond")}
             />
             <TextField
-              label="Spare companies"
+              label="Spare providers"
               inputMode="numeric"
               hint={
                 <>
-                  A <Term of="spare">spare</Term> takes over if another company is late or declines. It can read your
+                  A <Term of="spare">spare</Term> takes over if another provider is late or declines. It can read your
                   data too.
                 </>
               }
               {...field("spares")}
             />
             <TextField
-              label="Non-voting companies"
+              label="Non-voting providers"
               inputMode="numeric"
               hint={
                 <>
                   A <Term of="shadow">shadow</Term> is paid to compute, but its answer doesn't count. That's how a
-                  company on <Term of="probation">probation</Term> earns back trust.
+                  provider on <Term of="probation">probation</Term> earns back trust.
                 </>
               }
               {...field("shadows")}
@@ -107,7 +107,7 @@ export function Advanced({
             isSelected={typed.acceptProbation === true}
             onChange={(acceptProbation) => onChange({ acceptProbation })}
           >
-            Allow companies on probation.{" "}
+            Allow providers on probation.{" "}
             <span className="soft">They recently gave an answer that most others contradicted.</span>
           </Checkbox>
         </section>
@@ -119,7 +119,7 @@ export function Advanced({
               unit="s"
               inputMode="numeric"
               hint={
-                <InWords seconds={fields.offerWindow}>until companies have made their offers, and you've paid.</InWords>
+                <InWords seconds={fields.offerWindow}>until providers have made their offers, and you've paid.</InWords>
               }
               {...field("offerWindow")}
             />
@@ -164,14 +164,14 @@ export function Advanced({
               label="No-result fee"
               unit="% of the price"
               inputMode="decimal"
-              hint="For a company that did its work, though there's no result in the end."
+              hint="For a provider that did its work, though there's no result in the end."
               {...field("calloutPercent")}
             />
             <TextField
               label="Standby fee"
               unit="% of the price"
               inputMode="decimal"
-              hint="For a spare company that wasn't needed."
+              hint="For a spare provider that wasn't needed."
               {...field("standbyPercent")}
             />
           </div>
@@ -188,11 +188,11 @@ function AskingHint({ context }: { readonly context: TermsContext }): ReactNode 
   const [lowest] = context.asking;
   const highest = context.asking.at(-1);
   if (lowest === undefined || highest === undefined) {
-    return "No company online has published a price. Enter what the work is worth to you.";
+    return "No provider online has published a price. Enter what the work is worth to you.";
   }
   return (
     <>
-      {count(context.asking.length, "company", "companies")} {context.asking.length === 1 ? "asks" : "ask"}{" "}
+      {count(context.asking.length, "provider", "providers")} {context.asking.length === 1 ? "asks" : "ask"}{" "}
       <Amount value={lowest} token={context.token} />
       {highest === lowest ? (
         ""
@@ -229,7 +229,7 @@ function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token
     <section className="stack">
       <h3>How it can end</h3>
       <p className="soft small">
-        The rules of the contract, with every company at the maximum price. What they don't earn returns to your
+        The rules of the contract, with every provider at the maximum price. What they don't earn returns to your
         balance.
       </p>
       <Table
@@ -246,7 +246,7 @@ function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token
               </>
             ),
           },
-          { title: "To companies", isNumber: true, cell: ({ paid }) => <Amount value={paid} token={token} /> },
+          { title: "To providers", isNumber: true, cell: ({ paid }) => <Amount value={paid} token={token} /> },
           {
             title: "Settlement",
             isNumber: true,

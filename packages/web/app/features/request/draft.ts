@@ -81,7 +81,7 @@ export type RequestDraft = {
   readonly columns?: Readonly<Record<string, string>> | undefined;
   /** How a table is read that can be read in several ways, by the option that decides. */
   readonly reading?: Omit<Answers, "columns"> | undefined;
-  /** Companies that may compute this job; those on the trust list if absent. */
+  /** Providers that may compute this job; those on the trust list if absent. */
   readonly companies?: readonly ChosenCompany[] | undefined;
   /** What the program runs for, one after the other; once if absent. */
   readonly each?: Each | undefined;

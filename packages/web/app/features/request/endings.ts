@@ -10,7 +10,7 @@ export function describeEndings(options: JobOptions): readonly Ending[] {
     const { burntBonds, quarantinedBonds } = ending;
     const instead =
       spares > 0
-        ? "A spare company takes over."
+        ? "A spare provider takes over."
         : ending.hasResult
           ? "The others are still enough."
           : "Without it, and without spares, there's no result.";

@@ -94,7 +94,7 @@ export function PriceStep({
           />
           <Disclosure title="Who sees what">
             <ul className="stack-tight">
-              <li>Your program and data leave this browser encrypted. Only the companies you choose can read them.</li>
+              <li>Your program and data leave this browser encrypted. Only the providers you choose can read them.</li>
               <li>Everybody can see the price, who takes part, and whether they agreed.</li>
               <li>The result comes back encrypted, and only this browser can open it.</li>
               {hasRun ? undefined : <li>You haven't finished a trial run here. You pay even if it fails.</li>}
@@ -136,7 +136,7 @@ function PriceCard({
   return (
     <Card>
       <div className="stack">
-        <h2>{seats} companies check each other</h2>
+        <h2>{seats} providers check each other</h2>
         <p className={styles.price}>
           At most{" "}
           <strong>
@@ -174,7 +174,7 @@ function PriceCard({
         {isShort ? (
           <Note tone="warn">
             <p>
-              You have <Amount value={owned} token={context.token} />. Companies won't answer unless you can pay{" "}
+              You have <Amount value={owned} token={context.token} />. Providers won't answer unless you can pay{" "}
               <Amount value={most} token={context.token} />, the most they may charge.
             </p>
           </Note>

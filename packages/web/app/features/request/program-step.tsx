@@ -212,7 +212,7 @@ function Limits({
         label="Compute limit"
         unit="million steps"
         inputMode="numeric"
-        hint="It follows the time limit. Every company stops at the same step."
+        hint="It follows the time limit. Every provider stops at the same step."
         value={limits.fuelMillions}
         onChange={(fuelMillions) => onChange({ fuelMillions })}
         error={problems.fuelMillions}
@@ -239,7 +239,7 @@ function Limits({
         label="Time"
         unit="s"
         inputMode="numeric"
-        hint="After that, a company gives up."
+        hint="After that, a provider gives up."
         value={limits.wallTimeS}
         onChange={(wallTimeS) => onChange(limitsOfTime(wallTimeS))}
         error={problems.wallTimeS}

@@ -25,7 +25,7 @@ import { useLiveRun } from "./use-live-run.ts";
 import { useReady } from "./use-ready.ts";
 import { useTermsContext } from "./use-terms-context.ts";
 
-const titles = { data: "Data and program", price: "Price and companies" } as const;
+const titles = { data: "Data and program", price: "Price and providers" } as const;
 const addresses = { data: routes.request, price: `${routes.request}?step=price` } as const;
 
 /** The two steps of a request. The address says which one is open, so that back and forward work. */
@@ -196,7 +196,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
             </div>
           </>
         ) : parts === undefined || terms === undefined || context === undefined ? (
-          <Wait>Asking companies for their prices</Wait>
+          <Wait>Asking providers for their prices</Wait>
         ) : (
           <PriceStep
             stored={stored}

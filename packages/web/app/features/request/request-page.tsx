@@ -13,7 +13,7 @@ export default function RequestPage(): ReactNode {
   return (
     <Page
       title="New job"
-      lead="Bring your data, choose what to do with it, and see the result at once. Then let companies check it."
+      lead="Bring your data, choose what to do with it, and see the result at once. Then let providers check it."
     >
       {error === undefined ? undefined : <ErrorNote error={error} />}
       {stored?.aside === undefined ? undefined : (

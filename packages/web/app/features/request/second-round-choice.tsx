@@ -13,7 +13,7 @@ type Choice = "second-panel" | "two-first" | "none";
 
 const titles: Readonly<Record<Choice, string>> = {
   "second-panel": "A second round if the first gives no result",
-  "two-first": "Two companies first, a third only if they disagree",
+  "two-first": "Two providers first, a third only if they disagree",
   none: "No second round",
 };
 
@@ -52,7 +52,7 @@ export function SecondRoundChoice({
     <Card title="If something goes wrong">
       <div className="stack">
         <Choices
-          label="Companies can disagree, fail, or give an answer that differs from your own run."
+          label="Providers can disagree, fail, or give an answer that differs from your own run."
           value={current}
           onChange={(choice) => change(getChange(choice))}
           options={(["second-panel", "two-first", "none"] as const).map((id) => ({
@@ -65,14 +65,14 @@ export function SecondRoundChoice({
           <p className="soft">
             A <Term of="second-panel">second round</Term> is a new job, paid in full, but only if it's needed.{" "}
             {draft.companies === undefined && policy.accept !== "allow-list"
-              ? "It goes to other companies that your trust settings accept, and they can then read your program and data too."
-              : "It goes to other companies among those you choose here, and they can then read your program and data too."}
+              ? "It goes to other providers that your trust settings accept, and they can then read your program and data too."
+              : "It goes to other providers among those you choose here, and they can then read your program and data too."}
           </p>
         )}
         {current !== "none" && chosen?.length === wishes.seats ? (
           <Note>
             <p>
-              You chose no company beyond the first round. If a second is needed, you're asked who else may take part.
+              You chose no provider beyond the first round. If a second is needed, you're asked who else may take part.
             </p>
           </Note>
         ) : undefined}

@@ -39,7 +39,7 @@ describe("terms without typing", () => {
     assert.deepEqual(wishesOf({}), resolveJobOptions({ token, priceCeiling: 140n * unit }));
   });
 
-  it("suggest a price for the trusted companies, if they're enough", () => {
+  it("suggest a price for the trusted providers, if they're enough", () => {
     assert.equal(wishesOf({}, { trustedAsking: [200n, 200n, 400n] }).priceCeiling, 500n);
     assert.equal(wishesOf({}, { trustedAsking: [200n, 200n] }).priceCeiling, 140n * unit);
   });
@@ -88,7 +88,7 @@ describe("terms that the market would refuse", () => {
 
 it("a price that too few take, and a run that is too long for its window, are warned of", () => {
   assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices start at 80 tUSD/);
-  assert.match(readTerms({ priceCeiling: "90" }, context).warnings.join(), /2 of 5 companies/);
+  assert.match(readTerms({ priceCeiling: "90" }, context).warnings.join(), /2 of 5 providers/);
   assert.match(
     readTerms({ commitWindow: "3600" }, { ...context, wallTimeMs: 1_801_000 }).warnings.join(),
     /wouldn't offer/,

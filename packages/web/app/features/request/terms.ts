@@ -25,7 +25,7 @@ export type TermsContext = {
   readonly asking: readonly bigint[];
   /** The same, of those chosen for this job, or else on the trust list. */
   readonly trustedAsking: readonly bigint[];
-  /** Companies that are online and not blocked, and what they'd have to run. */
+  /** Providers that are online and not blocked, and what they'd have to run. */
   readonly supply: Supply;
   /** Wall time of the program, milliseconds. */
   readonly wallTimeMs: number;
@@ -79,7 +79,7 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   const quorumText = terms.quorum ?? String(least);
   const quorum = whole("quorum", quorumText, quorums);
   if (problems.quorum !== undefined && problems.seats === undefined) {
-    problems.quorum = `Of ${seats} companies, ${least === seats ? `${least} have` : `${least} to ${seats} have`} to agree. That's more than half, so two answers can't both win.`;
+    problems.quorum = `Of ${seats} providers, ${least === seats ? `${least} have` : `${least} to ${seats} have`} to agree. That's more than half, so two answers can't both win.`;
   }
   // The default spare never makes a panel too large.
   const room = Math.max(0, JOB_LIMITS.panel.max - (seats || 0));
@@ -88,7 +88,7 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   const shadowsText = terms.shadows ?? String(JOB_DEFAULTS.shadows);
   const shadows = whole("shadows", shadowsText, JOB_LIMITS.shadows);
   if (seats + spares + shadows > JOB_LIMITS.panel.max) {
-    problems.spares = `The total number of companies can't exceed ${JOB_LIMITS.panel.max}.`;
+    problems.spares = `The total number of providers can't exceed ${JOB_LIMITS.panel.max}.`;
   }
 
   const panel = Object.keys(problems).length === 0 ? { seats, spares, shadows } : JOB_DEFAULTS;
@@ -151,15 +151,15 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   const warnings: string[] = [];
   if (problems.commitWindow === undefined && context.wallTimeMs * 2 > commitWindow * 1000) {
     warnings.push(
-      `The program may run for ${formatDuration(context.wallTimeMs / 1000)}, and companies have ${formatDuration(commitWindow)} to compute. They need half of that for everything else, and wouldn't offer. Give them more time, or the program a shorter limit.`,
+      `The program may run for ${formatDuration(context.wallTimeMs / 1000)}, and providers have ${formatDuration(commitWindow)} to compute. They need half of that for everything else, and wouldn't offer. Give them more time, or the program a shorter limit.`,
     );
   }
   const affordable = context.asking.filter((price) => price <= priceCeiling).length;
   if (problems.priceCeiling === undefined && context.asking.length > 0 && affordable < seats) {
     warnings.push(
       affordable === 0
-        ? `No company online charges that little. Prices start at ${plain(context.asking[0] ?? 0n)} ${symbol}.`
-        : `Only ${affordable} of ${context.asking.length} companies ask no more than this, and you need ${seats}.`,
+        ? `No provider online charges that little. Prices start at ${plain(context.asking[0] ?? 0n)} ${symbol}.`
+        : `Only ${affordable} of ${context.asking.length} providers ask no more than this, and you need ${seats}.`,
     );
   }
   return {

@@ -34,7 +34,7 @@ export function causeWords(cause: FailureCause): string {
 export function tryWords(run: TriedRun): TryWords {
   switch (run.kind) {
     case "ok":
-      return { tone: "good", title: "It works", text: "Every company gets exactly this result." };
+      return { tone: "good", title: "It works", text: "Every provider gets exactly this result." };
     case "failed":
       return {
         tone: "bad",

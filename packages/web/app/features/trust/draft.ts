@@ -166,11 +166,11 @@ function twiceNamed(addresses: readonly string[]): string | undefined {
  * @param policy - The policy.
  */
 export function policyWords({ accept, allow, deny }: TrustPolicy): string {
-  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "company", "companies")} you blocked`;
+  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "provider", "providers")} you blocked`;
   if (accept === "anyone") return `Everybody may run your jobs and read your data${never}.`;
   if (allow.length === 0 && accept === "allow-list")
-    return "Nobody is on your list yet. You choose companies for each job.";
-  const named = `the ${count(allow.length, "company", "companies")} on your list`;
+    return "Nobody is on your list yet. You choose providers for each job.";
+  const named = `the ${count(allow.length, "provider", "providers")} on your list`;
   return accept === "history"
     ? `Your jobs can go to ${allow.length === 0 ? "" : `${named}, and `}any whose track record meets your rules${never}.`
     : `Only ${named} may run your jobs${never}.`;
@@ -183,7 +183,7 @@ export function policyWords({ accept, allow, deny }: TrustPolicy): string {
  */
 export function planWords({ seats, quorum, spares, chance, belowTarget }: ReplicationPlan): string {
   const share = `${(chance * 100).toFixed(1)} %`;
-  const needed = `${count(seats, "company", "companies")}, of which ${quorum} have to agree, and ${count(spares, "spare")}`;
+  const needed = `${count(seats, "provider", "providers")}, of which ${quorum} have to agree, and ${count(spares, "spare")}`;
   return belowTarget
     ? `Based on track records, your limits are too tight. With ${needed}, the chance of an accepted answer is ${share}.`
     : `Based on track records, a job needs ${needed}. The chance of an accepted answer is then ${share}.`;

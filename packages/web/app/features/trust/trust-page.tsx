@@ -30,7 +30,7 @@ export default function TrustPage(): ReactNode {
   return (
     <Page
       title="Who you trust"
-      lead="Every company in your job can read its data. Choose which ones may. Your list stays in this browser."
+      lead="Every provider in your job can read its data. Choose which ones may. Your list stays in this browser."
     >
       {isLoaded ? <Editor key={JSON.stringify(trustToJson(policy))} policy={policy} /> : <Wait>Reading your list</Wait>}
     </Page>
@@ -86,12 +86,12 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
             {
               id: "history",
               title: "Also good track records",
-              note: "Strangers that have agreed with companies you know.",
+              note: "Strangers that have agreed with providers you know.",
             },
             {
               id: "anyone",
               title: "Anyone",
-              note: "For data that may be public. One person could be behind every company.",
+              note: "For data that may be public. One person could be behind every provider.",
             },
           ]}
         />
@@ -143,13 +143,13 @@ function AllowList({ draft, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["allow"][number]>): void =>
     onChange({ allow: allow.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Trusted companies">
+    <Card title="Trusted providers">
       <div className="stack">
         {allow.length === 0 ? <Empty>Your list is empty.</Empty> : undefined}
         {allow.map(({ provider, organization, agents, note }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
           <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Trusted company {index + 1}</legend>
+            <legend className="visually-hidden">Trusted provider {index + 1}</legend>
             <TextField
               label="Account"
               value={provider}
@@ -157,7 +157,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
               placeholder="0x…"
             />
             <TextField
-              label="Company name"
+              label="Provider name"
               value={organization}
               onChange={(value) => set(index, { organization: value })}
             />
@@ -170,7 +170,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
             <TextField label="Note" value={note} onChange={(value) => set(index, { note: value })} />
             <Button
               isSmall
-              aria-label={`Remove trusted company ${index + 1}`}
+              aria-label={`Remove trusted provider ${index + 1}`}
               onPress={() => onChange({ allow: allow.filter((_, at) => at !== index) })}
             >
               Remove
@@ -179,7 +179,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ allow: [...allow, emptyEntry] })}>
-            Add a company
+            Add a provider
           </Button>
         </div>
         {suggested.length === 0 ? undefined : (
@@ -207,7 +207,7 @@ function AllowList({ draft, onChange }: Part): ReactNode {
               ))}
             </ul>
             <p className="soft small">
-              Anyone can pick any name. Check the account against a contract or the company's website first.
+              Anyone can pick any name. Check the account against a contract or the provider's website first.
             </p>
           </section>
         )}
@@ -220,13 +220,13 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["deny"][number]>): void =>
     onChange({ deny: deny.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Blocked companies">
+    <Card title="Blocked providers">
       <div className="stack">
         {deny.length === 0 ? <p className="soft">Nobody. This list beats every other rule.</p> : undefined}
         {deny.map(({ provider, reason }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
           <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Blocked company {index + 1}</legend>
+            <legend className="visually-hidden">Blocked provider {index + 1}</legend>
             <TextField
               label="Account"
               value={provider}
@@ -236,7 +236,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
             <TextField label="Reason" value={reason} onChange={(value) => set(index, { reason: value })} />
             <Button
               isSmall
-              aria-label={`Remove blocked company ${index + 1}`}
+              aria-label={`Remove blocked provider ${index + 1}`}
               onPress={() => onChange({ deny: deny.filter((_, at) => at !== index) })}
             >
               Remove
@@ -245,7 +245,7 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ deny: [...deny, { provider: "", reason: "" }] })}>
-            Block a company
+            Block a provider
           </Button>
         </div>
       </div>
@@ -277,8 +277,8 @@ function Numbers({ draft, onChange }: Part): ReactNode {
               {field("leastAligned", "Minimum right answers")}
               {field("mostFaults", "Maximum wrong answers")}
               {field("mostMissed", "Late or declined, at most", { unit: "% of its jobs" })}
-              {field("leastKnownCoPanelists", "Minimum trusted companies in the same job", {
-                hint: "A stranger's job counts only if this many companies on your list gave the same answer.",
+              {field("leastKnownCoPanelists", "Minimum trusted providers in the same job", {
+                hint: "A stranger's job counts only if this many providers on your list gave the same answer.",
               })}
             </div>
             <TextField
@@ -297,7 +297,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
             isSelected={draft.onePlacePerOrganization}
             onChange={(onePlacePerOrganization) => onChange({ onePlacePerOrganization })}
           >
-            Use only one account per company
+            Use only one account per provider
           </Checkbox>
           <div className="grid-2">
             {draft.limits.flatMap((limits, n) =>
@@ -309,7 +309,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
                       ? `Minimum bond in ${limits.token.symbol}`
                       : `Maximum price in ${limits.token.symbol}`
                   }
-                  hint="Per company. Leave it empty for no limit."
+                  hint="Per provider. Leave it empty for no limit."
                   inputMode="decimal"
                   value={limits[key]}
                   onChange={(value) => onChange({ limits: draft.limits.with(n, { ...limits, [key]: value }) })}
@@ -317,9 +317,9 @@ function Numbers({ draft, onChange }: Part): ReactNode {
               )),
             )}
             {field("target", "Minimum chance of a result", { unit: "%" })}
-            {field("leastSeats", "Fewest companies")}
-            {field("mostSeats", "Most companies")}
-            {field("mostSpares", "Most spare companies")}
+            {field("leastSeats", "Fewest providers")}
+            {field("mostSeats", "Most providers")}
+            {field("mostSpares", "Most spare providers")}
           </div>
         </div>
       </Card>

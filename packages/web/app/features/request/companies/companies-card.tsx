@@ -47,13 +47,13 @@ export function CompaniesCard({
     }
   };
   return (
-    <Card title={`Choose ${seats} companies`}>
+    <Card title={`Choose ${seats} providers`}>
       <div className="stack">
         <p className="soft">
           They see your program and data, and nobody else does. Pick ones that wouldn't help each other cheat.
         </p>
 
-        <ul className={styles.companies} aria-label="Companies that are online">
+        <ul className={styles.companies} aria-label="Providers that are online">
           {fitting.map(({ provider, name, price, needs }) => (
             <li key={provider}>
               <Checkbox
@@ -86,13 +86,15 @@ export function CompaniesCard({
         {fitting.length < seats ? (
           <Note tone="warn">
             {fitting.length === 0 ? (
-              <p>No company online can run this for {context.symbol}.</p>
+              <p>No provider online can run this for {context.symbol}.</p>
             ) : (
-              <p>Only {count(fitting.length, "company", "companies")} can run this right now. Others may join later.</p>
+              <p>
+                Only {count(fitting.length, "provider", "providers")} can run this right now. Others may join later.
+              </p>
             )}
           </Note>
         ) : missing === seats ? undefined : missing > 0 ? (
-          <p className="soft small">Choose {count(missing, "more company", "more companies")}.</p>
+          <p className="soft small">Choose {count(missing, "more provider", "more providers")}.</p>
         ) : onChange === undefined ? undefined : (
           <Checkbox isSelected={remembered} onChange={(isOn) => void remember(isOn).catch(setFailure)}>
             Choose them for my next jobs too

@@ -14,7 +14,7 @@ const [dune, aurora, borealis, cirrus] = [
 const terms = { seats: 3, spares: 1, standbyBps: 500, carrierFee: 70n, priceCeiling: 1400n };
 const wishes: JobWishes = { token: `0x${"1".repeat(40)}`, ...terms };
 
-it("the price is the sum of what the chosen companies ask and the fee, and the contract holds the dearest for each", () => {
+it("the price is the sum of what the chosen providers ask and the fee, and the contract holds the dearest for each", () => {
   assert.equal(panelOf([dune, aurora], wishes), undefined);
   const panel = panelOf([borealis, dune, aurora], wishes);
   const cost = {
@@ -30,7 +30,7 @@ it("the price is the sum of what the chosen companies ask and the fee, and the c
   assert.equal(panelOf([borealis, dune, company("Ember", undefined)], wishes)?.cost, undefined);
 });
 
-it("a fourth company stands by and is paid for that, and a fifth only comes in for another", () => {
+it("a fourth provider stands by and is paid for that, and a fifth only comes in for another", () => {
   const panel = panelOf([cirrus, borealis, dune, aurora, company("Zephyr", 1300n)], wishes);
   assert.deepEqual([panel?.cost?.standby, panel?.cost?.total, panel?.cost?.escrow], [60n, 3030n, 3730n]);
   assert.deepEqual(panel && spareWords(panel, wishes), [

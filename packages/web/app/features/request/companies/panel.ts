@@ -2,7 +2,7 @@ import { type CostParts, getPanelCost, type JobOptions, resolveJobOptions } from
 import { locale } from "../../../lib/locale.ts";
 import type { Company } from "./supply.ts";
 
-/** What chosen companies are for, as offers are taken: the cheapest compute, the next ones stand by. */
+/** What chosen providers are for, as offers are taken: the cheapest compute, the next ones stand by. */
 export type Panel = {
   readonly seats: readonly Company[];
   readonly spares: readonly Company[];
@@ -13,7 +13,7 @@ export type Panel = {
 };
 
 /**
- * Tells what chosen companies would do, and for how much.
+ * Tells what chosen providers would do, and for how much.
  *
  * @param chosen - In any order.
  * @param wishes - Terms.
@@ -32,7 +32,7 @@ export function panelOf(chosen: readonly Company[], wishes: JobOptions): Panel |
 }
 
 /**
- * Says what it means that somebody chose more companies than compute.
+ * Says what it means that somebody chose more providers than compute.
  *
  * @param panel - Of those that were chosen.
  * @param wishes - Terms.

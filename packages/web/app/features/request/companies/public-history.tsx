@@ -6,7 +6,7 @@ import { routes } from "../../../routes.ts";
 import styles from "../request.module.css";
 import { recordWords } from "./record.ts";
 
-/** What a company did so far, and what went wrong. */
+/** What a provider did so far, and what went wrong. */
 export function PublicHistory({ provider }: { readonly provider: Address }): ReactNode {
   const { model } = useMarket("model");
   const { text, wrong } = recordWords(providersOf(model).get(provider.toLowerCase()));

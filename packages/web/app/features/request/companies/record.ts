@@ -1,7 +1,7 @@
 import { count } from "../../../lib/format.ts";
 import type { ProviderRecord } from "../../../parts/seats.ts";
 
-/** What the chain shows of a company, for people who choose. */
+/** What the chain shows of a provider, for people who choose. */
 export type PublicRecord = {
   /** What it did. */
   readonly text: string;
@@ -10,7 +10,7 @@ export type PublicRecord = {
 };
 
 /**
- * A company's public history, with whoever it worked for.
+ * A provider's public history, with whoever it worked for.
  *
  * @param record - From the chain; undefined for one that never computed anything.
  */

@@ -32,7 +32,7 @@ function bySecond(name: string, memoryBytes: number): KnownProvider {
   return { ...byProfile(name, dollars, 10n), terms };
 }
 
-it("companies are ranked by what this job costs, and only within the job's token", () => {
+it("providers are ranked by what this job costs, and only within the job's token", () => {
   const providers = [bySecond("Metered", 2 ** 30), byProfile("Flat", dollars, 50n), byProfile("Ether", ether, 1n)];
   const listed = (token: Address) =>
     companiesFor({ providers, ...work }, { token }).map(({ name, price }) => `${name} ${price}`);
@@ -40,13 +40,13 @@ it("companies are ranked by what this job costs, and only within the job's token
   assert.deepEqual(listed(ether), ["Ether 1"]);
 });
 
-it("a company that allows less says what to change, before anything is sent", () => {
+it("a provider that allows less says what to change, before anything is sent", () => {
   const [small] = companiesFor(
     { providers: [bySecond("Small", 2 ** 27)], ...work },
     { token: dollars, priceCeiling: 100n },
   );
   assert.deepEqual(
     small?.needs?.map((need) => needWords(need, { symbol: "USD", decimals: 2 })),
-    ["Memory: 128 MiB", "Maximum price per company: 1.3 USD"],
+    ["Memory: 128 MiB", "Maximum price per provider: 1.3 USD"],
   );
 });

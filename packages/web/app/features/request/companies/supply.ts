@@ -4,7 +4,7 @@ import { formatAmount, formatBytes, formatDuration, type Unit } from "../../../l
 /** Who could be asked, and for what. */
 export type Supply = Omit<PlannedJob, "wishes"> & { readonly providers: readonly KnownProvider[] };
 
-/** A company that somebody can choose. */
+/** A provider that somebody can choose. */
 export type Company = {
   readonly provider: `0x${string}`;
   readonly name: string;
@@ -15,7 +15,7 @@ export type Company = {
 };
 
 /**
- * The companies that run the program and take the token, by the terms they publish.
+ * The providers that run the program and take the token, by the terms they publish.
  *
  * @param supply - Who could be asked.
  * @param wishes - Terms, as far as they're known.
@@ -35,7 +35,7 @@ export function companiesFor({ providers, ...work }: Supply, wishes: PlannedJob[
 }
 
 /**
- * What a company needs, by the name of the field that sets it.
+ * What a provider needs, by the name of the field that sets it.
  *
  * @param change - One of its needs.
  * @param unit - Of the job's token.
@@ -52,8 +52,8 @@ export function needWords({ figure, to }: TermsChange, unit: Unit): string {
     commitWindow: ["Time to compute", formatDuration(number)],
     revealWindow: ["Time to reveal answers", formatDuration(number)],
     calloutBps: ["No-result fee", `${number / 100} %`],
-    bond: ["Bond per company", amount],
-    priceCeiling: ["Maximum price per company", amount],
+    bond: ["Bond per provider", amount],
+    priceCeiling: ["Maximum price per provider", amount],
   };
   return fields[figure].join(": ");
 }

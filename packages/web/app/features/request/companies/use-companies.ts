@@ -4,7 +4,7 @@ import { type Panel, panelOf } from "./panel.ts";
 import { type Company, companiesFor, type Supply } from "./supply.ts";
 
 /**
- * The companies that are online and can run a program, and those among them that somebody chose.
+ * The providers that are online and can run a program, and those among them that somebody chose.
  *
  * @param supply - Who could be asked.
  * @param wishes - Terms.

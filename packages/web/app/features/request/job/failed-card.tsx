@@ -11,7 +11,7 @@ import { causeWords } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
 import { useForm } from "./use-form.ts";
 
-/** A program that failed everywhere, in its own words: companies tell only that it did, so it runs here once more. */
+/** A program that failed everywhere, in its own words: providers tell only that it did, so it runs here once more. */
 export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
   const findForm = useForm();
   const { data, isPending } = useQuery({
@@ -31,7 +31,7 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       <div className="stack">
         <Note tone="bad">
           <p>
-            It couldn't finish, and the companies agree on that. They did the work, so they were paid. {data?.cause}
+            It couldn't finish, and the providers agree on that. They did the work, so they were paid. {data?.cause}
           </p>
         </Note>
         {isPending ? <Wait>Finding out why</Wait> : undefined}

@@ -36,7 +36,7 @@ export default function JobPage(): ReactNode {
 }
 
 const leads: Readonly<Partial<Record<JobStage, string>>> = {
-  published: "Companies are sending their prices. You pay once enough of those you chose have answered.",
+  published: "Providers are sending their prices. You pay once enough of those you chose have answered.",
 };
 
 function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
@@ -87,7 +87,7 @@ function stageWord({ stage, job }: KnownJob): Word | undefined {
     case "drafted":
       return { text: "not sent", tone: "warn" };
     case "published":
-      return { text: "asking companies", tone: "info" };
+      return { text: "asking providers", tone: "info" };
     case "opening":
       return { text: "paying", tone: "info" };
     case "open":

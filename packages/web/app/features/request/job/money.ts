@@ -48,12 +48,12 @@ export function moneyOf(view: JobView, carrier: Address | undefined): MoneyParts
     { id: "refund", kind: "refund", text: "back to", account: terms.requester, amount: money.refunded ?? 0n },
   ];
   const bonds: MoneyPart[] = [
-    { id: "returned", kind: "returned", text: "returned to the companies", amount: sum("returned") },
+    { id: "returned", kind: "returned", text: "returned to the providers", amount: sum("returned") },
     { id: "burnt", kind: "burnt", text: "lost by being late", amount: sum("burnt") },
     {
       id: "quarantined",
       kind: "quarantined",
-      text: "on hold until the company proves itself",
+      text: "on hold until the provider proves itself",
       amount: sum("quarantined"),
     },
   ];

@@ -41,7 +41,7 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
             isExpired || !isListening ? (
               <p className="soft">Nobody made an offer.</p>
             ) : (
-              <Wait>Waiting for companies to answer</Wait>
+              <Wait>Waiting for providers to answer</Wait>
             )
           ) : (
             <ul className={styles.offers} aria-label="Offers">

@@ -22,14 +22,14 @@ export function ResultCard({ record, page }: { readonly record: JobRecord; reado
             <Note tone="good">
               <p>
                 {output.recomputed
-                  ? "No company delivered the result, so this browser computed it. It matches what they agreed on."
+                  ? "No provider delivered the result, so this browser computed it. It matches what they agreed on."
                   : "It matches your own run in this browser."}
               </p>
             </Note>
           ) : undefined}
           {output.confirmed ? undefined : (
             <Note tone="warn">
-              <p>Only one node says that the companies agreed on it. To be sure, add a second node in the settings.</p>
+              <p>Only one node says that the providers agreed on it. To be sure, add a second node in the settings.</p>
             </Note>
           )}
           <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
@@ -55,7 +55,7 @@ export function ResultCard({ record, page }: { readonly record: JobRecord; reado
         <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again">
           {canSend ? (
             <Button isSmall onPress={() => resume({ redelivery: true })}>
-              Ask the companies to send it again
+              Ask the providers to send it again
             </Button>
           ) : undefined}
         </ErrorNote>
@@ -66,7 +66,7 @@ export function ResultCard({ record, page }: { readonly record: JobRecord; reado
 
 function getWaitWords({ event, consent }: PageRun): string {
   if (event?.type === "localRun") return "Running your program in this browser, to compare";
-  return consent?.redelivery ? "Asking the companies to send it again" : "Fetching the result and decrypting it here";
+  return consent?.redelivery ? "Asking the providers to send it again" : "Fetching the result and decrypting it here";
 }
 
 /** As its owner named the job. */

@@ -12,9 +12,9 @@ export type End = NonNullable<RunAttempt["end"]>;
 // A browser isn't the providers' pinned engine, so these say what was seen, and don't call anybody a liar.
 const outcomeWords: Readonly<Partial<Record<AttemptOutcome, string>>> = {
   wrong:
-    "The companies agreed on an answer that differs from your own run in this browser. It isn't shown, and it can't be certified. The contract has paid them.",
-  inconclusive: "Too few companies gave the same answer in time.",
-  reported: "The companies reported that they couldn't run your program.",
+    "The providers agreed on an answer that differs from your own run in this browser. It isn't shown, and it can't be certified. The contract has paid them.",
+  inconclusive: "Too few providers gave the same answer in time.",
+  reported: "The providers reported that they couldn't run your program.",
 };
 
 /** Why a job has no result, and who contradicted the local run. */
@@ -43,9 +43,9 @@ export function Dissenters({
   return (
     <div className="stack-tight">
       <p>
-        These companies gave an answer that differs from your own run. If you block one, it gets no more jobs from you.
+        These providers gave an answer that differs from your own run. If you block one, it gets no more jobs from you.
       </p>
-      <ul className="stack-tight" aria-label="Companies with a different answer">
+      <ul className="stack-tight" aria-label="Providers with a different answer">
         {providers.map((provider) => (
           <li key={provider} className="row">
             <AddressName address={provider} />

@@ -30,7 +30,7 @@ export function SecondRound({
     <Card title="A second round">
       <div className="stack">
         <p>
-          Other companies can run it again, for at most {left}. That's what is left of the total you agreed to. They can
+          Other providers can run it again, for at most {left}. That's what is left of the total you agreed to. They can
           read your program and data.
         </p>
         {consent === undefined || (consent.secondPanel !== true && account?.isBurner !== true) ? (
@@ -38,7 +38,7 @@ export function SecondRound({
         ) : undefined}
         {plan?.obstacle === "providers" ? (
           <Note tone="warn">
-            <p>Too few of the companies you chose can take part. Choose more, at least one of them new to this job.</p>
+            <p>Too few of the providers you chose can take part. Choose more, at least one of them new to this job.</p>
           </Note>
         ) : undefined}
         {page.draft === undefined ? (
@@ -72,9 +72,9 @@ export function SecondRound({
 
 function getWaitWords({ event, isQueued }: PageRun, isBurner: boolean): string {
   if (isQueued) return "Another tab is working on this job";
-  if (event?.type === "requested" || event?.type === "offer") return "Waiting for companies to answer";
+  if (event?.type === "requested" || event?.type === "offer") return "Waiting for providers to answer";
   if (event?.type !== "secondPanel" && event?.type !== "localRun" && event?.type !== "selected")
-    return "Looking for companies";
+    return "Looking for providers";
   return isBurner ? "Starting the second round" : "Waiting for your wallet. Look for its window";
 }
 
@@ -93,7 +93,7 @@ function Candidates({ page: { trust }, end }: { readonly page: PageRun; readonly
     .filter(({ provider }) => !has(excluded, provider));
   return (
     <>
-      <ul className="stack-tight" aria-label="Companies for a second round">
+      <ul className="stack-tight" aria-label="Providers for a second round">
         {listed.map((company) => (
           <li key={company.provider}>
             <Checkbox

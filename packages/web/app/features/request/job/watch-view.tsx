@@ -99,7 +99,7 @@ function Summary({
       <div className={styles.summary}>
         <div className="stack-tight">
           <strong className={styles.figure}>
-            {hasAgreed ? `${votes} of ${count(seats, "company", "companies")} agreed` : "The companies didn't agree"}
+            {hasAgreed ? `${votes} of ${count(seats, "provider", "providers")} agreed` : "The providers didn't agree"}
           </strong>
           {isWrong ? (
             <span className="soft">Their answer isn't the one this browser got.</span>

@@ -100,7 +100,7 @@ export function eventWords(event: JobEvent): EventWords {
     case "CommitmentSkipped":
       return { text: "sent an answer that doesn't count.", place: event.args.place };
     case "CommitmentSetPlaced":
-      return { text: "The companies locked in their answers together." };
+      return { text: "The providers locked in their answers together." };
     case "SeatDeclined":
       return { text: "declined.", place: event.args.place };
     case "SparePromoted":
@@ -113,8 +113,8 @@ export function eventWords(event: JobEvent): EventWords {
       return {
         text:
           event.args.status === statuses.Accepted
-            ? "The job is done: enough companies agreed."
-            : "The job is done: too few companies agreed.",
+            ? "The job is done: enough providers agreed."
+            : "The job is done: too few providers agreed.",
       };
     case "CallbackCalled":
       return {

@@ -136,5 +136,5 @@ async function explainProblem(
   const { message } = explain(error);
   if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
   const reasons = await requester.diagnoseOffers(jobId, [], { signal, format: formatAmount });
-  return ["Too few companies made an offer.", ...reasons.map((reason) => reason.message)].join(" ");
+  return ["Too few providers made an offer.", ...reasons.map((reason) => reason.message)].join(" ");
 }

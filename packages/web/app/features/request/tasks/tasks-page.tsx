@@ -100,7 +100,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
 
 const steps: Readonly<Record<RunStep, string>> = {
   paying: "Waiting for your wallet. Look for its window",
-  working: "Companies are working on it",
+  working: "Providers are working on it",
   checking: "Running a job in this browser, to check it",
   returning: "Sending back what's left",
 };
@@ -126,7 +126,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
       <div className="stack">
         <Progress label="Results" value={done} max={run.count} note={`${done} of ${run.count}`} />
         {step === undefined ? undefined : (
-          <Wait>{step === "working" && opened < jobs ? "Looking for companies and paying them" : steps[step]}</Wait>
+          <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
         )}
         {isDone ? undefined : (
           <p className="soft">

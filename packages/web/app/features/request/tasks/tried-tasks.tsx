@@ -26,7 +26,7 @@ export function TriedTasks({
       {failed === undefined ? (
         <Note tone="good">
           <p>
-            <strong>It runs.</strong> Companies use the same engine, so every honest one gets exactly these results.
+            <strong>It runs.</strong> Providers use the same engine, so every honest one gets exactly these results.
           </p>
         </Note>
       ) : (

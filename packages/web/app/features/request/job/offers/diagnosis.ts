@@ -36,7 +36,7 @@ export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts)
     case "NO_RELAY_REACHABLE":
       return {
         code,
-        title: "Can't reach any company",
+        title: "Can't reach any provider",
         text: `${count(facts.relays, "relay")} can't be reached, so no offer can arrive. Your money isn't affected. Check your connection, or add relays in the settings.`,
         isWait: true,
       };
@@ -46,31 +46,31 @@ export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts)
       return {
         code,
         title: "Nobody is here",
-        text: "This network's relays don't know any company. Add other relays in the settings.",
+        text: "This network's relays don't know any provider. Add other relays in the settings.",
         isWait: false,
       };
     case "NO_PROVIDER_ONLINE":
       return {
         code,
         title: "Nobody is online",
-        text: "No company is online right now. Wait, or come back before time runs out.",
+        text: "No provider is online right now. Wait, or come back before time runs out.",
         isWait: true,
       };
     case "NO_ENGINE":
       return {
         code,
         title: "Nobody can run it",
-        text: `Companies are online, but none of them runs ${requirements.engine.name} ${requirements.engine.version}. Use another language.`,
+        text: `Providers are online, but none of them runs ${requirements.engine.name} ${requirements.engine.version}. Use another language.`,
         isWait: false,
       };
     case "PRICE_TOO_LOW":
       return { code, title: "The price is too low", text: diagnosis.message, isWait: false };
     case "TERMS_NOT_TAKEN":
-      return { code, title: "Companies allow less", text: diagnosis.message, isWait: false };
+      return { code, title: "Providers allow less", text: diagnosis.message, isWait: false };
     case "BOND_NOT_COVERED":
       return {
         code,
-        title: "Companies are busy",
+        title: "Providers are busy",
         text: `Too few can put up the bond of ${facts.format(request.bond)} right now. Wait until their other jobs end, or request it again with a lower bond.`,
         isWait: true,
       };
@@ -80,28 +80,28 @@ export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts)
         title: "You don't have enough money",
         text: `The job can cost up to ${facts.format(facts.needed)}${
           facts.available === undefined ? "" : `, and you have ${facts.format(facts.available)}`
-        }. Companies won't answer unless you can pay that. Get more, or request it for less.`,
+        }. Providers won't answer unless you can pay that. Get more, or request it for less.`,
         isWait: false,
       };
     case "REQUEST_EXPIRED":
       return {
         code,
         title: "Time's up",
-        text: "Too few companies answered in time. You haven't paid. Request it again.",
+        text: "Too few providers answered in time. You haven't paid. Request it again.",
         isWait: false,
       };
     case "ALL_OFFERS_REFUSED":
       return {
         code,
         title: "Choose who computes",
-        text: `${count(facts.refused, "offer")} came. Look at what these companies did before, and choose ${request.seats}.`,
+        text: `${count(facts.refused, "offer")} came. Look at what these providers did before, and choose ${request.seats}.`,
         isWait: false,
       };
     case "NO_ANSWER_YET":
       return {
         code,
         title: "Waiting for answers",
-        text: "Companies that can run it are online, but too few have answered. If nothing happens, try a higher price or more time.",
+        text: "Providers that can run it are online, but too few have answered. If nothing happens, try a higher price or more time.",
         isWait: true,
       };
     default:

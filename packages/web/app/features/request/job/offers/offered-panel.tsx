@@ -46,32 +46,32 @@ export function OfferedPanel({
   const isWaiting = !isExpired && !allAnswered && trust.policy.allow.length >= request.seats;
   const seated = selection.chosen.filter(({ role }) => role === "seat").length;
   return (
-    <aside className={styles.side} aria-label="Chosen companies">
-      <Card title={`${seated} of ${count(request.seats, "company", "companies")}`}>
+    <aside className={styles.side} aria-label="Chosen providers">
+      <Card title={`${seated} of ${count(request.seats, "provider", "providers")}`}>
         <div className="stack">
           {selection.chosen.length === 0 ? (
             <p className="soft">
               {isWaiting
                 ? `Waiting for the ${trust.policy.allow.length} you chose.`
-                : `Choose ${request.seats} companies to continue.`}{" "}
+                : `Choose ${request.seats} providers to continue.`}{" "}
               You haven't paid.
             </p>
           ) : (
             <p>
-              <strong>{count(selection.chosen.length, "company", "companies")} will see your data:</strong>{" "}
+              <strong>{count(selection.chosen.length, "provider", "providers")} will see your data:</strong>{" "}
               <Names providers={providers} />.
             </p>
           )}
           {selection.chosen.length === 0 ? undefined : (
             <p className="soft small">
               {run?.secondPanel
-                ? "If they give no result, a second round goes to other companies that you trust with this job. Nobody else sees your data."
+                ? "If they give no result, a second round goes to other providers that you trust with this job. Nobody else sees your data."
                 : "Nobody else sees your data."}
             </p>
           )}
           {selection.complete || isExpired || selection.chosen.length === 0 ? undefined : (
             <p className="soft">
-              {isWaiting ? "Waiting for" : "Choose"} {count(request.seats - seated, "more company", "more companies")}.
+              {isWaiting ? "Waiting for" : "Choose"} {count(request.seats - seated, "more provider", "more providers")}.
             </p>
           )}
           {escrow === undefined ? undefined : (

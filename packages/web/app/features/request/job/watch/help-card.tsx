@@ -7,7 +7,7 @@ import type { KnownJob } from "../use-job.ts";
 
 const helpWords = {
   "carry-commitments": "brought answers to the chain",
-  promote: "let a spare company take over",
+  promote: "let a spare provider take over",
   "carry-openings": "brought answers to the chain",
   settle: "finished the job",
   open: "sent your payment again",
@@ -48,7 +48,7 @@ export function HelpCard({
     <Card title="If others are late">
       <div className="stack">
         <p className="soft">
-          Companies bring their answers to the chain, since they're paid for it. If they're late, anybody can.
+          Providers bring their answers to the chain, since they're paid for it. If they're late, anybody can.
         </p>
         {known.record === undefined ? undefined : (
           <Checkbox isSelected={selfHelp && canSend} isDisabled={!canSend} onChange={onSelfHelp}>

@@ -17,7 +17,7 @@ export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly
   const fates = getBondFates(panel);
   const common = [
     {
-      title: "Company",
+      title: "Provider",
       cell: ({ provider }: SeatView) => <AddressName address={provider} />,
     },
     {
@@ -46,7 +46,7 @@ export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly
     >
       {isSettled ? (
         <Table
-          label="Companies and how they did"
+          label="Providers and how they did"
           rows={panel}
           keyOf={({ place }) => String(place)}
           columns={[
@@ -92,7 +92,7 @@ export function JobPanel({ view, isSettled }: { readonly view: JobView; readonly
         />
       ) : (
         <Table
-          label="Companies and how far they are"
+          label="Providers and how far they are"
           rows={panel}
           keyOf={({ place }) => String(place)}
           columns={[

@@ -24,7 +24,7 @@ export function Progression({ view }: { readonly view: JobView }): ReactNode {
           steps={[
             { title: "Paid", state: "done", note: <Relative at={openedAt} now={now} /> },
             {
-              title: "Each company computes on its own",
+              title: "Each provider computes on its own",
               state: state(1),
               note:
                 rank === 1 ? (

@@ -31,7 +31,7 @@ export function TermsCard({
           ],
           [
             <Term key="name" of="bond">
-              Bond per company
+              Bond per provider
             </Term>,
             <Amount key="bond" value={terms.bond} token={terms.token} />,
           ],
