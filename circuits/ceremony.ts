@@ -1,4 +1,4 @@
-// Makes the keys that may guard money, by people who don't have to trust each other: docs/guides/ceremony.md.
+// Makes the keys that may guard money, by people who don't have to trust each other: docs/operate/trusted-setup.md.
 import { createHash, randomBytes } from "node:crypto";
 import {
   copyFileSync,

@@ -1,4 +1,4 @@
-// docs/guides/errors.md lists every error code with what its message says, from the source.
+// docs/reference/errors.md lists every error code with what its message says, from the source.
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
@@ -125,10 +125,10 @@ export function checkErrors(write: boolean): readonly string[] {
     .map((file) => ({ package: file.split("/")[1] ?? "", file: join(root, file) }));
   const program = loadProgram(files.map(({ file }) => file));
   return keepFiles(
-    { "docs/guides/errors.md": renderPage(findErrorUses(program, files)) },
+    { "docs/reference/errors.md": renderPage(findErrorUses(program, files)) },
     write,
     "node scripts/check-errors.ts --write",
   );
 }
 
-await checkMain(import.meta.url, "Checks that docs/guides/errors.md has a row for every error code.", checkErrors);
+await checkMain(import.meta.url, "Checks that docs/reference/errors.md has a row for every error code.", checkErrors);

@@ -48,7 +48,7 @@ function upward(folder: string, layers: readonly (readonly string[])[], name: st
 const rule = (name: string, from: object, to: object): IForbiddenRuleType => ({ name, severity: "error", from, to });
 const forbidden: IForbiddenRuleType[] = [
   ...upward("packages", LAYERS, "imports point from high layers to low ones"),
-  ...upward("packages/web/app", APP_LAYERS, "imports of the app point down: see docs/web.md"),
+  ...upward("packages/web/app", APP_LAYERS, "imports of the app point down: see docs/contribute/web.md"),
   rule(
     "no page imports another one",
     { path: "^packages/web/app/features/([^/]+)/", pathNot: TESTS },

@@ -23,8 +23,7 @@ export async function ensureBuilt(say: (line: string) => void): Promise<void> {
     "packages/web/languages",
     "packages/runtimes/src",
     "packages/web/{index.html,vite.config.ts,documentation.ts,package.json}",
-    "docs/{concepts,faq,glossary}.md",
-    "docs/{guides,pictures}",
+    "docs",
     "package-lock.json",
   ]);
   const stamp = join(web, "site/.built-from");

@@ -12,7 +12,7 @@ import {ResultKeys} from "./ResultKeys.sol";
 /// @title Rewards by a list that several providers computed
 /// @notice People claim what a Merkle root says they earned so far. The root comes from a settled job, and from nowhere else: no key sets
 /// it. The sponsor says which program and data count, providers named at deployment run them, anybody may bring the result. Until it
-/// counts anybody may object with a bond, and then a second job decides, run by other providers. Guide: docs/guides/rewards.md.
+/// counts anybody may object with a bond, and then a second job decides, run by other providers. Guide: docs/integrate/rewards.md.
 /// @dev What is believed: fewer than `quorum` of the named providers are dishonest, and the sponsor's data. A result can be brought only
 /// with the package key, so everybody can read program and data before the root counts, and claim by the root before.
 ///

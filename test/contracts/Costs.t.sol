@@ -13,7 +13,7 @@ import {
     SetSignature
 } from "../../contracts/types/Job.sol";
 
-/// @notice What no rule of the market prevents, at the price that docs/security.md names ("What it costs").
+/// @notice What no rule of the market prevents, at the price that docs/security/threat-model.md names ("What it costs").
 /// Branches: Costs.tree.
 contract CostsTest is AttackTest {
     uint256 private constant TERM = 180 days;

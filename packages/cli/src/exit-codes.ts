@@ -1,6 +1,6 @@
 import { FatalError, isDiskFull, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
 
-/** Exit codes of the command line; stable, documented in `docs/guides/cli.md`. */
+/** Exit codes of the command line; stable, documented in `docs/use/cli.md`. */
 export const ExitCode = {
   /** Done. */
   Ok: 0,

@@ -71,9 +71,9 @@ test("what others wrote is text on a terminal, and nothing more", () => {
 test("an error shows code, message, causes and where to read on", () => {
   const { output, out, err } = streams(false);
   const cause = new RetryableError("NODE_UNREACHABLE", "No answer.", { cause: new Error("ECONNREFUSED\nat x") });
-  output.failure(new FatalError("JOB_UNKNOWN", "No such job.", { cause, docsPath: "guides/cli.md#errors" }));
+  output.failure(new FatalError("JOB_UNKNOWN", "No such job.", { cause, docsPath: "use/cli.md#errors" }));
   assert.deepEqual(out, []);
-  const guide = fileURLToPath(new URL("../../../docs/guides/cli.md", import.meta.url));
+  const guide = fileURLToPath(new URL("../../../docs/use/cli.md", import.meta.url));
   assert.equal(
     err.join(""),
     `JOB_UNKNOWN: No such job.\n  because: NODE_UNREACHABLE: No answer.\n  because: ECONNREFUSED\n  see: ${guide}#errors\n`,

@@ -92,8 +92,8 @@ test("the commands are those of the guide", () => {
     "restore",
     "completion",
   ]);
-  const guide = readFileSync(new URL("../../../docs/guides/cli.md", import.meta.url), "utf8");
-  for (const path of leaves) assert.ok(guide.includes(`quorate ${path}`), `docs/guides/cli.md shows quorate ${path}`);
+  const guide = readFileSync(new URL("../../../docs/use/cli.md", import.meta.url), "utf8");
+  for (const path of leaves) assert.ok(guide.includes(`quorate ${path}`), `docs/use/cli.md shows quorate ${path}`);
 });
 
 for (const [words, command] of all) {
@@ -158,10 +158,10 @@ test("the version is said in words and as JSON", async () => {
 });
 
 test("every exit code is in the guide and in the help", async () => {
-  const guide = readFileSync(new URL("../../../docs/guides/cli.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../docs/use/cli.md", import.meta.url), "utf8");
   const { out } = await runHere(["--help"]);
   for (const code of Object.values(ExitCode)) {
-    assert.match(guide, new RegExp(`^\\| ${code} \\|`, "m"), `exit code ${code} in docs/guides/cli.md`);
+    assert.match(guide, new RegExp(`^\\| ${code} \\|`, "m"), `exit code ${code} in docs/use/cli.md`);
     assert.match(out, new RegExp(`\\b${code} `), `exit code ${code} in --help`);
   }
 });

@@ -1,7 +1,7 @@
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 import * as z from "zod";
 
-export const docsPath = "guides/cluster.md";
+export const docsPath = "operate/cluster.md";
 
 /** A setting that names a database. */
 export const postgresSetting: z.ZodType<string, string> = z

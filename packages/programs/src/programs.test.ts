@@ -33,7 +33,7 @@ test("a name alone means the newest version", () => {
 });
 
 test("the guide names every program by its title", () => {
-  const guide = readFileSync(new URL("../../../docs/guides/programs.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../docs/use/programs.md", import.meta.url), "utf8");
   const rows = [...guide.slice(0, guide.indexOf("\n## ")).matchAll(/^\| `([a-z-]+)` \| ([^:\n]+): /gm)].map(
     ([, name, title]) => [name, title],
   );

@@ -54,7 +54,7 @@ describe("what relying parties embed", () => {
   });
 
   test("has words of its own for each code of a refusal", () => {
-    const catalogue = readFileSync(new URL("../../../docs/guides/errors.md", import.meta.url), "utf8");
+    const catalogue = readFileSync(new URL("../../../docs/reference/errors.md", import.meta.url), "utf8");
     const codes = new Set(catalogue.match(/RECEIPT_[A-Z]+/g));
     assert.ok(codes.size > 15);
     for (const code of codes) assert.ok(refusalCodes.includes(code), `${code} has no words`);

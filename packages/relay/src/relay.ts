@@ -131,7 +131,7 @@ async function listen(
     port: config.port,
     connections,
     ...(config.trustProxy === 0 ? { connectionsPerSource } : {}),
-    docsPath: "guides/relay.md",
+    docsPath: "operate/relay.md",
   });
   const { url } = server;
 

@@ -63,7 +63,7 @@ export const relayErrorBodySchema: z.ZodType<RelayErrorBody> = z.object({
 });
 
 /** Page that explains the codes. */
-export const RELAY_DOCS_PATH = "guides/relay.md";
+export const RELAY_DOCS_PATH = "operate/relay.md";
 
 /**
  * An error of the relay protocol as the class that fits its code.

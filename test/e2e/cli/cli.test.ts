@@ -1,4 +1,4 @@
-// The command line on a market that runs: what docs/guides/cli.md and docs/guides/provider.md show.
+// The command line on a market that runs: what docs/use/cli.md and docs/operate/provider.md show.
 // The tests share the market. Each has its own user, with its own key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -583,7 +583,7 @@ test("a draw is repeated for each month that has a list, by a number nobody coul
   const { opened, settled } = checked.blocks as { opened: number; settled: number };
   assert.ok(
     settled - opened > 2,
-    "there's time to register an open job with a contract, as docs/guides/rewards.md says",
+    "there's time to register an open job with a contract, as docs/integrate/rewards.md says",
   );
   assert.match(readFileSync(join(shown, "list.csv"), "utf8"), /Bela/);
   assert.match(readFileSync(badge, "utf8"), /^<svg .*aria-label="quorate: accepted by 3 of 3, .*providers unknown"/);

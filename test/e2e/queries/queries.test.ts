@@ -1,5 +1,5 @@
 // A lender, an applicant and a payroll provider, each with a state folder of its own, speak by the command line alone: what
-// docs/guides/queries.md shows, in its order.
+// docs/use/queries.md shows, in its order.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -163,7 +163,7 @@ function prepare(url: string, threshold: string, request: string, papers = PAPER
 
 /** Runs an example of the guide as the lender, and returns what it prints. */
 async function runExample(name: string, url: string, wallet: "viem" | "ethers", ...args: string[]): Promise<string> {
-  const guide = readFileSync(new URL("../../../docs/guides/sdk.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../docs/integrate/sdk.md", import.meta.url), "utf8");
   const block = guide.split(`<!-- example: ${name} -->\n`)[1]?.match(/^```js\n([\s\S]*?)\n```$/m)?.[1];
   assert.ok(block, `the guide has an example ${name}`);
   // In a checkout, the libraries of the package `quorate` are separate packages.

@@ -35,8 +35,8 @@ function writeRepository(folder: string): void {
 
 for (const major of [10, 11, 12] as const) {
   for (const [guide, place] of [
-    ["cli.md", { bin: "bin", modules: "lib/node_modules" }],
-    ["sdk.md", { bin: "node_modules/.bin", modules: "node_modules" }],
+    ["use/cli.md", { bin: "bin", modules: "lib/node_modules" }],
+    ["integrate/sdk.md", { bin: "node_modules/.bin", modules: "node_modules" }],
   ] as const) {
     test(`npm ${major} builds and installs from git with the line in ${guide}, readable for every user`, async () => {
       const flags = readInstallFlags(guide);
@@ -56,7 +56,7 @@ for (const major of [10, 11, 12] as const) {
           rmSync(folder, { recursive: true, force: true });
         }
       };
-      const prefix = await buildOnce(`npm-${major}-${guide.replace(".md", "")}`, install, digest);
+      const prefix = await buildOnce(`npm-${major}-${guide.replaceAll(/^.*\/|\.md$/g, "")}`, install, digest);
       assert.equal(run(join(prefix, place.bin, "quorate"), [], prefix), "built\n");
       const installed = join(prefix, place.modules, "quorate");
       assert.deepEqual(listFiles(installed), ["package.json", "packages/cli/bin/quorate.mjs"]);
@@ -68,8 +68,8 @@ for (const major of [10, 11, 12] as const) {
 }
 
 test("every page gives the same flags for installing from git", () => {
-  assert.deepEqual(readInstallFlags("first-job.md"), readInstallFlags("cli.md"));
-  assert.deepEqual(readInstallFlags("integrate.md"), readInstallFlags("sdk.md"));
+  assert.deepEqual(readInstallFlags("start/first-job.md"), readInstallFlags("use/cli.md"));
+  assert.deepEqual(readInstallFlags("integrate/contracts.md"), readInstallFlags("integrate/sdk.md"));
 });
 
 test("prepare.mjs leaves a checkout as it is", (t) => {

@@ -68,12 +68,12 @@ const oldestNode = (name: string): string => oldestNodeOf(join(root, "packages",
 
 /** Packages that a guide tells people to install. */
 function installedBy(guide: string): readonly string[] {
-  const [, names] = /dist\/quorate-\{(.*?)\}/.exec(readFileSync(join(root, "docs", "guides", guide), "utf8")) ?? [];
+  const [, names] = /dist\/quorate-\{(.*?)\}/.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
   return names?.split(",") ?? assert.fail(`${guide} installs nothing`);
 }
 
 test("guides install all packages that theirs need", () => {
-  for (const guide of ["sdk.md", "proofs.md", "integrate.md"]) {
+  for (const guide of ["integrate/sdk.md", "integrate/proofs.md", "integrate/contracts.md"]) {
     const names = installedBy(guide);
     const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
     const missing = needed.filter(
@@ -85,7 +85,7 @@ test("guides install all packages that theirs need", () => {
 
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
-  const wanted = installedBy("sdk.md").map((name) => `@quorate/${name}`);
+  const wanted = installedBy("integrate/sdk.md").map((name) => `@quorate/${name}`);
   // Outside of the repository, so that nothing resolves to the workspace by accident.
   const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
   t.after(() => rmSync(project, { recursive: true, force: true }));

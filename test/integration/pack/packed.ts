@@ -61,7 +61,7 @@ export async function packOnce(): Promise<Readonly<Record<string, string>>> {
 /** The flags of the line in a guide that installs from git. */
 export function readInstallFlags(guide: string): readonly string[] {
   const [, flags] =
-    /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", "guides", guide), "utf8")) ?? [];
+    /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
   return flags?.split(" ") ?? assert.fail(`${guide} doesn't install from git`);
 }
 
@@ -84,7 +84,7 @@ function installFromGit(copy: string): void {
     const files = run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], root).split("\0");
     for (const file of files.filter((name) => name !== "" && existsSync(join(root, name))))
       cpSync(join(root, file), join(repository, file));
-    installWithNpm(10, [...readInstallFlags("cli.md"), "--prefix", prefix, commitAll(repository)], folder);
+    installWithNpm(10, [...readInstallFlags("use/cli.md"), "--prefix", prefix, commitAll(repository)], folder);
     cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-// The SDK and the Solidity interfaces from one install, as docs/guides/sdk.md describes it. command.test.ts checks that git gives the
+// The SDK and the Solidity interfaces from one install, as docs/integrate/sdk.md describes it. command.test.ts checks that git gives the
 // same files as the whole packed file.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
@@ -167,7 +167,7 @@ for (const { file, libraries, maxMegabytes } of [
       );
       // solidity.test.ts compiles these.
       assert.deepEqual(new Map(sources), collectInterfaces());
-      const imports = readFileSync(join(root, "docs/guides/integrate.md"), "utf8").match(/^import .*\.sol";$/gm) ?? [];
+      const imports = readFileSync(join(root, "docs/integrate/contracts.md"), "utf8").match(/^import .*\.sol";$/gm) ?? [];
       assert.ok(imports.length >= 5);
       writeFiles(project, [
         [

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { startRelayMarket } from "./relay-market.ts";
 
-const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/guides/${name}`, import.meta.url));
+const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/integrate/${name}`, import.meta.url));
 
 /** What each example of the guide prints. Three providers ask 0.9 each, and the settlement fee is 5% of 150. */
 export const EXAMPLES = {

@@ -1,4 +1,4 @@
-// From a list to the last claim, as docs/guides/rewards.md tells it, with the contract of contracts/examples.
+// From a list to the last claim, as docs/integrate/rewards.md tells it, with the contract of contracts/examples.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";

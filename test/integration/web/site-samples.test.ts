@@ -1,4 +1,4 @@
-// The samples of docs/guides/proofs.md for sites: as their authors' compiler, browser and Node see them.
+// The samples of docs/integrate/proofs.md for sites: as their authors' compiler, browser and Node see them.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { launchChromium } from "../../../scripts/lib/chromium.ts";
 import { TSC } from "../../../scripts/lib/compile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 
-const guide = readFileSync(join(root, "docs/guides/proofs.md"), "utf8");
+const guide = readFileSync(join(root, "docs/integrate/proofs.md"), "utf8");
 let folder = "";
 
 /** Writes a sample of the guide where it finds the packages. */

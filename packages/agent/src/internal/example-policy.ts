@@ -5,7 +5,7 @@ import { policySchema } from "./policy.ts";
  * The text of a policy file to begin with: every section with its default, priced in one token, serving one requester.
  *
  * @param input Token with its decimals; the requester served, or nobody in particular with `any`.
- * @returns JSON, to be read by `policySchema` and edited by a person; see docs/guides/agent-policy.md.
+ * @returns JSON, to be read by `policySchema` and edited by a person; see docs/operate/agent-policy.md.
  */
 export function examplePolicy(input: {
   readonly token: Address;

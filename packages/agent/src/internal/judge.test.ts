@@ -286,7 +286,7 @@ describe("the example that a command writes", () => {
 });
 
 describe("the annotated example of the guide", () => {
-  const guide = readFileSync(new URL("../../../../docs/guides/agent-policy.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../../docs/operate/agent-policy.md", import.meta.url), "utf8");
 
   it("is a policy", () => {
     const example = JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? "");

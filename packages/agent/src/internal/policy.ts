@@ -4,7 +4,7 @@ import * as z from "zod";
 /**
  * Everything a provider decides beforehand. Every section has a default but the tokens, the requesters served and the
  * version: an agent must be told for whom it works and for how much.
- * An annotated example is in `docs/guides/agent-policy.md`.
+ * An annotated example is in `docs/operate/agent-policy.md`.
  */
 export type Policy = ProviderTerms & {
   readonly version: 1;

@@ -39,6 +39,6 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
  */
 export function configError(message: string): FatalError {
   return new FatalError("AGENT_CONFIG", `The agent's configuration isn't valid. ${message}`, {
-    docsPath: "guides/agent-policy.md",
+    docsPath: "operate/agent-policy.md",
   });
 }

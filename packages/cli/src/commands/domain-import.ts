@@ -127,7 +127,7 @@ export async function importRecords(context: Context, path: string, options: Imp
     const anew =
       own === undefined && attribute !== undefined ? `, or repeat with --attribute ${attribute} for a new mapping` : "";
     throw new FatalError("MAPPING_INVALID", `${error.message} Change the column's name in ${file}${anew}.`, {
-      docsPath: "guides/domain.md#mappings",
+      docsPath: "operate/data-provider.md#mappings",
       details: error.details,
     });
   };
@@ -222,7 +222,7 @@ function onlyAttributeOf({ attributes }: Dataset["definition"]): string {
     name === undefined
       ? "Scorecards need a mapping you write yourself. Name it with --mapping."
       : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. To import several at once, use --mapping.`,
-    { docsPath: "guides/domain.md#mappings" },
+    { docsPath: "operate/data-provider.md#mappings" },
   );
 }
 

@@ -43,7 +43,7 @@ const contractSchema = z.object({ bytecode: code, deployedBytecode: code });
 export async function readCeremony(path: string): Promise<Ceremony> {
   const unusable = (why: string): FatalError =>
     new FatalError("USAGE_CEREMONY", `${path} isn't the folder of a closed ceremony: ${why}. Nothing was sent.`, {
-      docsPath: "guides/ceremony.md",
+      docsPath: "operate/trusted-setup.md",
     });
   const folder = [resolve(path, "final"), resolve(path)].find((each) => existsSync(join(each, "transcript.json")));
   if (folder === undefined) throw unusable("it has no transcript.json");

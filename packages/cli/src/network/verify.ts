@@ -57,7 +57,7 @@ export async function verifyBytecode(
         throw new FatalError(
           "BYTECODE_DIFFERS",
           `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. Ask whoever deployed it which version of Quorate they used.`,
-          { docsPath: "guides/deploy.md#how-anybody-checks-what-is-deployed" },
+          { docsPath: "operate/deploy.md#how-anybody-checks-what-is-deployed" },
         );
       } catch (error) {
         // Pruned nodes forget old transactions.

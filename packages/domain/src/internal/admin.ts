@@ -171,5 +171,5 @@ export async function callAdmin(
   if ("result" in reply) return reply.result;
   const { code, message, problems, details } = reply.error;
   if (problems !== undefined) throw new ImportError(problems, problems.length);
-  throw new FatalError(code, message, { docsPath: "guides/domain.md", ...(details === undefined ? {} : { details }) });
+  throw new FatalError(code, message, { docsPath: "operate/data-provider.md", ...(details === undefined ? {} : { details }) });
 }

@@ -248,6 +248,6 @@ export function parseDomainConfig(input: unknown): DomainConfig {
  */
 export function domainConfigError(message: string): FatalError {
   return new FatalError("DOMAIN_CONFIG", `The data provider's configuration isn't valid. ${message}`, {
-    docsPath: "guides/domain.md",
+    docsPath: "operate/data-provider.md",
   });
 }

@@ -71,7 +71,7 @@ export function bindIdentity(db: StateDatabase, { chainId, market, provider }: I
   throw new FatalError(
     "DOMAIN_MISMATCH",
     `The state belongs to ${stored} (chain, market, provider), not to ${text}. Use another folder, or correct the configuration.`,
-    { docsPath: "guides/domain.md" },
+    { docsPath: "operate/data-provider.md" },
   );
 }
 
@@ -110,6 +110,6 @@ export function findDataset(datasets: readonly Dataset[], wanted?: string): Data
     `${wanted === undefined ? "Choose a dataset" : `"${wanted}" names ${found.length} datasets`}: the state has ${
       datasets.map(({ definition }) => `"${definition.name}"`).join(", ") || "none"
     }.`,
-    { docsPath: "guides/domain.md" },
+    { docsPath: "operate/data-provider.md" },
   );
 }

@@ -146,7 +146,7 @@ export function parseImportMapping(input: unknown): ImportMapping {
   if (parsed.success) return parsed.data;
   const issues = parsed.error.issues.map(({ path, message }) => `${path.join(".") || "mapping"}: ${message}`);
   throw new FatalError("MAPPING_INVALID", `The mapping cannot be used: ${issues.join("; ")}.`, {
-    docsPath: "guides/domain.md#import",
+    docsPath: "operate/data-provider.md#import",
   });
 }
 
@@ -310,7 +310,7 @@ async function mined(
   throw new FatalError(
     "PUBLICATION_FAILED",
     `The root of "${definition.name}" was not published: ${result.reason?.errorName ?? result.reason?.message ?? result.status}. The key must be the provider's or the dataset's publisher.`,
-    { docsPath: "guides/domain.md" },
+    { docsPath: "operate/data-provider.md" },
   );
 }
 
@@ -324,6 +324,6 @@ async function demandRegistered(
   throw new FatalError(
     "DATASET_NOT_REGISTERED",
     `The dataset "${definition.name}" (${dataset}) is not registered on chain. ${provider} registers it, with the definition's hash and the agent as publisher.`,
-    { docsPath: "guides/domain.md" },
+    { docsPath: "operate/data-provider.md" },
   );
 }

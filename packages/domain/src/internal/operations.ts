@@ -85,7 +85,7 @@ export function registerIn(state: State, order: RegisterOrder): RegisteredSubjec
       throw new FatalError(
         "SUBJECT_SIMILAR",
         `Nobody has the reference "${reference}", but somebody has "${near.reference}". Use that one, or add --new if this is another person (in code: the option \`isNew\`).`,
-        { docsPath: "guides/domain.md#subjects" },
+        { docsPath: "operate/data-provider.md#subjects" },
       );
     const found = subjects.upsert(reference, papers, { correct, respell: correct });
     const { subject, isNew, hasNewPapers } = found;
@@ -112,13 +112,13 @@ export function renameIn(state: State, order: RenameOrder): void {
     const subject = subjects.byReference(reference);
     if (subject === undefined)
       throw new FatalError("SUBJECT_UNKNOWN", `Nobody has the reference "${reference}". Check it.`, {
-        docsPath: "guides/domain.md#subjects",
+        docsPath: "operate/data-provider.md#subjects",
       });
     if (to !== reference && subjects.byReference(to) !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
         `"${to}" already belongs to someone with their own records. Nothing was changed. If both are one person, keep both references. That person enrolls under each.`,
-        { docsPath: "guides/domain.md#subjects" },
+        { docsPath: "operate/data-provider.md#subjects" },
       );
     subjects.rename(subject, to);
   });
@@ -128,7 +128,7 @@ function referenceOf(typed: string): string {
   const reference = typed.trim().normalize("NFC");
   if (reference !== "" && reference.length <= 200) return reference;
   throw new FatalError("SUBJECT_MISSING", "A reference has 1 to 200 characters. Use the one from your records.", {
-    docsPath: "guides/domain.md#subjects",
+    docsPath: "operate/data-provider.md#subjects",
   });
 }
 

@@ -8,5 +8,5 @@ import { FatalError } from "@quorate/core";
  * @param cause What was thrown below, if anything.
  */
 export function refusal(code: string, message: string, cause?: unknown): FatalError {
-  return new FatalError(code, message, { docsPath: "guides/domain.md", cause });
+  return new FatalError(code, message, { docsPath: "operate/data-provider.md", cause });
 }

@@ -227,7 +227,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         throw new FatalError(
           "PAPERS_DIFFER",
           `${differenceWords(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct (in code: the mode or option \`correct\`).`,
-          { docsPath: "guides/domain.md#subjects" },
+          { docsPath: "operate/data-provider.md#subjects" },
         );
       const isKnown = differing !== undefined && differing.length <= 1;
       const { id, keys } = existing;
@@ -236,7 +236,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         throw new FatalError(
           "PAPERS_DIFFER",
           `"${reference}" would become somebody else: ${differenceWords(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`). To store the others meanwhile, use --leave-out.`,
-          { docsPath: "guides/domain.md#import" },
+          { docsPath: "operate/data-provider.md#import" },
         );
       const isCutOff =
         hasNewPapers && !isKnown && old === undefined && (keys !== undefined || openCode.get(id) !== undefined);

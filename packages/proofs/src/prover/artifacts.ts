@@ -38,7 +38,7 @@ async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> 
     throw new FatalError(
       "ARTIFACTS_MISSING",
       `The proving key and witness calculator for ${circuit} aren't in ${folder}. Install the package again, or name their folder with artifactsDir.`,
-      { cause, docsPath: "guides/proofs.md#artifacts" },
+      { cause, docsPath: "integrate/proofs.md#artifacts" },
     );
   }
   const published = await readPublished(join(folder, `${circuit}.json`));
@@ -47,7 +47,7 @@ async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> 
     throw new FatalError(
       "ARTIFACTS_STALE",
       `The proving key ${files.zkey} doesn't belong to its verification key, so its proofs would be refused. Install the package again, or name the folder of the right one with artifactsDir.`,
-      { docsPath: "guides/proofs.md#artifacts" },
+      { docsPath: "integrate/proofs.md#artifacts" },
     );
   }
   return published === undefined ? files : { ...files, verificationKey: published };

@@ -1,5 +1,5 @@
 // What a check says of an accepted certificate. The web app's build translates this file, so it imports only types.
-// docs/guides/certificates.md says what has to be true for each sentence.
+// docs/use/certificates.md says what has to be true for each sentence.
 import type { ProgramAlteration } from "./identify-program.ts";
 
 /** How a caveat is worded. */

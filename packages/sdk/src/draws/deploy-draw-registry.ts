@@ -35,7 +35,7 @@ export async function deployDrawRegistry(client: MarketClient, options: WriteOpt
     throw new FatalError(
       "DRAW_REGISTRY_MISSING",
       `Chain ${client.chainId} has no draw registry, and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. Ask the chain's operator to add the proxy.`,
-      { docsPath: "guides/deploy.md#draw-registry" },
+      { docsPath: "operate/deploy.md#draw-registry" },
     );
   }
   try {

@@ -139,6 +139,6 @@ export function parseTrustPolicy(json: unknown): TrustPolicy {
     .join("; ");
   throw new FatalError("TRUST_POLICY_INVALID", `The trust policy cannot be used. ${issues}.`, {
     cause: result.error,
-    docsPath: "guides/sdk-steps.md#trust-policy",
+    docsPath: "integrate/sdk-steps.md#trust-policy",
   });
 }

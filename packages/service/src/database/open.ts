@@ -82,7 +82,7 @@ function refuseCopy(db: StateDatabase): void {
   throw new FatalError(
     "STATE_IS_A_COPY",
     `${db.path} is a copy of data in PostgreSQL, but the database.json beside it is gone. Copy that from another machine.`,
-    { docsPath: "guides/cluster.md" },
+    { docsPath: "operate/cluster.md" },
   );
 }
 

@@ -7,7 +7,9 @@ import { type HelpPageName, helpPages } from "./help-pages.ts";
 const docs = new URL("../../../../docs/", import.meta.url);
 
 function read(name: string): string {
-  const [file] = [new URL(`${name}.md`, docs), new URL(`guides/${name}.md`, docs)].filter((url) => existsSync(url));
+  const base = { concepts: "overview", domain: "data-provider" }[name] ?? name;
+  const files = ["start", "concepts", "use", "operate"].map((part) => new URL(`${part}/${base}.md`, docs));
+  const file = files.find((url) => existsSync(url));
   assert.ok(file !== undefined, `${name} is a page of the documentation`);
   return readFileSync(file, "utf8");
 }

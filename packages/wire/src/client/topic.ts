@@ -206,7 +206,7 @@ export function noneAnswered(what: string, errors: readonly Error[]): RetryableE
   const why = errors.map((error) => error.message).join(" ");
   return new RetryableError("RELAYS_UNREACHABLE", `${what}: no relay could be read. ${why}`, {
     cause: new AggregateError(errors),
-    docsPath: "guides/relay.md",
+    docsPath: "operate/relay.md",
     details: { relays: errors.length },
   });
 }

@@ -198,7 +198,7 @@ describe("client of a domain provider", () => {
   });
 
   it("passes the provider's own code on, and calls the party by its name", async () => {
-    const body = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "guides/domain.md" } };
+    const body = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "operate/data-provider.md" } };
     const client = createDomainClient({ url: await answering(403, JSON.stringify(body)) });
     const message = {
       encryptionKey: keys.publicKey,

@@ -25,7 +25,7 @@ export const domainErrors = {
 export type DomainErrorCode = keyof typeof domainErrors;
 
 /** Page that explains the codes. */
-export const DOMAIN_DOCS_PATH = "guides/domain.md";
+export const DOMAIN_DOCS_PATH = "operate/data-provider.md";
 
 /**
  * An error of the domain provider's protocol as the class that fits its code.

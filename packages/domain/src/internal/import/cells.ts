@@ -19,7 +19,7 @@ const MIDNIGHT = /T00:00:00.*$/;
  * @param message Holds no value of the row.
  */
 export function rowError(code: string, message: string): FatalError {
-  return new FatalError(code, message, { docsPath: "guides/domain.md#import" });
+  return new FatalError(code, message, { docsPath: "operate/data-provider.md#import" });
 }
 
 /**

@@ -151,7 +151,7 @@ function isLike(column: string, name: string): boolean {
 
 function misfit(why: string, details?: { readonly column: string }): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
-    docsPath: "guides/domain.md#import",
+    docsPath: "operate/data-provider.md#import",
     ...(details === undefined ? {} : { details }),
   });
 }

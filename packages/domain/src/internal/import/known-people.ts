@@ -71,6 +71,6 @@ export function alike(reference: string, known: Lookalike): FatalError {
   return new FatalError(
     "SUBJECT_SIMILAR",
     `"${reference}" is new, but ${why}. If they're one person, correct the file, or the earlier reference with quorate domain rename. If not, or if both references are right, repeat with --new and this reference (in code: \`isNew\`). --leave-out and this reference stores the others meanwhile (\`leaveOut\`).`,
-    { docsPath: "guides/domain.md#import" },
+    { docsPath: "operate/data-provider.md#import" },
   );
 }

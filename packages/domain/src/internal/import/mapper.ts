@@ -191,6 +191,6 @@ function budgetOf(row: Row, from: FromColumn | number): number {
 
 function invalid(why: string): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}.`, {
-    docsPath: "guides/domain.md#import",
+    docsPath: "operate/data-provider.md#import",
   });
 }

@@ -114,7 +114,7 @@ export function refuseOtherMeasures(
           ? `Name another column. If its numbers are right as they are, say so: ${write(1)}`
           : `Say in the mapping how often each number counts: ${write(factor)}, or 1 if they're right as they are`;
       throw new FatalError("MAPPING_INVALID", `The mapping does not fit: the column "${column}" ${why}. ${advice}.`, {
-        docsPath: "guides/domain.md#import",
+        docsPath: "operate/data-provider.md#import",
       });
     }
   }

@@ -208,7 +208,7 @@ export function proposeMapping(
     throw new FatalError(
       "MAPPING_INVALID",
       `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ${listColumns(columns, false)}. Rename the right one to "${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with --mapping.`,
-      { docsPath: "guides/domain.md#mappings" },
+      { docsPath: "operate/data-provider.md#mappings" },
     );
   const [first, last, born, document] = [names.first, names.last, anyOf("born"), anyOf("document")].map(findLike);
   const name: FromColumn | FromColumns | undefined =
@@ -222,7 +222,7 @@ export function proposeMapping(
     throw new FatalError(
       "MAPPING_INVALID",
       `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are (in code: \`times\`).`,
-      { docsPath: "guides/domain.md#import" },
+      { docsPath: "operate/data-provider.md#import" },
     );
   const record = {
     attribute,

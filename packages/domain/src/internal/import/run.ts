@@ -53,7 +53,7 @@ export class ImportError extends FatalError {
     super(
       "IMPORT_REFUSED",
       `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${shown.join("\n")}${rest > 0 ? `\n  and ${rest} more` : ""}`,
-      { docsPath: "guides/domain.md#import", details: { problems: total } },
+      { docsPath: "operate/data-provider.md#import", details: { problems: total } },
     );
     this.problems = problems;
   }
@@ -369,7 +369,7 @@ function takeOver(
       throw new FatalError(
         "VALIDITY_OVERLAPS",
         "This person has a record for the same time already. Repeat with --correct to replace it (in code: the mode `correct`), or change the dates.",
-        { docsPath: "guides/domain.md#import" },
+        { docsPath: "operate/data-provider.md#import" },
       );
     // The old ones end in the tree in which the new one begins: no root holds both, none holds neither.
     for (const record of stored) {
@@ -398,12 +398,12 @@ function takeOver(
     if (sums !== undefined) return sums;
     if (bodies.some((one) => isSame(one, body)))
       throw new FatalError("VALIDITY_OVERLAPS", "An earlier row says the same about the same person. Leave one out.", {
-        docsPath: "guides/domain.md#import",
+        docsPath: "operate/data-provider.md#import",
       });
     throw new FatalError(
       "VALIDITY_OVERLAPS",
       "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if both count, as for two contracts (in code: `addUp`). Scorecards can't be added, and a sum has to be in range.",
-      { docsPath: "guides/domain.md#import" },
+      { docsPath: "operate/data-provider.md#import" },
     );
   }
 }

@@ -10,15 +10,15 @@ import styles from "./help.module.css";
 type Article = { readonly title: string; readonly html: string };
 
 const articles: Readonly<Record<HelpPageName, () => Promise<Article>>> = {
-  "first-job": () => import("../../../../../docs/guides/first-job.md"),
-  concepts: () => import("../../../../../docs/concepts.md"),
-  faq: () => import("../../../../../docs/faq.md"),
-  glossary: () => import("../../../../../docs/glossary.md"),
-  programs: () => import("../../../../../docs/guides/programs.md"),
-  certificates: () => import("../../../../../docs/guides/certificates.md"),
-  queries: () => import("../../../../../docs/guides/queries.md"),
-  domain: () => import("../../../../../docs/guides/domain.md"),
-  provider: () => import("../../../../../docs/guides/provider.md"),
+  "first-job": () => import("../../../../../docs/start/first-job.md"),
+  concepts: () => import("../../../../../docs/concepts/overview.md"),
+  faq: () => import("../../../../../docs/concepts/faq.md"),
+  glossary: () => import("../../../../../docs/concepts/glossary.md"),
+  programs: () => import("../../../../../docs/use/programs.md"),
+  certificates: () => import("../../../../../docs/use/certificates.md"),
+  queries: () => import("../../../../../docs/use/queries.md"),
+  domain: () => import("../../../../../docs/operate/data-provider.md"),
+  provider: () => import("../../../../../docs/operate/provider.md"),
 };
 
 /** What people want to know before they begin, and what the words mean. */

@@ -42,7 +42,7 @@ test("an answer is a sentence that cannot be taken for its opposite", () => {
 });
 
 test("each refusal of the subject's client has words of its own", () => {
-  const catalogue = readFileSync(new URL("../../../../../docs/guides/errors.md", import.meta.url), "utf8");
+  const catalogue = readFileSync(new URL("../../../../../docs/reference/errors.md", import.meta.url), "utf8");
   const codes = new Set(catalogue.match(/CONSENT_REFUSED_[A-Z_]+/g));
   assert.ok(codes.size > 8);
   const titles = [...codes].map((code) => refusalWords(code)?.title);
