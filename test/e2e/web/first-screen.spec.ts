@@ -3,7 +3,7 @@ import { expect, test } from "./support/fixtures.ts";
 const MAX_FILES = 12;
 const MAX_BYTES = 400 * 1024;
 
-test("the first screen needs only a few small files, and no answer from the chain or a relay", async ({
+test("the first screen needs only a few small files, and waits for no font, chain or relay", async ({
   visit,
   market,
 }) => {
@@ -11,7 +11,7 @@ test("the first screen needs only a few small files, and no answer from the chai
   const { origin } = new URL(market.url);
   // These requests are never answered.
   await page.route(
-    (url) => url.origin !== origin,
+    (url) => url.origin !== origin || url.pathname.endsWith(".woff2"),
     () => {},
   );
   await page.addInitScript(() => {
@@ -22,7 +22,7 @@ test("the first screen needs only a few small files, and no answer from the chai
     });
     observer.observe(document, { childList: true, subtree: true });
   });
-  await page.goto(market.url);
+  await page.goto(market.url, { waitUntil: "commit" });
   await expect(page.getByRole("button", { name: "Draw the winners" })).toBeEnabled();
 
   const sizes = await page.evaluate(() => {

@@ -20,8 +20,10 @@ const links: readonly { readonly href: string; readonly title: string; readonly 
   { href: routes.request, title: "New job", under: ["/request"] },
   { href: routes.jobs, title: "Jobs", under: ["/jobs", "/tasks"] },
   { href: routes.questions, title: "Questions", under: ["/ask", "/questions", "/consent", "/records"] },
-  { href: routes.check, title: "Check a proof", under: ["/check", "/certificate"] },
-  { href: routes.account, title: "Account", under: ["/account", "/trust", "/settings"] },
+  { href: routes.check, title: "Check", under: ["/check", "/certificate"] },
+  { href: routes.providers, title: "Providers", under: ["/providers", "/trust"] },
+  { href: routes.account, title: "Account", under: ["/account", "/settings"] },
+  { href: routes.help(), title: "Help", under: ["/help"] },
 ];
 
 /** What surrounds every page. */
@@ -37,7 +39,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
       isFirst.current = false;
       return;
     }
-    // Another page: who reads it by ear begins at its beginning, who reads it by eye at its top.
+    // A new page starts at the top, for screen readers too.
     main.current?.focus({ preventScroll: true });
     scrollTo({ top: 0 });
     void location;
@@ -141,7 +143,6 @@ function Footer(): ReactNode {
           </span>
         )}
         <span className="row">
-          <a href={routes.help()}>Help</a>
           <a href={routes.settings}>Networks and settings</a>
           <a href="./licences.md">Licenses</a>
           {languages.map((code) =>

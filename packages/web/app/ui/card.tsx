@@ -1,21 +1,25 @@
 import { type ReactNode, useEffect, useId } from "react";
 import styles from "./card.module.css";
 
-/** A part of a page with a heading of its own. */
+/** A section of a page, with an optional heading. */
 export function Card({
   title,
   aside,
+  isPlain = false,
   children,
 }: {
   readonly title?: ReactNode;
   /** Beside the heading: a link or a badge. */
   readonly aside?: ReactNode;
+  /** Leaves out the box. */
+  readonly isPlain?: boolean;
   readonly children: ReactNode;
 }): ReactNode {
   const id = useId();
-  if (title === undefined) return <div className={styles.card}>{children}</div>;
+  const className = isPlain ? styles.plain : styles.card;
+  if (title === undefined) return <div className={className}>{children}</div>;
   return (
-    <section className={styles.card} aria-labelledby={id}>
+    <section className={className} aria-labelledby={id}>
       <div className={styles.head}>
         <h2 id={id}>{title}</h2>
         {aside}
@@ -25,19 +29,22 @@ export function Card({
   );
 }
 
-/** A page: its heading, what it is for, what can be done. */
+/** A page with its heading, introduction and actions. */
 export function Page({
   title,
   tab,
   lead,
   actions,
+  width = "wide",
   children,
 }: {
   readonly title: ReactNode;
-  /** Name of the browser's tab; the title unless told. */
+  /** Title of the browser tab. Defaults to `title`. */
   readonly tab?: string | undefined;
   readonly lead?: ReactNode;
   readonly actions?: ReactNode;
+  /** `narrow` suits forms and prose. */
+  readonly width?: "wide" | "narrow";
   readonly children: ReactNode;
 }): ReactNode {
   const name = tab ?? (typeof title === "string" ? `${title} · Quorate` : "Quorate");
@@ -45,7 +52,7 @@ export function Page({
     document.title = name;
   }, [name]);
   return (
-    <div className={styles.page}>
+    <div className={width === "narrow" ? `${styles.page} ${styles.narrow}` : styles.page}>
       <header className="row-apart">
         <div>
           <h1>{title}</h1>
