@@ -16,7 +16,7 @@ import { openStorage, reserveOf, type Storage } from "./storage.ts";
 import { createStreams } from "./streams.ts";
 
 /** Version that a relay tells its clients. */
-const VERSION = "0.1.0";
+const VERSION = "0.2.0";
 
 /** Pause between collections of what has expired, milliseconds. */
 const COLLECT_EVERY_MS = 60_000;

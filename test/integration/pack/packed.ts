@@ -46,7 +46,7 @@ export async function buildOnce(
  */
 export async function packOnce(): Promise<Readonly<Record<string, string>>> {
   const folder = await buildOnce("packed", packPackages);
-  // `quorate-core-0.1.0.tgz` is @quorate/core, and `quorate-0.1.0.tgz` the command line.
+  // `quorate-core-0.2.0.tgz` is @quorate/core, and `quorate-0.2.0.tgz` the command line.
   return Object.fromEntries(
     readdirSync(folder).map((file) => [
       file

@@ -40,7 +40,7 @@ import { createSubjects, type Subjects } from "./subjects.ts";
 import { createUses } from "./uses.ts";
 
 /** Version that an agent tells its clients. */
-const VERSION = "0.1.0";
+const VERSION = "0.2.0";
 /** Pause between looks at open questions while nothing happens, milliseconds. */
 const IDLE_MS = 500;
 /** Pause between looks at what the chain says about the datasets, milliseconds. */
