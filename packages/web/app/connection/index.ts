@@ -13,7 +13,7 @@ export { type FoundPurse, findPurses, newPurse, purseOf } from "./purse.ts";
 export { useJobClient, useRequester } from "./requester.ts";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";
-export { Amount, type Balances, type TokenUnit, useBalances, useToken } from "./tokens.tsx";
+export { Amount, type Balances, type TokenUnit, useBalances, useSpendable, useToken } from "./tokens.tsx";
 export {
   type ChosenCompany,
   chooseFor,

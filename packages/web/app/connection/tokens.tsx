@@ -75,3 +75,9 @@ export function useBalances(
   });
   return { balances: query.data, error: query.error, refetch: () => void query.refetch() };
 }
+
+/** What the connected account can spend, in base units: its wallet plus its available balance in both markets. */
+export function useSpendable(token: Address): bigint | undefined {
+  const { balances } = useBalances(useSession().account?.address, token);
+  return balances && balances.wallet + balances.jobs.free + (balances.questions?.free ?? 0n);
+}
