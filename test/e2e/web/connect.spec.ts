@@ -32,7 +32,7 @@ test("a test wallet comes with test dollars", async ({ visit }) => {
   await page.getByRole("button", { name: "Connect a wallet" }).first().click();
   await page.getByRole("button", { name: "Use a test wallet" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
-  await expect(page.getByText("5\u202f000 tUSD", { exact: true }).first()).toBeVisible();
+  await expect(page.getByText("5,000.00 tUSD", { exact: true }).first()).toBeVisible();
 });
 
 test("an RPC endpoint that goes down and comes back is noticed", async ({ visit, market }) => {

@@ -71,7 +71,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
     "\ufeffrate,name,result,problem\r\n0.5,half,3.25,\r\nmuch,typo,,ValueError: could not convert string to float: 'much'\r\n2,double,13.0,\r\n10,ten,65.0,\r\n",
   );
   const words = await page.getByText("What was left is back in your wallet.").textContent();
-  const [, paid = ""] = /You paid ([\d.]+) tUSD/.exec(words ?? "") ?? [];
+  const [, paid = ""] = /You paid ([\d.]+)\stUSD/.exec(words ?? "") ?? [];
   expect(before - (await balanceOf(market, account)), "two jobs, each paid once").toBe(parseUnits(paid, 6));
   await expect(page.getByText("Its 2 jobs")).toBeVisible();
   expect((await visitor.prompts()).length, "nothing more was asked").toBe(prompts.length);

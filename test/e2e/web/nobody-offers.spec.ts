@@ -7,12 +7,12 @@ test("a price that no provider accepts is explained while waiting for offers", a
   await visitor.open("#/request");
   await visitor.connect();
   await fillInRequest(page, "5");
-  await expect(page.getByText("It would with: Maximum price per provider: 80 tUSD.")).toBeVisible();
+  await expect(page.getByText("It would with: Maximum price per provider: 80.00 tUSD.")).toBeVisible();
   await publishRequest(page);
   const note = page.getByRole("status").filter({ hasText: "The price is too low." });
   await expect(note).toBeVisible();
   expect((await note.textContent()) ?? "").toMatch(
-    /at most 5 tUSD, and \d of \d providers ask more\. Request again with a price of 1\d0 tUSD/,
+    /at most 5\.00\stUSD, and \d of \d providers ask more\. Request again with a price of 1\d0\.00\stUSD/,
   );
   await expect(page.getByRole("button", { name: "Pay and start" })).toBeDisabled();
   await note.getByRole("button", { name: "Request it again" }).click();

@@ -72,8 +72,8 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   await page.getByRole("button", { name: "Details" }).click();
   const money = page.getByRole("img", { name: /^Payment: / });
   await expect(money).toBeVisible();
-  expect((await money.getAttribute("aria-label")) ?? "").toMatch(/80 tUSD paid to Dune Data/);
-  await expect(page.getByRole("img", { name: /^Bonds: 450 tUSD returned/ })).toBeVisible();
+  expect((await money.getAttribute("aria-label")) ?? "").toMatch(/80\.00\stUSD paid to Dune Data/);
+  await expect(page.getByRole("img", { name: /^Bonds: 450\.00\stUSD returned/ })).toBeVisible();
   // Somebody without keys sees the same job, and cannot open the result.
   const stranger = await visit();
   await stranger.open(`#/jobs/${jobId}`);

@@ -164,9 +164,9 @@ function find(text: string, pattern: RegExp): string {
 }
 
 function findAmount(text: string | null, after: string): bigint {
-  return parseAmount(find(text ?? "", new RegExp(`${after} ([\\d\\s.]+)tUSD`)));
+  return parseAmount(find(text ?? "", new RegExp(`${after} ([\\d,.]+)\\stUSD`)));
 }
 
 function parseAmount(text: string): bigint {
-  return parseUnits(text.replaceAll(/\s/g, ""), DECIMALS);
+  return parseUnits(text.replaceAll(",", ""), DECIMALS);
 }

@@ -29,10 +29,10 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await visitor.connect();
   await fillInRequest(page, "150");
   for (const name of TRUSTED) await page.getByText(name, { exact: true }).click();
-  await expect(page.getByText("If a second round is needed, both together cost at most 1 215 tUSD.")).toBeVisible();
+  await expect(page.getByText("If a second round is needed, both together cost at most 1,215.00 tUSD.")).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
   await savePicture(page, "second-round-price");
-  await page.getByRole("button", { name: /^Pay up to 1.215 tUSD and start$/ }).click();
+  await page.getByRole("button", { name: /^Pay up to 1,215\.00\stUSD and start$/ }).click();
 
   // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
   const result = page.getByRole("region", { name: "Result: stocks" });
@@ -78,7 +78,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
   await expect(page.getByRole("heading", { name: "Why there's a second round" })).toBeVisible();
   // 80 + 90 for the colluders, 110 + 120 for the second panel, and two settlement fees.
-  await expect(page.getByText("You paid 415 tUSD")).toBeVisible();
+  await expect(page.getByText("You paid 415.00 tUSD")).toBeVisible();
   await savePicture(page, "second-round-result");
   await page.getByText("Show this result to others").click();
   await page.getByRole("button", { name: "Make a link" }).click();
@@ -88,7 +88,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   const rows = page.getByRole("region", { name: "Your jobs" }).last().getByRole("row");
   await expect(rows).toHaveText([
     /Job/,
-    /Second round. Both cost 415.tUSD/,
+    /Second round. Both cost 415\.00\stUSD/,
     /First of two rounds.*Differs from your run/,
   ]);
   await savePicture(page, "second-round-jobs");

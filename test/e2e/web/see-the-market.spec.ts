@@ -89,25 +89,25 @@ test("money goes into the market and out again, and two tabs agree", async ({ vi
   await connect();
   const second = await tab("#/account");
   await connectWallet(second);
-  await expect(second.getByText("300 tUSD", { exact: true }).first()).toBeVisible();
+  await expect(second.getByText("300.00 tUSD", { exact: true }).first()).toBeVisible();
   await page.getByRole("textbox", { name: "Amount to deposit" }).fill("120.5");
   // While a slow node keeps the receipt back, nobody is sent to their wallet.
   const release = await holdCalls(page, "eth_getTransactionReceipt");
   await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
   await expect(page.getByText("Waiting for the chain")).toBeVisible();
   release();
-  await expect(page.getByText("120.5 tUSD went into the job market.")).toBeVisible();
+  await expect(page.getByText("120.50 tUSD went into the job market.")).toBeVisible();
   expect((await prompts()).slice(-2)).toStrictEqual(["eth_signTypedData_v4", "eth_sendTransaction"]);
   for (const place of [page, second]) {
-    await expect(place.getByText("179.5 tUSD", { exact: true }).first()).toBeVisible();
+    await expect(place.getByText("179.50 tUSD", { exact: true }).first()).toBeVisible();
     await expect(place.getByRole("region", { name: "Money in and out" }).getByText("Deposited").first()).toBeVisible();
   }
   await closeTab(second);
   await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
   await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
   await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
-  await expect(page.getByText("120.5 tUSD went to your wallet.")).toBeVisible();
-  await expect(page.getByText("300 tUSD", { exact: true }).first()).toBeVisible();
+  await expect(page.getByText("120.50 tUSD went to your wallet.")).toBeVisible();
+  await expect(page.getByText("300.00 tUSD", { exact: true }).first()).toBeVisible();
 });
 
 /** A provider that names a website, and never works. Returns its account. */

@@ -16,6 +16,7 @@ import {
   formatAmount,
   formatBytes,
   formatDuration,
+  formatNumber,
   shortHex,
   wholeNumber,
 } from "./format.ts";
@@ -23,9 +24,12 @@ import { splitAddress } from "./location.ts";
 
 const dollars = { symbol: "tUSD", decimals: 6 };
 
-test("amounts are grouped for reading, and stand in a field as they are read back", () => {
-  assert.equal(formatAmount(1_234_567_500_000n, dollars), "1\u202f234\u202f567.5 tUSD");
-  assert.equal(formatAmount(-1n, dollars), "−0.000001 tUSD");
+test("formats money without rounding, and fills a field with text that reads back the same", () => {
+  assert.equal(formatAmount(1_234_567_500_000n, dollars), "1,234,567.50\u00a0tUSD");
+  assert.equal(formatAmount(0n, dollars), "0.00\u00a0tUSD");
+  assert.equal(formatAmount(1_000n, { symbol: "wei", decimals: 0 }), "1,000\u00a0wei");
+  assert.equal(formatNumber(2n ** 96n - 1n, 18), "79,228,162,514.264337593543950335");
+  assert.equal(formatAmount(-1n, dollars), "−0.000001\u00a0tUSD");
   for (const amount of [1_234_000n, 1_234_000_000n, 1n, 0n, 12_500_000n])
     assert.deepEqual(readAmount(amountText(amount, 6), dollars), { value: amount });
   assert.deepEqual([" 1 234", "12", "1.000", "1.5", "", "-1"].map(wholeNumber).map(String), [
@@ -43,7 +47,7 @@ test("durations, sizes, counts and short forms are plain", () => {
   assert.equal(formatDuration(0), "0 s");
   assert.equal(formatDuration(3_661), "1 h 1 min");
   assert.equal(formatDuration(86_400), "1 d");
-  assert.equal(formatBytes(1_023), "1023 B");
+  assert.equal(formatBytes(1_023), "1,023 B");
   assert.equal(formatBytes(1_536), "1.5 KiB");
   assert.equal(count(1, "job"), "1 job");
   assert.equal(count(2, "entry", "entries"), "2 entries");

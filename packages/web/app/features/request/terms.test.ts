@@ -87,7 +87,7 @@ describe("terms that the market would refuse", () => {
 });
 
 it("a price that too few take, and a run that is too long for its window, are warned of", () => {
-  assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices start at 80 tUSD/);
+  assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices start at 80\.00\stUSD/);
   assert.match(readTerms({ priceCeiling: "90" }, context).warnings.join(), /2 of 5 providers/);
   assert.match(
     readTerms({ commitWindow: "3600" }, { ...context, wallTimeMs: 1_801_000 }).warnings.join(),

@@ -9,7 +9,7 @@ import {
   resolveJobOptions,
   suggestMaxPrice,
 } from "@quorate/sdk/jobs";
-import { amountText, formatDuration, wholeNumber } from "../../lib/format.ts";
+import { amountText, formatAmount, formatDuration, wholeNumber } from "../../lib/format.ts";
 import type { Supply } from "./companies/supply.ts";
 import type { DraftTerms } from "./draft.ts";
 
@@ -158,7 +158,7 @@ export function readTerms(terms: DraftTerms, context: Omit<TermsContext, "supply
   if (problems.priceCeiling === undefined && context.asking.length > 0 && affordable < seats) {
     warnings.push(
       affordable === 0
-        ? `No provider online charges that little. Prices start at ${plain(context.asking[0] ?? 0n)} ${symbol}.`
+        ? `No provider online charges that little. Prices start at ${formatAmount(context.asking[0] ?? 0n, context)}.`
         : `Only ${affordable} of ${context.asking.length} providers ask no more than this, and you need ${seats}.`,
     );
   }

@@ -47,6 +47,6 @@ it("a provider that allows less says what to change, before anything is sent", (
   );
   assert.deepEqual(
     small?.needs?.map((need) => needWords(need, { symbol: "USD", decimals: 2 })),
-    ["Memory: 128 MiB", "Maximum price per provider: 1.3 USD"],
+    ["Memory: 128 MiB", "Maximum price per provider: 1.30\u00a0USD"],
   );
 });

@@ -45,7 +45,7 @@ it("money of a settled job sums up to escrow and bonds", () => {
 it("reasons of the policy have units", () => {
   assert.equal(
     reasonInUnits("its price 80000000 is above the policy's highest price 50000000", format),
-    "its price 80 tUSD is above the policy's highest price 50 tUSD",
+    "its price 80.00\u00a0tUSD is above the policy's highest price 50.00\u00a0tUSD",
   );
   assert.equal(
     reasonInUnits("its answer was accepted in 3 jobs that count", format),
@@ -71,7 +71,7 @@ describe("why nobody offers", () => {
     diagnosisWords({ code, message: "" }, facts).text;
 
   it("is said with amounts in the token's unit", () => {
-    assert.match(say("REQUESTER_CANNOT_FUND"), /cost up to 20 tUSD, and you have 1 tUSD/);
+    assert.match(say("REQUESTER_CANNOT_FUND"), /cost up to 20\.00\stUSD, and you have 1\.00\stUSD/);
     assert.match(say("NO_ENGINE"), /quickjs 1/);
     assert.match(say("ALL_OFFERS_REFUSED"), /1 offer came/);
   });
