@@ -4,9 +4,9 @@ import { type Connector, useConnect, useConnectors, useDisconnect } from "wagmi"
 import { fundFromFaucet, isBurner } from "../connection/burner.ts";
 import { AddressName, useSession } from "../connection/index.ts";
 import { shortHex } from "../lib/format.ts";
+import { useTask } from "../lib/use-task.ts";
 import { routes } from "../routes.ts";
 import { Button, ButtonLink, Dialog, ErrorNote, Facts, Note, Wait } from "../ui/index.ts";
-import styles from "./connect.module.css";
 
 /** Who is connected, and how to change it. */
 export function Connect({ kind = "secondary" }: { readonly kind?: "primary" | "secondary" }): ReactNode {
@@ -23,91 +23,70 @@ export function Connect({ kind = "secondary" }: { readonly kind?: "primary" | "s
         isOpen={isOpen}
         onClose={() => setOpen(false)}
       >
-        {account === undefined ? <Choose onDone={() => setOpen(false)} /> : <Connected onDone={() => setOpen(false)} />}
+        {account === undefined ? (
+          <WalletButtons onDone={() => setOpen(false)} />
+        ) : (
+          <Connected onDone={() => setOpen(false)} />
+        )}
       </Dialog>
     </>
   );
 }
 
-function Choose({ onDone }: { readonly onDone: () => void }): ReactNode {
+/** One button for each wallet in this browser, and one for a test wallet. A single press connects. */
+export function WalletButtons({ onDone }: { readonly onDone?: () => void }): ReactNode {
   const { network, isLocal, publicClient } = useSession();
   const connectors = useConnectors();
-  const { mutateAsync: connect, error, isPending, variables, reset } = useConnect();
+  const { mutateAsync: connect } = useConnect();
   const [step, setStep] = useState<string>();
-  const [failure, setFailure] = useState<unknown>();
+  const { run, isBusy, error } = useTask();
   const wallets = connectors.filter((connector) => !isBurner(connector));
   const burner = connectors.find(isBurner);
 
-  const choose = async (connector: Connector): Promise<void> => {
-    reset();
-    setFailure(undefined);
-    try {
+  const choose = (connector: Connector): void =>
+    void run(async () => {
+      setStep(isBurner(connector) ? "Getting test dollars" : `Waiting for ${connector.name} to answer`);
       // The money comes first: providers ignore a request from an empty wallet.
       const [address] = isBurner(connector) ? await connector.getAccounts() : [];
       const [token] = network.tokens;
-      if (isLocal && address !== undefined && token !== undefined) {
-        setStep("Getting test dollars");
-        const hasGas = (await publicClient.getBalance({ address })) > 0n;
-        if (!hasGas)
-          await fundFromFaucet(publicClient, address, token.address, token.decimals).catch(async (thrown: unknown) => {
-            // They need its address to fill it themselves.
-            await connect({ connector });
-            throw thrown;
-          });
+      if (isLocal && address && token && (await publicClient.getBalance({ address })) === 0n) {
+        await fundFromFaucet(publicClient, address, token.address, token.decimals).catch(async (thrown: unknown) => {
+          // They need its address to fill it themselves.
+          await connect({ connector });
+          throw thrown;
+        });
       }
       await connect({ connector });
-      onDone();
-    } catch (thrown) {
-      setFailure(thrown);
-    } finally {
-      setStep(undefined);
-    }
-  };
+      onDone?.();
+    });
 
   return (
-    <div className="stack">
-      {wallets.length === 0 ? (
-        burner === undefined && (
-          <Note>
-            <p>There's no wallet in this browser. Install one, unlock it, and load this page again.</p>
-          </Note>
-        )
-      ) : (
-        <ul className="stack-tight" aria-label="Wallets in this browser">
-          {wallets.map((connector) => (
-            <li key={connector.uid} className={styles.wallet}>
-              {connector.icon === undefined ? (
-                <Wallet size={24} aria-hidden />
-              ) : (
-                <img src={connector.icon.trim()} width={24} height={24} alt="" />
-              )}
-              <strong>{connector.name}</strong>
-              <Button isSmall isDisabled={isPending || step !== undefined} onPress={() => void choose(connector)}>
-                Connect {connector.name}
-              </Button>
-            </li>
-          ))}
-        </ul>
-      )}
-      {burner === undefined ? undefined : (
+    <div className="stack-tight">
+      {connectors.length === 0 ? (
         <Note>
-          <p>
-            This is a test market. A test wallet comes with 5,000 test dollars. This browser keeps its key, unprotected.
-          </p>
+          <p>There's no wallet in this browser. Install one, unlock it, and load this page again.</p>
+        </Note>
+      ) : undefined}
+      {wallets.map((connector) => (
+        <Button key={connector.uid} kind="primary" isDisabled={isBusy} onPress={() => choose(connector)}>
+          {connector.icon === undefined ? undefined : <img src={connector.icon.trim()} width={20} height={20} alt="" />}
+          Connect {connector.name}
+        </Button>
+      ))}
+      {burner === undefined ? undefined : (
+        <>
           <Button
             kind={wallets.length === 0 ? "primary" : "secondary"}
-            isDisabled={isPending || step !== undefined}
-            onPress={() => void choose(burner)}
+            isDisabled={isBusy}
+            onPress={() => choose(burner)}
           >
             Use a test wallet
           </Button>
-        </Note>
+          <p className="soft small">It comes with 5,000 test dollars. This browser keeps its key, unprotected.</p>
+        </>
       )}
-      {isPending && step === undefined ? (
-        <Wait>Waiting for {(variables?.connector as Connector | undefined)?.name ?? "the wallet"} to answer</Wait>
-      ) : undefined}
-      {step === undefined ? undefined : <Wait>{step}</Wait>}
-      {(failure ?? error) ? <ErrorNote error={failure ?? error} /> : undefined}
+      {isBusy ? <Wait>{step}</Wait> : undefined}
+      {error === undefined ? undefined : <ErrorNote error={error} />}
     </div>
   );
 }

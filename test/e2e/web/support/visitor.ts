@@ -124,7 +124,7 @@ export async function createVisitor(
 /** Connects the injected wallet through the app's dialog. */
 export async function connectWallet(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Connect a wallet" }).first().click();
-  await page.getByRole("button", { name: "Connect Test Wallet" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Connect Test Wallet" }).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
 }
 
