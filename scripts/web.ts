@@ -23,7 +23,6 @@ export async function ensureBuilt(say: (line: string) => void): Promise<void> {
     "packages/web/languages",
     "packages/runtimes/src",
     "packages/web/{index.html,vite.config.ts,documentation.ts,package.json}",
-    "docs",
     "package-lock.json",
   ]);
   const stamp = join(web, "site/.built-from");

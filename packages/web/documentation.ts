@@ -1,61 +1,49 @@
-// Pages of the documentation as modules of the app, so that its help needs no repository beside it.
-import { readFileSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+// Turns the help's Markdown files into modules of the app, so that the browser needs no Markdown parser.
 import { Marked } from "marked";
 import type { Plugin } from "vite";
-import { helpPages } from "./app/lib/help-pages.ts";
 
-/** Name of a heading in an address, as code hosts make it. */
-const nameOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
-    .replaceAll(/\s/g, "-");
+/** A page of the help. */
+export type Article = {
+  /** Its part of the address, the same in every language. */
+  readonly name: string;
+  readonly title: string;
+  /** The paragraph below the title. */
+  readonly summary: string;
+  readonly html: string;
+};
 
-/**
- * Turns a page of the documentation into HTML. Links lead to pages of the app's help; where it has none, their words stay.
- *
- * @param name - Of the page, for links within it.
- * @param text - Markdown.
- * @param image - Address of a picture by its path.
- */
-export function renderPage(
-  name: string,
-  text: string,
-  image: (path: string) => string,
-): { readonly title: string; readonly html: string } {
-  const title = /^# (.*)$/m.exec(text)?.[1] ?? "";
-  const marked = new Marked({
-    renderer: {
-      heading({ tokens, depth, text: words }) {
-        return depth === 1 ? "" : `<h${depth} id="${nameOf(words)}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
-      },
-      link({ href, tokens }) {
-        const words = this.parser.parseInline(tokens);
-        const [path = "", heading] = href.split("#");
-        const page = path === "" ? name : basename(path, ".md");
-        if (/^https?:/.test(href)) return `<a href="${href}">${words}</a>`;
-        return Object.hasOwn(helpPages, page)
-          ? `<a href="#/help/${page}${heading === undefined ? "" : `/${heading}`}">${words}</a>`
-          : words;
-      },
-      image: ({ href, text: words }) => `<img src="${image(href)}" alt="${words}">`,
+const marked = new Marked({
+  renderer: {
+    heading({ depth, text }) {
+      const { title, name } = parseHeading(text);
+      return `<h${depth} id="${name}">${title}</h${depth}>\n`;
     },
-  });
-  return { title, html: marked.parse(text, { async: false }) };
+  },
+  walkTokens(token) {
+    if (token.type === "link") token.href = token.href.replace(/^app:/, "#");
+  },
+});
+
+function parseHeading(text: string): Pick<Article, "name" | "title"> {
+  const [, title, name] = /^(.+) \{#([a-z-]+)\}$/.exec(text) ?? [];
+  if (title === undefined || name === undefined) throw new SyntaxError(`End the heading “${text}” with {#its-name}.`);
+  return { name, title };
 }
 
-/** Lets the app import pages of the documentation. */
+/** Renders the help of one language. Each `# Title {#name}` starts a page, and `app:/jobs` links to `#/jobs`. */
+export function renderHelp(markdown: string): readonly Article[] {
+  const [, ...pages] = markdown.replaceAll("\r\n", "\n").split(/^# /m);
+  return pages.map((page) => {
+    const [heading = "", summary = "", ...rest] = page.split("\n\n");
+    return { ...parseHeading(heading), summary, html: marked.parse(rest.join("\n\n"), { async: false }) };
+  });
+}
+
+/** Lets the app import its help. */
 export const documentation: Plugin = {
   name: "documentation",
-  transform(text, id) {
-    if (!id.endsWith(".md")) return;
-    const page = renderPage(basename(id, ".md"), text, (path) => {
-      const file = resolve(dirname(id), path);
-      this.addWatchFile(file);
-      return `data:image/svg+xml;base64,${readFileSync(file).toString("base64")}`;
-    });
-    const code = Object.entries(page).map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};\n`);
-    return { code: code.join(""), map: null, moduleType: "js" };
+  transform: {
+    filter: { id: /\.md$/ },
+    handler: (text) => ({ code: `export default ${JSON.stringify(renderHelp(text))};`, map: null, moduleType: "js" }),
   },
 };

@@ -1,5 +1,4 @@
 import type { Address, Hex } from "viem";
-import type { HelpPageName } from "./lib/help-pages.ts";
 
 /** Addresses of pages: in the fragment, so that any static host serves all of them and sees none. */
 export const routes = {
@@ -16,6 +15,8 @@ export const routes = {
   providers: "#/providers",
   provider: (provider: Address): string => `#/providers/${provider}`,
   ask: "#/ask",
+  /** The form, filled in with the income question about the demo person. Empty on a market without one. */
+  askDemo: "#/ask?demo=yes",
   /** The subject's card travels in the address. */
   askAbout: (card: string): string => `#/ask/${card}`,
   questions: "#/questions",
@@ -29,7 +30,7 @@ export const routes = {
   /** The certificate travels in the address. */
   certificate: (certificate: string): string => `#/certificate/${certificate}`,
   /** Contents of the help, a page of it, or a heading on that page. */
-  help: (page?: HelpPageName, heading?: string): string =>
+  help: (page?: string, heading?: string): string =>
     ["#/help", page, heading].filter((part) => part !== undefined).join("/"),
   account: "#/account",
   trust: "#/trust",
