@@ -34,6 +34,29 @@ test("a ready program is packed by its name, with settings as arguments and a ta
   }
 });
 
+test("a setting's alias builds the same package as its original name, and a conflict is rejected", async () => {
+  writeFileSync("list.csv", "name\nAda\n");
+  const draw = (...first: readonly string[]) =>
+    packageOf("draw", { ...limits, data: ["list.csv"], set: [...first, ...set.slice(1)] }, folder);
+  const original = await draw("seats=2");
+  assert.deepEqual(await draw("winners=2"), original);
+  assert.deepEqual(await draw("winners=2", "seats=2"), original);
+  const { message } = await assertCode(draw("seats=2", "winners=3"), "USAGE_PROGRAM");
+  assert.match(message, /winners=3 and seats=2 give one setting two values/);
+  for (const [name, alias, setting] of [
+    ["stv", "winners", "seats"],
+    ["retro-funding", "min-votes", "quorum"],
+  ] as const) {
+    const { example } = programs.find((program) => program.name === name) as (typeof programs)[number];
+    writeFileSync(example.file, example.text);
+    const others = Object.entries(example.options).flatMap(([key, value]) =>
+      key === setting ? [] : `${key}=${value}`,
+    );
+    const { manifest } = await packageOf(name, { data: [example.file], set: [`${alias}=2`, ...others] }, folder);
+    assert.deepEqual(manifest.args, [`${setting}=2`, ...others]);
+  }
+});
+
 test("a ready program gets any table as CSV in UTF-8, and one that is that already as it is", async () => {
   const german = Buffer.from(
     "name;Stra\xdfe\r\nJ\xf6rg Sch\xe4fer;Gr\xfcner Weg\r\nK\xe4the B\xe4cker;M\xfchlstra\xdfe\r\n",
@@ -113,7 +136,7 @@ test("a draw without a seed is a rehearsal until its number is there, and a seri
 test("settings that a ready program doesn't have, lacks or can't take are refused by name", async () => {
   const refused = async (program: string, options: object): Promise<string> =>
     (await assertCode(() => packageOf(program, { ...limits, ...options }, folder), "USAGE_PROGRAM")).message;
-  assert.match(await refused("draw", { set: ["seat=2"] }), /no option "seat".*seats/);
+  assert.match(await refused("draw", { set: ["seat=2"] }), /no option "seat".*winners/);
   assert.match(await refused("draw", { set: set.slice(1, 2) }), /needs --set from=VALUE/);
   assert.match(await refused("draw", { set: ["seats"] }), /NAME=VALUE/);
   assert.match(await refused("draw", { set, arg: ["x"] }), /--set/);

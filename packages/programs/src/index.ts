@@ -6,4 +6,5 @@ export { argumentsOf, markTypedSeed, numberFromElsewhere, settingsOf, settingsPr
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
 export { type Reward, rewardOf } from "./reward-of.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
+export { getSettingName } from "./setting-aliases.ts";
 export { type ResultSummary, summarizeResult } from "./summaries.ts";

@@ -1,6 +1,7 @@
 import { readDrawSource } from "./draw-note.ts";
 import type { ProgramDescription } from "./program.ts";
 import { parseSeedSource } from "./seed-source.ts";
+import { getSettingName } from "./setting-aliases.ts";
 
 /**
  * Says what is wrong with the settings of a program, before it runs.
@@ -11,15 +12,17 @@ import { parseSeedSource } from "./seed-source.ts";
  * @returns A sentence for people; undefined when it can run.
  */
 export function settingsProblem(
-  { name, options }: ProgramDescription,
+  program: ProgramDescription,
   settings: Readonly<Record<string, string>>,
   written: (name: string) => string = (name) => `the option "${name}"`,
 ): string | undefined {
+  const { name, options } = program;
   const names = options.map((option) => option.name);
+  const show = (setting: string): string => getSettingName(program, setting);
   const unknown = Object.keys(settings).find((given) => !names.includes(given));
-  if (unknown !== undefined) return `${name} has no option "${unknown}". It has ${names.join(", ")}.`;
+  if (unknown !== undefined) return `${name} has no option "${unknown}". It has ${names.map(show).join(", ")}.`;
   const missing = options.find((option) => option.otherwise === undefined && !settings[option.name]?.trim());
-  return missing && `${name} needs ${written(missing.name)}. ${missing.about}`;
+  return missing && `${name} needs ${written(show(missing.name))}. ${missing.about}`;
 }
 
 /**

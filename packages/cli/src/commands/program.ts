@@ -1,5 +1,5 @@
 import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core";
-import { newestPrograms, type Program, type ProgramDescription } from "@quorate/programs";
+import { getSettingName, newestPrograms, type Program, type ProgramDescription } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
@@ -152,7 +152,9 @@ function facts(program: Program | PublishedProgram): Omit<Program, "source"> {
 
 function describe(program: Program | PublishedProgram): readonly string[] {
   const { name, version, title, about, columns, options, example, sha256 } = program;
-  const set = Object.entries(example.options).map(([option, value]) => `${option}=${shellWord(value)}`);
+  const set = Object.entries(example.options).map(
+    ([option, value]) => `${getSettingName(program, option)}=${shellWord(value)}`,
+  );
   const settings = set.length === 0 ? "" : ` --set ${set.join(" ")}`;
   return [
     // Anyone can use the title of a ready program.
@@ -166,7 +168,9 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "Settings:",
     ...options.map(({ name, about, otherwise, comesLater }) => {
       const unless = comesLater === undefined ? otherwise : "a beacon round after your list was locked";
-      return `  ${name}: ${about}${unless === undefined ? "" : ` If you leave it out: ${unless}.`}`;
+      const shown = getSettingName(program, name);
+      const alias = shown === name ? "" : ` Deprecated alias: ${name}.`;
+      return `  ${shown}: ${about}${unless === undefined ? "" : ` If you leave it out: ${unless}.`}${alias}`;
     }),
     "",
     `Example of ${example.file}:`,

@@ -7,6 +7,7 @@ import { withAskedCopies } from "./own-tables.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
 import { STAND_INS } from "./rehearsal.ts";
+import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
 
@@ -67,7 +68,10 @@ async function loadReady(
   const inMemory = Object.keys(source.files ?? {});
   const { data, settings } = withExtraFiles(
     ready,
-    { data: [source.data ?? []].flat(), settings: { ...source.settings, ...Object.fromEntries(standIns) } },
+    {
+      data: [source.data ?? []].flat(),
+      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(standIns) },
+    },
     inMemory,
   );
   const problem = settingsProblem(ready, settings, (name) => spelling.option("settings", `${name}=VALUE`));
