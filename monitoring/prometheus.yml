@@ -13,7 +13,7 @@ scrape_configs:
       - targets: ["127.0.0.1:7601"] # quorate provider setup --health-port 7601
   - job_name: quorate-domain
     static_configs:
-      - targets: ["127.0.0.1:7501"] # quorate domain setup --health-port 7501
+      - targets: ["127.0.0.1:7501"] # quorate data-provider setup --health-port 7501
   - job_name: quorate-relay
     static_configs:
       - targets: ["127.0.0.1:7400"]

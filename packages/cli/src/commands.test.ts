@@ -334,7 +334,7 @@ test("a folder that cannot be written is refused by name", async () => {
 test("a command that comes next is named with the state folder that was typed", async () => {
   const { message } = (await call(["subject", "card"], keyed)).value.error as { message: string };
   assert.ok(
-    message.endsWith(`then: quorate subject enrol CODE --provider 0x… --url https://… --home '${keyed}'`),
+    message.endsWith(`then: quorate subject enroll CODE --provider 0x… --url https://… --home '${keyed}'`),
     message,
   );
 });

@@ -30,7 +30,7 @@ export type OfferSettings = {
 };
 
 /**
- * Settings of the domain provider, written by `domain init` and then its operator's: any setting of the agent may be added. The
+ * Settings of the domain provider, written by `data-provider init` and then its operator's: any setting of the agent may be added. The
  * agent checks them; chain, market, nodes and confirmations come from the network unless they are named.
  */
 export type DomainSettings = Readonly<Record<string, unknown>> & {
@@ -59,7 +59,7 @@ function settingsFile(home: string): string {
  * Reads the domain provider's settings.
  *
  * @param home - State folder.
- * @returns Undefined before `domain init`.
+ * @returns Undefined before `data-provider init`.
  * @throws FatalError `CONFIG_INVALID` naming the fields that are wrong.
  */
 export function findDomainSettings(home: string): DomainSettings | undefined {
@@ -85,14 +85,14 @@ export function findDomainSettings(home: string): DomainSettings | undefined {
  * Reads the domain provider's settings.
  *
  * @param home - State folder.
- * @throws FatalError `CONFIG_NO_DOMAIN` before `domain init`, `CONFIG_INVALID`.
+ * @throws FatalError `CONFIG_NO_DOMAIN` before `data-provider init`, `CONFIG_INVALID`.
  */
 export function readDomainSettings(home: string): DomainSettings {
   const settings = findDomainSettings(home);
   if (settings !== undefined) return settings;
   throw new FatalError(
     "CONFIG_NO_DOMAIN",
-    `There's no data provider in ${home} yet. Make one with quorate domain setup.`,
+    `There's no data provider in ${home} yet. Make one with quorate data-provider setup.`,
   );
 }
 

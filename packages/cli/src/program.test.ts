@@ -63,7 +63,7 @@ test("the commands are those of the guide", () => {
       "would-take",
     ].map((name) => `provider ${name}`),
     ...["ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
-    ...["key", "card", "enrol", "record", "consent", "audit"].map((name) => `subject ${name}`),
+    ...["key", "card", "enroll", "record", "consent", "audit"].map((name) => `subject ${name}`),
     ...[
       "setup",
       "init",
@@ -76,7 +76,7 @@ test("the commands are those of the guide", () => {
       "install",
       "status",
       "audit",
-    ].map((name) => `domain ${name}`),
+    ].map((name) => `data-provider ${name}`),
     ...["new", "import", "list", "use", "show", "deposit", "withdraw", "claim"].map((name) => `account ${name}`),
     ...["show", "accept", "allow", "deny", "forget"].map((name) => `trust ${name}`),
     ...["add", "use", "list", "deploy", "deploy-draws", "export", "verify-bytecode"].map((name) => `network ${name}`),

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
-import { Argument, Command, CommanderError } from "commander";
+import { Argument, Command, CommanderError, Help } from "commander";
 import { writeTo } from "./action.ts";
 import { backupCommands } from "./commands/backup.ts";
 import { completionScript, SHELLS, type Shell } from "./completion.ts";
@@ -48,7 +48,7 @@ const groups: Readonly<Record<string, Group>> = {
     "see your records, approve questions about you",
     async () => (await import("./commands/subject.ts")).subjectCommand,
   ],
-  domain: [
+  "data-provider": [
     "answer questions about records you hold",
     async () => (await import("./commands/domain.ts")).domainCommand,
     "sqlite",
@@ -78,9 +78,12 @@ const groups: Readonly<Record<string, Group>> = {
   check: ["check a result that someone shows you", async () => (await import("./commands/check.ts")).checkCommand],
 };
 
+/** Former names of groups, which keep working. */
+const aliases: Readonly<Record<string, string>> = { "data-provider": "domain" };
+
 /** Commands that don't need what the rest of their group needs, so every Node runs them. */
 const light: ReadonlySet<string> = new Set(
-  ["provider list", "provider install", "domain install", "relay install", "worker install"].map(
+  ["provider list", "provider install", "data-provider install", "relay install", "worker install"].map(
     (name) => `quorate ${name}`,
   ),
 );
@@ -104,7 +107,10 @@ export async function createProgram(print: (text: string) => void, argv?: readon
       "file with the key's passphrase in its first line (default: QUORATE_PASSPHRASE, or you're asked)",
     )
     .option("--json", "print one line of JSON, and everything else on standard error", false)
-    .configureHelp({ showGlobalOptions: true })
+    .configureHelp({
+      showGlobalOptions: true,
+      subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/\|\S+/, ""),
+    })
     .configureOutput({ writeOut: print, writeErr: print, outputError: () => {} })
     .addHelpText(
       "after",
@@ -112,13 +118,15 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     );
   for (const [name, [about, load, needs]] of Object.entries(groups)) {
     const group = program.command(name).description(about);
+    const alias = aliases[name];
+    if (alias !== undefined) group.alias(alias).addHelpText("after", `\nDeprecated alias: quorate ${alias}`);
     if (needs !== undefined) {
       // Who only looks needs nothing that providers need.
       group.hook("preAction", (_, command) => {
         if (!light.has(`quorate ${name} ${command.name()}`)) requirePart(needs);
       });
     }
-    if (argv === undefined || argv.includes(name)) (await load())(group);
+    if (argv === undefined || argv.some((word) => word === name || word === alias)) (await load())(group);
   }
   for (const command of backupCommands()) program.addCommand(command);
   program

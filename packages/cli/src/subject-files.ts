@@ -80,7 +80,7 @@ export function chooseDomain(context: Context, provider: string | undefined): Kn
   if (known.length === 0 && provider === undefined) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      `You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: ${context.next("subject enrol CODE --provider 0x… --url https://…")}`,
+      `You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: ${context.next("subject enroll CODE --provider 0x… --url https://…")}`,
     );
   }
   throw new FatalError(

@@ -55,11 +55,11 @@ test("whole numbers are digits within their bounds", async () => {
 
 test("percentages become ten thousandths without losing a hundredth", async () => {
   assert.deepEqual(
-    ["0", "10", "12.5", "0.01", "33.33", "50 %"].map((text) => parsePercent(text, "--callout", 50)),
+    ["0", "10", "12.5", "0.01", "33.33", "50 %"].map((text) => parsePercent(text, "--no-result-fee", 50)),
     [0, 1_000, 1_250, 1, 3_333, 5_000],
   );
   for (const text of ["50.01", "1.234", "-1", "ten", ""])
-    await assertCode(() => parsePercent(text, "--callout", 50), "USAGE_PERCENT");
+    await assertCode(() => parsePercent(text, "--no-result-fee", 50), "USAGE_PERCENT");
 });
 
 test("addresses are taken in one case or with the right checksum, and get their checksum", async () => {

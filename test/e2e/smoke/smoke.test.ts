@@ -22,7 +22,7 @@ describe("the README's examples", { concurrency: true }, () => {
     folder = mkdtempSync(join(tmpdir(), "quorate-smoke-"));
     // The examples find `quorate` there, as in a clone.
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
-    const args = ["devnet", "start", "--no-stories", "--port", String(await freePorts(6))];
+    const args = ["devnet", "start", "--no-demo", "--port", String(await freePorts(6))];
     const market = spawn(process.execPath, [join(root, "node_modules/.bin/quorate"), ...args], {
       cwd: folder,
       stdio: ["ignore", "pipe", "pipe"],

@@ -28,7 +28,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 type Run = { readonly child: ChildProcess; readonly text: () => string; readonly exit: Promise<number | null> };
 
 function start(...args: string[]): Run {
-  const child = spawn(process.execPath, [cli, "devnet", "start", "--no-stories", "--folder", market, ...args], {
+  const child = spawn(process.execPath, [cli, "devnet", "start", "--no-demo", "--folder", market, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   running.push(child);

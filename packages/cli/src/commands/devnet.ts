@@ -1,8 +1,9 @@
 import { resolve } from "node:path";
 import { FatalError } from "@quorate/core";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { action } from "../action.ts";
 import { isLocal } from "../config.ts";
+import { addRenamedOption } from "../deprecated-flags.ts";
 import { requirePart } from "../parts.ts";
 import { parsePorts } from "../ports.ts";
 import { chooseToken } from "../token.ts";
@@ -13,40 +14,39 @@ type DevnetOptions = {
   readonly folder: string;
   readonly blockTime: string;
   readonly once?: boolean;
-  readonly stories: boolean;
+  readonly demo: boolean;
 };
 
 /** `quorate devnet`: a whole market on this machine. */
 export function devnetCommand(command: Command): void {
-  command
+  const start = command
     .command("start", { isDefault: true })
     .description("start a test market with providers, until Ctrl-C")
     .option("--port <number>", "port of the chain. The other parts take the next five", "8545")
     .option("--folder <folder>", "folder for keys, data and logs. A new start replaces it", ".quorate/devnet")
     .option("--block-time <ms>", "milliseconds between blocks", "1000")
-    .option("--once", "stop after the example jobs and questions, with an error if one went wrong")
-    .option("--no-stories", "start without the example jobs and questions")
-    .action(
-      action(async ({ output, signal }, options: DevnetOptions) => {
-        const port = parsePorts(options.port, "--port", 6);
-        const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
-        requirePart("market");
-        // Loaded when needed: a whole tool chain hangs on it.
-        const { runDevnet } = await import("@quorate/devnet");
-        const summary = await runDevnet(
-          {
-            folder: resolve(options.folder),
-            port,
-            blockTimeMs,
-            once: options.once === true,
-            withStories: options.stories,
-            out: output.json ? process.stderr : process.stdout,
-          },
-          signal,
-        );
-        if (summary !== undefined && output.json) output.result(summary, []);
-      }),
-    );
+    .option("--once", "stop after the example jobs and questions, with an error if one went wrong");
+  addRenamedOption(start, new Option("--no-demo", "skip the demo scenarios"), "--no-stories", "demo").action(
+    action(async ({ output, signal }, options: DevnetOptions) => {
+      const port = parsePorts(options.port, "--port", 6);
+      const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
+      requirePart("market");
+      // Loaded when needed: a whole tool chain hangs on it.
+      const { runDevnet } = await import("@quorate/devnet");
+      const summary = await runDevnet(
+        {
+          folder: resolve(options.folder),
+          port,
+          blockTimeMs,
+          once: options.once === true,
+          withStories: options.demo,
+          out: output.json ? process.stderr : process.stdout,
+        },
+        signal,
+      );
+      if (summary !== undefined && output.json) output.result(summary, []);
+    }),
+  );
   command
     .command("fund [address]")
     .description("get test dollars and gas money on the test market")

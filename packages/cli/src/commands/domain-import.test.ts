@@ -1,4 +1,4 @@
-// `quorate domain import` and `mapping`, from a script and on a terminal, in this process and without a chain.
+// `quorate data-provider import` and `mapping`, from a script and on a terminal, in this process and without a chain.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

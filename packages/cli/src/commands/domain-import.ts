@@ -35,7 +35,7 @@ type ImportOptions = SourceOptions &
 /** Rows between two signs of progress. */
 const PROGRESS_ROWS = 10_000;
 
-/** `quorate domain import` */
+/** `quorate data-provider import` */
 export function importCommand(command: Command): void {
   const take = command
     .command("import <source>")
@@ -191,8 +191,10 @@ export async function importRecords(context: Context, path: string, options: Imp
     ...peopleIn(report),
     ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
     ...((report.leftOut?.length ?? 0) > 10 ? ["More lines were left out. --json lists all of them."] : []),
-    ...(report.subjects === 0 ? [] : ["Next: give each new person a code with quorate domain register REFERENCE."]),
-    "Your server publishes changes by itself. If it isn't running, start it with quorate domain start.",
+    ...(report.subjects === 0
+      ? []
+      : ["Next: give each new person a code with quorate data-provider register REFERENCE."]),
+    "Your server publishes changes by itself. If it isn't running, start it with quorate data-provider start.",
   ]);
 
   function order(): Parameters<typeof domain.importRecords>[0] {
@@ -252,7 +254,7 @@ function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: Im
     ...(toEnrol.length === 0
       ? []
       : [
-          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate domain register: ${toEnrol.join(", ")}`,
+          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate data-provider register: ${toEnrol.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...notes,

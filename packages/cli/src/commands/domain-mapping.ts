@@ -16,7 +16,7 @@ export type ProposalOptions = { readonly [O in (typeof PROPOSAL_OPTIONS)[number]
 /** Records that end within this time are hardly meant to. */
 export const SOON_MS: number = 60 * 86_400_000;
 
-/** `quorate domain mapping` */
+/** `quorate data-provider mapping` */
 export function mappingCommand(command: Command): void {
   const mapping = command
     .command("mapping <source>")

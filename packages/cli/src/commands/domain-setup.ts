@@ -40,7 +40,7 @@ import { chooseToken, type Token, usualAmounts } from "../token.ts";
 import { parseAddress, parseDuration } from "../units.ts";
 import { writeWhole } from "../write-whole.ts";
 
-/** How long the provider's signed name is good, seconds; `domain init` signs it anew. */
+/** How long the provider's signed name is good, seconds; `data-provider init` signs it anew. */
 const PROFILE_S = 180 * 86_400;
 
 /** Gas that the server sets aside for an answer, at twice today's price. */
@@ -64,7 +64,7 @@ type InitOptions = {
   readonly token?: string;
 };
 
-/** Options of `domain init` that are kept once they were chosen: said again, they count; left out, they stay. */
+/** Options of `data-provider init` that are kept once they were chosen: said again, they count; left out, they stay. */
 const defaults = {
   window: "1h",
   agentKey: "domain-agent",
@@ -74,7 +74,7 @@ const defaults = {
 
 type SetupOptions = Omit<InitOptions, "name"> & GuidedOptions & { readonly name?: string };
 
-/** `quorate domain setup` and `init`: what a data provider needs before its first record. */
+/** `quorate data-provider setup` and `init`: what a data provider needs before its first record. */
 export function setupCommands(command: Command): void {
   withGuide(withDomainOptions(command.command("setup [definition]")))
     .description("become a data provider, step by step. Run it again to see what's missing")
@@ -117,7 +117,7 @@ async function init(context: Context, file: string, options: InitOptions): Promi
     `Data provider ${made.provider}, agent ${made.agent}.`,
     `Dataset ${made.dataset}, registered on chain.`,
     `Read and adapt the settings: ${made.settings}`,
-    `Next: ${context.next("domain setup")}. It pays in money for bonds, and sends the agent gas money.`,
+    `Next: ${context.next("data-provider setup")}. It pays in money for bonds, and sends the agent gas money.`,
   ]);
 }
 
@@ -127,7 +127,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   const known = findDomainSettings(home);
   const kept = existsSync(keptDefinition(home)) ? keptDefinition(home) : undefined;
   const file =
-    named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate domain setup FILE"));
+    named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate data-provider setup FILE"));
   const definition = await readDefinition(file);
   const context = await begin(typed, options, known?.provider, "domain");
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
@@ -161,7 +161,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   if (isRevoked(found, Number((await reader.public.getBlock()).timestamp))) {
     throw new FatalError(
       "AGENT_REVOKED",
-      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again with quorate domain init.`,
+      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again with quorate data-provider init.`,
     );
   }
   const gasPrice = await reader.public.getGasPrice();
@@ -183,7 +183,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
     `Its settings, which apply from its next start: ${files.settings}`,
-    `Next: ${typed.next("domain import FILE")}, then ${typed.next("domain register REFERENCE")} for each person, then ${typed.next("domain start")}`,
+    `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} for each person, then ${typed.next("data-provider start")}`,
   ]);
 }
 

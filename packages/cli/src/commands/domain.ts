@@ -20,7 +20,7 @@ type RegisterOptions = PapersOptions & {
   readonly new?: boolean;
 };
 
-/** `quorate domain`: an organization that answers questions about its records. */
+/** `quorate data-provider`: an organization that answers questions about its records. */
 export function domainCommand(command: Command): void {
   setupCommands(command);
   mappingCommand(command);
@@ -55,7 +55,7 @@ export function domainCommand(command: Command): void {
             : []),
           ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
           `Code ${code}, good until ${new Date(expiry * 1_000).toISOString()}.`,
-          `Give it to this person only: quorate subject enrol ${code} --provider ${provider} --url URL`,
+          `Give it to this person only: quorate subject enroll ${code} --provider ${provider} --url URL`,
           `URL is where they reach your server.${local}`,
         ]);
       }),
@@ -88,7 +88,7 @@ export function domainCommand(command: Command): void {
           if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
           throw new FatalError(
             "ALREADY_RUNNING",
-            "Your server or another command is using your records. A running server publishes by itself, and quorate domain status shows what's left.",
+            "Your server or another command is using your records. A running server publishes by itself, and quorate data-provider status shows what's left.",
           );
         });
         context.output.result(

@@ -46,7 +46,7 @@ export function subjectCommand(command: Command): void {
         const card = await subject.card();
         if ((await subject.states()).length === 0)
           context.output.warn(
-            `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ${context.next("subject enrol CODE")}`,
+            `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ${context.next("subject enroll CODE")}`,
           );
         const text = JSON.stringify(proofs.toJson(card), null, 2);
         if (options.out !== undefined) writeWhole(options.out, `${text}\n`);
@@ -59,7 +59,7 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withPapersOptions(withDomainOptions(command.command("enrol <code>")))
+  withPapersOptions(withDomainOptions(command.command("enroll <code>").alias("enrol")))
     .description("link your records to your key, with the code from the data provider")
     .action(
       action(async (context, code: string, options: DomainOptions & PapersOptions) => {

@@ -1,5 +1,6 @@
 import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { type Command, Option } from "commander";
+import { addRenamedOption } from "../deprecated-flags.ts";
 import { runtimeNames } from "../runtime-names.ts";
 import { withTableOptions } from "../table-options.ts";
 import { typedDuration } from "../units.ts";
@@ -27,20 +28,26 @@ export function withPackageOptions(command: Command): Command {
 
 /** Adds the options that say who may run it, for how much and until when. */
 export function withRequestOptions(command: Command): Command {
-  return command
+  command
     .requiredOption("--price <amount>", "maximum price per provider")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--bond <amount>", "money each provider can lose (default: the price)")
-    .option("--carrier-fee <amount>", "settlement fee, for whoever submits the last step (default: 5% of the price)")
     .option("--seats <n>", "providers whose answers are compared", String(JOB_DEFAULTS.seats))
     .option("--quorum <q>", "how many answers must match (default: more than half)")
     .option("--spares <n>", "spare providers, in case one is late", String(JOB_DEFAULTS.spares))
-    .option("--shadows <n>", "providers that run it without a vote", String(JOB_DEFAULTS.shadows))
-    .option(
-      "--callout <percent>",
-      "share of the price a provider gets if there's no result",
-      String(JOB_DEFAULTS.calloutBps / 100),
-    )
+    .option("--shadows <n>", "providers that run it without a vote", String(JOB_DEFAULTS.shadows));
+  const settlementFee = new Option(
+    "--settlement-fee <amount>",
+    "fee for whoever sends the settlement transaction (default: 5% of the price)",
+  );
+  const noResultFee = new Option(
+    "--no-result-fee <percent>",
+    "share of the price that a provider gets if the job ends without a result",
+  ).default(String(JOB_DEFAULTS.calloutBps / 100));
+  // `job map --resume` reads options from disk under these keys.
+  addRenamedOption(command, settlementFee, "--carrier-fee", "carrierFee");
+  addRenamedOption(command, noResultFee, "--callout", "callout");
+  return command
     .option(
       "--standby <percent>",
       "share of the price for a spare that wasn't needed",

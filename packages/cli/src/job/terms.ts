@@ -44,7 +44,7 @@ export function optionFor(token: Pick<Token, "decimals">): (change: TermsChange)
       case "revealWindow":
         return `--reveal-window ${typedDuration(Number(to))}`;
       case "calloutBps":
-        return `--callout ${Number(to) / 100}`;
+        return `--no-result-fee ${Number(to) / 100}`;
       case "bond":
         return `--bond ${amount(to)}`;
       case "priceCeiling":

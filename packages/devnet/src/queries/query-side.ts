@@ -109,7 +109,7 @@ export async function startQuerySide(
     onStep("deploying the query market and its verifiers");
     const queries = await deployQueryMarket(rpc, join(folder, "ignition", "queries"));
     onStep(
-      `for a data provider of your own: quorate domain setup … ${Object.entries(queries.verifiers)
+      `for a data provider of your own: quorate data-provider setup … ${Object.entries(queries.verifiers)
         .map(([circuit, address]) => `--verifier ${circuit}=${address}`)
         .join(" ")}`,
     );
