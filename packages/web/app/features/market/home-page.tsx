@@ -1,68 +1,73 @@
-import { MessageCircleQuestionMark, SearchCheck } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useMemo } from "react";
 import { Amount, useProfiles, useSession } from "../../connection/index.ts";
 import { askingPrices, usualCost } from "../../parts/price.ts";
 import { programWords } from "../../parts/program-words.ts";
 import { routes } from "../../routes.ts";
-import { ButtonLink, Wait } from "../../ui/index.ts";
-import { Example } from "./example.tsx";
-import styles from "./market.module.css";
+import { Card, Wait } from "../../ui/index.ts";
+import { DrawExample } from "./draw-example.tsx";
+import styles from "./home.module.css";
+import { HowItWorks } from "./how-it-works.tsx";
+import { QuestionExample } from "./question-example.tsx";
 
 const MarketNow = lazy(() => import("./market-now.tsx"));
 
-/** The first screen: what this is, from what price, and an example that runs at once. */
+/** The first screen: jobs and questions, each with an example and its price. */
 export default function HomePage(): ReactNode {
+  const { isLocal } = useSession();
   useEffect(() => {
     document.title = "Quorate";
   }, []);
   return (
     <div className={styles.home}>
-      <div className={styles.hero}>
-        <header className="stack">
-          <h1 className={styles.claim}>Get results that others can believe</h1>
-          <p className={styles.lead}>
-            Bring a spreadsheet. Quorate has three providers run the same program on it, each on its own, and you pay
-            for the answer they agree on.
+      <div className="stack-wide">
+        <header className={styles.hero}>
+          <h1>Get answers that others can check</h1>
+          <p>
+            Have several providers run your program, or ask a private yes/no question about a person. A contract on the
+            blockchain holds your payment until the work is done.
           </p>
-          <Price />
-          <div className="row">
-            <ButtonLink kind="primary" href={routes.ownData}>
-              Use my own spreadsheet
-            </ButtonLink>
-          </div>
         </header>
-        <Example />
+        <div className={styles.halves}>
+          <section aria-labelledby="jobs">
+            <h2 id="jobs">Run any program with several providers</h2>
+            <p className="soft">
+              A provider is a company that runs your program. Those that agree are paid, and you get the rest back.
+            </p>
+            <DrawExample />
+            <p className="row-apart">
+              <JobPrice />
+              <a href={routes.ownData}>Use my own spreadsheet or script</a>
+            </p>
+          </section>
+          <section aria-labelledby="questions">
+            <h2 id="questions">Ask a private yes/no question</h2>
+            <p className="soft">
+              With the person's consent, their bank or payroll service proves the answer without showing the record.
+            </p>
+            <QuestionExample />
+            <p className="row-apart">
+              <QuestionPrice />
+              <a href={routes.questions}>Ask about a person</a>
+            </p>
+          </section>
+        </div>
+        <HowItWorks />
+        {isLocal ? <p className={styles.aside}>This is a test market. Its test dollars are worth nothing.</p> : undefined}
       </div>
-      <section className="stack" aria-labelledby="uses">
-        <h2 id="uses">What do you need to prove?</h2>
-        <ul className={styles.ways}>
+      <Card isPlain title="Start from a ready program">
+        <ul className={styles.programs}>
           {programWords
             .filter(({ isForOthers }) => isForOthers)
             .map(({ name, title, note }) => (
               <li key={name}>
-                <Way href={routes.program(name)} title={title}>
-                  {note}
-                </Way>
+                <a href={routes.program(name)}>
+                  <strong>{title}</strong>
+                  <span className="soft small">{note}</span>
+                </a>
               </li>
             ))}
         </ul>
-        <ul className={styles.others}>
-          <li>
-            <Way
-              href={routes.questions}
-              title="Ask about a person"
-              icon={<MessageCircleQuestionMark size={22} aria-hidden />}
-            >
-              “Do they earn at least 100,000?” You get a proven yes or no, if they agree, and never see the record.
-            </Way>
-          </li>
-          <li>
-            <Way href={routes.check} title="Check a result" icon={<SearchCheck size={22} aria-hidden />}>
-              Did someone show you a result or a receipt? See for yourself whether it's true.
-            </Way>
-          </li>
-        </ul>
-      </section>
+      </Card>
       <Suspense fallback={<Wait>Loading the figures</Wait>}>
         <MarketNow />
       </Suspense>
@@ -70,51 +75,23 @@ export default function HomePage(): ReactNode {
   );
 }
 
-/** What three providers ask right now. */
-function Price(): ReactNode {
-  const { network, isLocal } = useSession();
+function JobPrice(): ReactNode {
+  const [token] = useSession().network.tokens;
   const { profiles } = useProfiles();
-  const [token] = network.tokens;
   const cost = useMemo(
     () =>
       token &&
       usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token.address, Date.now() / 1_000), token.address),
     [profiles, token],
   );
+  if (cost === undefined || token === undefined) return <span className="soft">You see the price before you pay.</span>;
   return (
-    <p className={styles.price}>
-      {cost === undefined || token === undefined ? (
-        "You see the price before you pay."
-      ) : (
-        <>
-          Usually{" "}
-          <strong>
-            <Amount value={cost} token={token.address} />
-          </strong>{" "}
-          for all three.{isLocal ? " These are test dollars, worth nothing." : ""}
-        </>
-      )}{" "}
-      Trying it here is free.
-    </p>
+    <span className="soft">
+      About <Amount value={cost} token={token.address} /> a job
+    </span>
   );
 }
 
-function Way({
-  href,
-  icon,
-  title,
-  children,
-}: {
-  readonly href: string;
-  readonly icon?: ReactNode;
-  readonly title: string;
-  readonly children: ReactNode;
-}): ReactNode {
-  return (
-    <a className={styles.way} href={href}>
-      {icon}
-      <span className={styles.wayTitle}>{title}</span>
-      <span className="soft small">{children}</span>
-    </a>
-  );
+function QuestionPrice(): ReactNode {
+  return <span className="soft">You see the price before you pay.</span>;
 }

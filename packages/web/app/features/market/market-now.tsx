@@ -2,7 +2,6 @@ import { type ReactNode, useMemo } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { AddressName, Amount, useProfiles, useSession, useToken } from "../../connection/index.ts";
 import { count, formatAmount, formatNumber } from "../../lib/format.ts";
-import { locale } from "../../lib/locale.ts";
 import {
   bucketFor,
   figuresOf,
@@ -19,7 +18,7 @@ import { type Series, TimeBars } from "../../parts/time-bars.tsx";
 import { TokenChoice, useTokenChoice } from "../../parts/token-choice.tsx";
 import { routes } from "../../routes.ts";
 import { Card, Empty, ErrorNote, Stat, Wait } from "../../ui/index.ts";
-import styles from "./market.module.css";
+import styles from "./home.module.css";
 
 const NEWEST_JOBS = 6;
 const SHOWN_PROVIDERS = 8;
@@ -43,7 +42,7 @@ export default function MarketNow(): ReactNode {
         <>
           <Charts token={token} />
           <div className={styles.sides}>
-            <Card title="Newest jobs" aside={<a href={routes.jobs}>See all jobs</a>}>
+            <Card isPlain title="Newest jobs" aside={<a href={routes.jobs}>See all jobs</a>}>
               {model.jobs.size === 0 ? (
                 <Empty>There are no jobs yet.</Empty>
               ) : (
@@ -71,30 +70,16 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
   const others = new Set([...model.jobs.values()].map(({ facts }) => facts.terms.token.toLowerCase()));
   others.delete(token.toLowerCase());
   return (
-    <Card title="This market so far">
+    <Card isPlain title="This market so far">
       <div className="stack">
         <div className={styles.figures}>
-          <Stat label="Jobs finished" value={settled} note={`${jobs.open} still running`} />
-          <Stat
-            label="Got a result"
-            value={settled === 0 ? "–" : percent.format(jobs.accepted / settled)}
-            note={settled === 0 ? "no job has finished yet" : `${jobs.accepted} of ${count(settled, "job")}`}
-          />
+          <Stat label="Jobs finished" value={settled} note={`${formatNumber(BigInt(jobs.accepted), 0)} with a result`} />
           <Stat
             label="Paid to providers"
             value={<Amount value={money.paidForJobs + money.paidForAnswers} token={token} />}
             note={
               <>
                 <Amount value={money.paidForAnswers} token={token} /> of it for questions
-              </>
-            }
-          />
-          <Stat
-            label="Held by contracts"
-            value={<Amount value={money.inEscrow} token={token} />}
-            note={
-              <>
-                and <Amount value={money.inBonds} token={token} /> the providers can lose
               </>
             }
           />
@@ -112,8 +97,6 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
     </Card>
   );
 }
-
-const percent = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 1 });
 
 const outcomeSeries: readonly Series<JobOutcome>[] = [
   { id: "accepted", title: "with a result", colour: "var(--chart-1)" },
@@ -136,7 +119,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
   const money = useMemo(() => moneyOf(model, token), [model, token]);
   return (
     <div className="grid-2">
-      <Card title="Jobs over time">
+      <Card isPlain title="Jobs over time">
         {outcomes.length === 0 ? (
           <Empty>There are no jobs yet.</Empty>
         ) : (
@@ -150,7 +133,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
           />
         )}
       </Card>
-      <Card title="Paid over time">
+      <Card isPlain title="Paid over time">
         {paid.length === 0 ? (
           <Empty>Nobody has paid in {unit.symbol} yet.</Empty>
         ) : (
@@ -173,7 +156,7 @@ function Online({ token }: { readonly token: Address }): ReactNode {
   useChainTime("calm");
   const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
   return (
-    <Card title="Providers online" aside={<a href={routes.providers}>All of them</a>}>
+    <Card isPlain title="Providers online" aside={<a href={routes.providers}>All of them</a>}>
       {error ? (
         <ErrorNote error={error} />
       ) : !isLoaded ? (
@@ -181,9 +164,9 @@ function Online({ token }: { readonly token: Address }): ReactNode {
       ) : online.length === 0 ? (
         <Empty>Nobody is online right now.</Empty>
       ) : (
-        <ul className={styles.providers} aria-label="Providers online">
+        <ul className="stack" aria-label="Providers online">
           {online.slice(0, SHOWN_PROVIDERS).map(({ profile }) => (
-            <li key={profile.provider} className={styles.provider}>
+            <li key={profile.provider} className="row-apart">
               <AddressName address={profile.provider} />
               <span className="soft small">
                 {(profile.body.prices ?? [])

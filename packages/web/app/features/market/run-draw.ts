@@ -5,13 +5,12 @@ import { story, storyTable } from "../../parts/story.ts";
 import { run } from "../../workers/run.ts";
 
 /**
- * Draws the winners of the first page's example in this browser, with the engine that providers use.
+ * Draws the winners of the home page's example in this browser, with the engine that providers use.
  *
- * @param signal - Ends the run.
  * @returns Their names, in the order of the draw.
  * @throws Error when this browser can't run it.
  */
-export async function runStory(signal: AbortSignal): Promise<readonly string[]> {
+export async function runDraw(signal: AbortSignal): Promise<readonly string[]> {
   const program = findProgram(story.program);
   const engine = engines.find(({ name }) => name === "quickjs");
   if (program === undefined || engine === undefined) throw new TypeError("the example has no program");
