@@ -1,4 +1,5 @@
 import { expect, test } from "./support/fixtures.ts";
+import { checkPage } from "./support/looks.ts";
 
 const MAX_FILES = 12;
 const MAX_BYTES = 400 * 1024;
@@ -36,4 +37,35 @@ test("the first screen needs only a few small files, and waits for no font, chai
   expect(sizes.length).toBeLessThanOrEqual(MAX_FILES);
   expect(bytes).toBeGreaterThan(0);
   expect(bytes).toBeLessThanOrEqual(MAX_BYTES);
+});
+
+test("the first screen shows jobs and questions, each with its price and an example without a wallet", async ({
+  visit,
+}) => {
+  const { page, open } = await visit();
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await open("#/");
+  const jobs = page.getByRole("region", { name: "Run any program with several providers" });
+  const questions = page.getByRole("region", { name: "Ask a private yes/no question" });
+  await expect(jobs.getByText(/^About [\d.]+\stUSD a job$/)).toBeInViewport();
+  await expect(questions.getByText(/^25\.00\stUSD a question$/)).toBeInViewport();
+  await expect(page.getByRole("figure", { name: "How it works" })).toBeInViewport({ ratio: 1 });
+
+  await questions.getByRole("button", { name: "At least 100,000?" }).click();
+  await expect(questions.getByText("Yes, it's at least 100,000.")).toBeVisible();
+  await questions.getByRole("button", { name: "At least 150,000?" }).click();
+  await expect(questions.getByText("No, it's below 150,000.")).toBeVisible();
+  await jobs.getByRole("button", { name: "Draw the winners" }).click();
+  await expect(jobs.getByText("Ada, Fola and Chloe win.")).toBeVisible();
+  await checkPage(page, "home-tried");
+});
+
+test("the header shows the network, and the balance once a wallet is connected", async ({ visit, market }) => {
+  const { page, open, connect } = await visit({ wallet: "funded", dollars: 1_234, size: "phone" });
+  await open("#/");
+  const header = page.getByRole("banner");
+  await expect(header.getByText(market.network.name)).toBeInViewport();
+  await connect();
+  await expect(header.getByText("1,234.00 tUSD")).toBeInViewport();
+  await checkPage(page, "home-connected");
 });

@@ -1,15 +1,14 @@
 import { Menu, Moon, Sun } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { Button } from "react-aria-components";
-import { useSession } from "../connection/index.ts";
+import { zeroAddress } from "viem";
+import { Amount, useSession, useSpendable } from "../connection/index.ts";
 import { type HistoryOrigin, historySetting } from "../data/follower-store.ts";
 import { useSetting } from "../data/settings.ts";
 import { count } from "../lib/format.ts";
 import { usePagePath } from "../lib/location.ts";
 import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
-import buttonStyles from "../ui/button.module.css";
-import { Moment, Button as UiButton } from "../ui/index.ts";
+import { Button, Moment } from "../ui/index.ts";
 import { Connect } from "./connect.tsx";
 import { chooseLanguage, languages } from "./language.ts";
 import { Notices } from "./notices.tsx";
@@ -70,8 +69,10 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
             ))}
           </nav>
           <div className={styles.tools}>
+            <Funds />
             <Button
-              className={`${buttonStyles.button} ${buttonStyles.quiet} ${buttonStyles.small}`}
+              kind="quiet"
+              isSmall
               aria-label={isDark ? "Use the light theme" : "Use the dark theme"}
               onPress={() => choose(isDark ? "light" : "dark")}
             >
@@ -80,7 +81,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
             <Connect />
             <span className={styles.menuButton}>
               <Button
-                className={`${buttonStyles.button} ${buttonStyles.secondary} ${buttonStyles.small}`}
+                isSmall
                 aria-label="Menu"
                 aria-expanded={isMenuOpen}
                 aria-controls="main-navigation"
@@ -100,6 +101,23 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
       </main>
       <Footer />
     </>
+  );
+}
+
+/** The network, and what the connected account can spend in its first token. */
+function Funds(): ReactNode {
+  const { network } = useSession();
+  const token = network.tokens[0]?.address ?? zeroAddress;
+  const spendable = useSpendable(token);
+  return (
+    <div className={styles.funds}>
+      {spendable === undefined ? undefined : (
+        <a href={routes.account} title="What you can spend">
+          <Amount value={spendable} token={token} />
+        </a>
+      )}
+      <span title="Network">{network.name}</span>
+    </div>
   );
 }
 
@@ -129,17 +147,17 @@ function Footer(): ReactNode {
           <span>
             Up to block {origin.through}: from the index at {origin.host}, compared with the chain in{" "}
             {count(origin.places, "place")}.{" "}
-            <UiButton kind="quiet" isSmall onPress={() => void readAll()}>
+            <Button kind="quiet" isSmall onPress={() => void readAll()}>
               Read it from the chain
-            </UiButton>
+            </Button>
           </span>
         )}
         {since === undefined || since <= network.fromBlock ? undefined : (
           <span>
             Read since block {since}; the market began at block {network.fromBlock}.{" "}
-            <UiButton kind="quiet" isSmall onPress={() => void readAll()}>
+            <Button kind="quiet" isSmall onPress={() => void readAll()}>
               Read all of it
-            </UiButton>
+            </Button>
           </span>
         )}
         <span className="row">
@@ -147,9 +165,9 @@ function Footer(): ReactNode {
           <a href="./licences.md">Licenses</a>
           {languages.map((code) =>
             document.documentElement.lang === code ? undefined : (
-              <UiButton key={code} kind="quiet" isSmall onPress={() => chooseLanguage(code)}>
+              <Button key={code} kind="quiet" isSmall onPress={() => chooseLanguage(code)}>
                 <span lang={code}>{new Intl.DisplayNames(code, { type: "language" }).of(code)}</span>
-              </UiButton>
+              </Button>
             ),
           )}
         </span>

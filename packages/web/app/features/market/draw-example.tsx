@@ -30,7 +30,7 @@ export function DrawExample(): ReactNode {
       </ul>
       {winners === undefined ? (
         <div className="row">
-          <Button kind="primary" isPending={drawing.isPending} onPress={() => drawing.mutate()}>
+          <Button kind="primary" isDisabled={drawing.isPending} onPress={() => drawing.mutate()}>
             <Play size={16} aria-hidden />
             Draw the winners
           </Button>

@@ -1,7 +1,8 @@
-import { lazy, type ReactNode, Suspense, useEffect, useMemo } from "react";
+import { lazy, type ReactNode, Suspense, useEffect } from "react";
 import { Amount, useProfiles, useSession } from "../../connection/index.ts";
 import { askingPrices, usualCost } from "../../parts/price.ts";
 import { programWords } from "../../parts/program-words.ts";
+import { useQuestionPrice } from "../../parts/use-question-price.ts";
 import { routes } from "../../routes.ts";
 import { Card, Wait } from "../../ui/index.ts";
 import { DrawExample } from "./draw-example.tsx";
@@ -13,7 +14,12 @@ const MarketNow = lazy(() => import("./market-now.tsx"));
 
 /** The first screen: jobs and questions, each with an example and its price. */
 export default function HomePage(): ReactNode {
-  const { isLocal } = useSession();
+  const { isLocal, network } = useSession();
+  const token = network.tokens[0]?.address;
+  const { profiles } = useProfiles();
+  const jobPrice =
+    token && usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token, Date.now() / 1_000), token);
+  const offer = useQuestionPrice();
   useEffect(() => {
     document.title = "Quorate";
   }, []);
@@ -31,11 +37,20 @@ export default function HomePage(): ReactNode {
           <section aria-labelledby="jobs">
             <h2 id="jobs">Run any program with several providers</h2>
             <p className="soft">
-              A provider is a company that runs your program. Those that agree are paid, and you get the rest back.
+              A provider is a company that runs your program. Those that agree on the result are paid, and the rest of
+              your money comes back.
             </p>
             <DrawExample />
             <p className="row-apart">
-              <JobPrice />
+              <span className="soft">
+                {token === undefined || jobPrice === undefined ? (
+                  "You see the price before you pay."
+                ) : (
+                  <>
+                    About <Amount value={jobPrice} token={token} /> a job
+                  </>
+                )}
+              </span>
               <a href={routes.ownData}>Use my own spreadsheet or script</a>
             </p>
           </section>
@@ -46,13 +61,23 @@ export default function HomePage(): ReactNode {
             </p>
             <QuestionExample />
             <p className="row-apart">
-              <QuestionPrice />
-              <a href={routes.questions}>Ask about a person</a>
+              <span className="soft">
+                {offer === undefined ? (
+                  "You see the price before you pay."
+                ) : (
+                  <>
+                    <Amount value={offer.price} token={offer.token} /> a question
+                  </>
+                )}
+              </span>
+              <a href={routes.askDemo}>Ask a real question</a>
             </p>
           </section>
         </div>
         <HowItWorks />
-        {isLocal ? <p className={styles.aside}>This is a test market. Its test dollars are worth nothing.</p> : undefined}
+        {isLocal ? (
+          <p className={styles.aside}>This is a test market. Its test dollars are worth nothing.</p>
+        ) : undefined}
       </div>
       <Card isPlain title="Start from a ready program">
         <ul className={styles.programs}>
@@ -73,25 +98,4 @@ export default function HomePage(): ReactNode {
       </Suspense>
     </div>
   );
-}
-
-function JobPrice(): ReactNode {
-  const [token] = useSession().network.tokens;
-  const { profiles } = useProfiles();
-  const cost = useMemo(
-    () =>
-      token &&
-      usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token.address, Date.now() / 1_000), token.address),
-    [profiles, token],
-  );
-  if (cost === undefined || token === undefined) return <span className="soft">You see the price before you pay.</span>;
-  return (
-    <span className="soft">
-      About <Amount value={cost} token={token.address} /> a job
-    </span>
-  );
-}
-
-function QuestionPrice(): ReactNode {
-  return <span className="soft">You see the price before you pay.</span>;
 }

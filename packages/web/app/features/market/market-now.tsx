@@ -73,7 +73,11 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
     <Card isPlain title="This market so far">
       <div className="stack">
         <div className={styles.figures}>
-          <Stat label="Jobs finished" value={settled} note={`${formatNumber(BigInt(jobs.accepted), 0)} with a result`} />
+          <Stat
+            label="Jobs finished"
+            value={settled}
+            note={`${formatNumber(BigInt(jobs.accepted), 0)} with a result`}
+          />
           <Stat
             label="Paid to providers"
             value={<Amount value={money.paidForJobs + money.paidForAnswers} token={token} />}
