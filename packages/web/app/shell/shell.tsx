@@ -1,4 +1,4 @@
-import { Menu, Moon, Sun } from "lucide-react";
+import { Menu } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { zeroAddress } from "viem";
 import { Amount, useSession, useSpendable } from "../connection/index.ts";
@@ -30,7 +30,6 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
   const [location] = usePagePath();
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const { isDark, choose } = useTheme();
   const isFirst = useRef(true);
   useEffect(() => {
     setMenuOpen(false);
@@ -70,14 +69,6 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
           </nav>
           <div className={styles.tools}>
             <Funds />
-            <Button
-              kind="quiet"
-              isSmall
-              aria-label={isDark ? "Use the light theme" : "Use the dark theme"}
-              onPress={() => choose(isDark ? "light" : "dark")}
-            >
-              {isDark ? <Sun size={16} aria-hidden /> : <Moon size={16} aria-hidden />}
-            </Button>
             <Connect />
             <span className={styles.menuButton}>
               <Button
@@ -129,12 +120,13 @@ function Footer(): ReactNode {
   const { network, networkKey } = useSession();
   const { head, since } = useMarket("head", "since");
   const { readAll } = useHub();
+  const { isDark, choose } = useTheme();
   const { value: origin } = useSetting<HistoryOrigin>(historySetting(networkKey));
   return (
     <footer className={styles.footer}>
       <div className={styles.footerBar}>
         <span>
-          {network.name}, chain id {network.chainId}.{" "}
+          {network.name}, chain ID {network.chainId}.{" "}
           {head === undefined ? (
             "No block has been read yet."
           ) : (
@@ -163,6 +155,9 @@ function Footer(): ReactNode {
         <span className="row">
           <a href={routes.settings}>Networks and settings</a>
           <a href="./licences.md">Licenses</a>
+          <Button kind="quiet" isSmall onPress={() => choose(isDark ? "light" : "dark")}>
+            {isDark ? "Use the light theme" : "Use the dark theme"}
+          </Button>
           {languages.map((code) =>
             document.documentElement.lang === code ? undefined : (
               <Button key={code} kind="quiet" isSmall onPress={() => chooseLanguage(code)}>
