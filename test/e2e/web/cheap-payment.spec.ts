@@ -3,7 +3,7 @@ import { createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { expect, test } from "./support/fixtures.ts";
 import { savePicture } from "./support/looks.ts";
-import { CHOSEN, chooseCompanies, fillInRequest, publishRequest } from "./support/request-form.ts";
+import { CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/request-form.ts";
 import { connectWallet } from "./support/visitor.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
@@ -21,7 +21,7 @@ test("a payment that no block takes is canceled in the wallet, sent again with a
   await visitor.connect();
   await fillInRequest(page, "150");
   await publishRequest(page);
-  await chooseCompanies(page);
+  await chooseOffers(page);
   await expect(page.getByText(CHOSEN)).toBeVisible();
 
   await chain.holdBaseFee(20n * GWEI);

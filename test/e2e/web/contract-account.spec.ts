@@ -7,7 +7,7 @@ import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
-import { AGREED, CHOSEN, chooseCompanies, fillInRequest, publishRequest } from "./support/request-form.ts";
+import { AGREED, CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/request-form.ts";
 import type { Visitor } from "./support/visitor.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
@@ -34,7 +34,7 @@ async function collectOffers(visit: Visit, market: WebMarket, batches: boolean):
   const before = (await visitor.prompts()).length;
   await publishRequest(visitor.page);
   expect((await visitor.prompts()).slice(before), "an announcement on chain").toStrictEqual(["eth_sendTransaction"]);
-  await chooseCompanies(visitor.page);
+  await chooseOffers(visitor.page);
   await expect(visitor.page.getByText(CHOSEN)).toBeVisible();
   return visitor;
 }

@@ -4,7 +4,7 @@ import { toDenseLinkPart } from "@quorate/core";
 import { readTable } from "@quorate/tables";
 import { expect, test } from "./support/fixtures.ts";
 import { savePicture } from "./support/looks.ts";
-import { TRUSTED } from "./support/request-form.ts";
+import { selectProviders } from "./support/request-form.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
@@ -35,10 +35,9 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await page.reload();
   await expect(page.getByRole("textbox", { name: "Source of rate.js" })).toBeVisible();
 
-  await page.getByRole("button", { name: "Next: the price" }).click();
-  await page.getByText("Send it without a run here.").click();
-  await page.getByRole("button", { name: "Next: the price" }).click();
-  for (const name of TRUSTED) await page.getByText(name, { exact: true }).click();
+  await selectProviders(page);
+  await expect(page.getByRole("button", { name: "The preview failed" })).toBeDisabled();
+  await page.getByText("Send it without a successful preview.").click();
   await page.getByRole("button", { name: /^Pay up to .* and start$/ }).click();
   await page.getByRole("button", { name: "Tell me when it's done" }).click();
   const said = page.getByRole("region", { name: "What the program said" });

@@ -7,7 +7,7 @@ import { workbookOf } from "../../../packages/web/app/parts/workbook.ts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { arrive, looks } from "./support/newcomer.ts";
-import { AGREED, TRUSTED } from "./support/request-form.ts";
+import { AGREED } from "./support/request-form.ts";
 
 /** Numbers as text, as they come out of many programs. */
 const ROWS = [
@@ -36,7 +36,7 @@ for (const look of looks({ size: "phone", colorScheme: "light" })) {
 }
 
 for (const look of looks({ size: "phone", colorScheme: "dark" })) {
-  test(`a newcomer has three providers check a workbook in ten clicks: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
+  test(`a newcomer has three providers check a workbook in six clicks: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
     visit,
   }) => {
     const { page, press, clicks, sees } = await arrive(visit, look);
@@ -50,17 +50,15 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await expect(page.getByText("Used: 4 lines, 2 columns.")).toBeVisible();
     await sees("table");
 
-    await press("button", "Next: the price");
-    await expect(page.getByText("3 providers check each other")).toBeVisible();
-    for (const name of TRUSTED) await press("checkbox", name);
+    await expect(page.getByText("2 of 3 providers must agree")).toBeVisible();
     await sees("price");
-    await press("button", "Connect a wallet");
+    await press("button", "Trust the founding providers");
     await press("button", "Use a test wallet");
     await press("button", /^Pay up to .* and start$/);
     await expect(page.getByText(AGREED)).toBeVisible();
     await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
     await expect(total).toBeVisible();
-    expect(clicks()).toBeLessThanOrEqual(10);
+    expect(clicks()).toBeLessThanOrEqual(6);
     await sees("result");
 
     const [download] = await Promise.all([page.waitForEvent("download"), press("button", /^CSV$/)]);

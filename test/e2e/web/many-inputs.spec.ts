@@ -5,7 +5,7 @@ import { type Address, erc20Abi, type Hex, parseEther, parseUnits } from "viem";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { checkPage, sizes } from "./support/looks.ts";
-import { TRUSTED } from "./support/request-form.ts";
+import { getPayButton, TRUSTED } from "./support/request-form.ts";
 import { seedRequester } from "./support/seed.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
@@ -33,7 +33,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await fillIn(page);
   await setWalletMode(page, "hold");
   const asked = (await visitor.prompts()).length;
-  await page.getByRole("button", { name: "Start 4 runs" }).click();
+  await getPayButton(page).click();
   // The signature is given, the payment isn't.
   await page.waitForFunction((next) => window.testWallet.prompts()[next] === "eth_signTypedData_v4", asked);
   await page.evaluate(async () => {
@@ -158,11 +158,11 @@ async function fillIn(page: Page): Promise<void> {
   await page.getByLabel("Compute limit").fill("76");
   await page.getByRole("button", { name: "Run it here" }).click();
   await expect(page.getByText("It runs.")).toBeVisible();
-  await page.getByRole("button", { name: "Next: the price" }).click();
   await page.getByRole("button", { name: "Advanced" }).click();
   await page.getByLabel("Maximum price per provider").fill("150");
   await page.getByLabel("Spare providers", { exact: true }).fill("0");
   await expect(page.getByText("4 runs, in 2 jobs")).toBeVisible();
   // The requester trusts them already.
-  for (const name of TRUSTED) await expect(page.getByRole("checkbox", { name })).toBeChecked();
+  const selected = page.getByRole("list", { name: "Selected providers" }).getByRole("listitem");
+  await expect(selected).toContainText([...TRUSTED]);
 }

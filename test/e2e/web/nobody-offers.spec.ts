@@ -7,7 +7,7 @@ test("a price that no provider accepts is explained while waiting for offers", a
   await visitor.open("#/request");
   await visitor.connect();
   await fillInRequest(page, "5");
-  await expect(page.getByText("It would with: Maximum price per provider: 80.00 tUSD.")).toBeVisible();
+  await expect(page.getByText("It needs other settings. Maximum price per provider: 80.00 tUSD.")).toBeVisible();
   await publishRequest(page);
   const note = page.getByRole("status").filter({ hasText: "The price is too low." });
   await expect(note).toBeVisible();

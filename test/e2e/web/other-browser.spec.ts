@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { expect, test } from "./support/fixtures.ts";
-import { AGREED, CHOSEN, chooseCompanies, fillInRequest, publishRequest } from "./support/request-form.ts";
+import { AGREED, CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/request-form.ts";
 
 test("a job whose keys come from the wallet opens in other browsers with the same wallet", async ({
   visit,
@@ -16,7 +16,7 @@ test("a job whose keys come from the wallet opens in other browsers with the sam
   await page.getByRole("button", { name: "Sign now" }).click();
   await expect(page.getByText("Your wallet can open this job in any browser.")).toBeVisible();
   const jobId = await publishRequest(page);
-  await chooseCompanies(page);
+  await chooseOffers(page);
   await expect(page.getByText(CHOSEN)).toBeVisible();
   await page.getByRole("button", { name: "Pay and start" }).click();
   await expect(page.getByText(AGREED)).toBeVisible();

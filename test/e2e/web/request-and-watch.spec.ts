@@ -4,10 +4,10 @@ import {
   AGREED,
   CHOSEN,
   fillInRequest,
-  goToPrice,
   jobOfPage,
   publishRequest,
-  TRUSTED,
+  selectProviders,
+  setPriceLimit,
   takeExample,
 } from "./support/request-form.ts";
 import { seedRequester } from "./support/seed.ts";
@@ -31,12 +31,8 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   await visitor.open("#/request");
   await visitor.connect();
   await fillInRequest(page, "150");
-  // Back and forward work, and a finished step can be opened.
-  await page.goBack();
-  await expect(page.getByRole("button", { name: "Next: the price" })).toBeVisible();
-  await page.goForward();
-  for (const name of TRUSTED) await page.getByText(name, { exact: true }).click();
-  await page.getByText("Choose them for my next jobs too").click();
+  await selectProviders(page);
+  await page.getByText("Trust them with my next jobs too").click();
 
   // Whoever says no to the wallet is where they were.
   await setWalletMode(page, "reject");
@@ -84,10 +80,13 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   // The next job: whom one chose is known already. Without having chosen, the offers are looked at first.
   await visitor.open("#/request");
   await takeExample(page, "A year of weather in Seattle");
-  await goToPrice(page, "150");
-  await page.getByText("Dune Data", { exact: true }).click();
+  await setPriceLimit(page, "150");
+  await expect(page.getByRole("list", { name: "Selected providers" })).toContainText("Dune Data");
+  await selectProviders(page, ["Ember Grid", "Aurora Compute"]);
   await publishRequest(page);
-  await expect(page.getByRole("button", { name: "Choose Dune Data" })).toBeVisible();
+  await expect(
+    page.getByRole("list", { name: "Offers" }).getByRole("checkbox", { name: "Dune Data" }),
+  ).not.toBeChecked();
   await expect(page.getByText("2 providers will see your data:")).toBeVisible();
 });
 

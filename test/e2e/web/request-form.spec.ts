@@ -1,40 +1,44 @@
-// A press on "Next: the price" isn't forgotten while the form is still getting ready.
-import type { Page } from "@playwright/test";
+// The pay button appears only for content that has run in this browser.
 import { expect, test } from "./support/fixtures.ts";
 import { holdRequests } from "./support/network.ts";
+import { getPayButton } from "./support/request-form.ts";
 
-const next = (page: Page) => page.getByRole("button", { name: "Next: the price" });
-const priceStep = (page: Page) => page.getByRole("region", { name: "Price and providers" });
+const file = (name: string, text: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 
-test("a press while an example is loading leads to the price", async ({ visit }) => {
-  const { page, open } = await visit();
-  const release = await holdRequests(page, (request) => request.url().endsWith(".csv"));
+test("a job can't be paid while its preview is running, or after a change has broken it", async ({ visit }) => {
+  const { page, open, connect } = await visit({ wallet: "funded" });
   await open("#/request");
-  await page.getByRole("button", { name: "Examples with public data" }).click();
-  await page.getByRole("button", { name: "Risk and return of five stocks" }).click();
-  await next(page).click();
+  await connect();
+  const release = await holdRequests(page, (request) => request.url().includes("run.worker"));
+  await page.locator("input[type=file]").setInputFiles(file("one.js", "export default () => 1;"));
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
+  await expect(page.getByRole("button", { name: "Waiting for the preview" })).toBeDisabled();
+  await expect(getPayButton(page)).toHaveCount(0);
   release();
-  await expect(priceStep(page)).toBeVisible();
+  await expect(getPayButton(page)).toBeEnabled();
+
+  await page.getByRole("button", { name: "Arguments, input and limits" }).click();
+  await page.getByRole("textbox", { name: "Memory" }).fill("much");
+  await expect(page.getByRole("button", { name: "Complete the form first" })).toBeDisabled();
+  await expect(getPayButton(page)).toHaveCount(0);
 });
 
-test("a press while a table of inputs is being read starts the trial run, and leads to the price", async ({
+test("a table of inputs can't be paid while it's being read, and the card then starts its preview", async ({
   visit,
 }) => {
-  const { page, open } = await visit();
-  const release = await holdRequests(page, (request) => request.url().includes("/readTasks"));
+  const { page, open, connect } = await visit({ wallet: "funded" });
+  const release = await holdRequests(page, (request) => request.url().includes("/read-tasks"));
   await open("#/request");
-  await page
-    .locator("input[type=file]")
-    .first()
-    .setInputFiles([
-      { name: "rates.csv", mimeType: "text/csv", buffer: Buffer.from("rate\n1\n2\n") },
-      { name: "echo.js", mimeType: "text/plain", buffer: Buffer.from("export default ({ args }) => args[0];") },
-    ]);
+  await connect();
+  const files = [file("rates.csv", "rate\n1\n2\n"), file("echo.js", "export default ({ args }) => args[0];")];
+  await page.locator("input[type=file]").first().setInputFiles(files);
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
   await page.getByRole("button", { name: "Run it for each line or file" }).click();
   await page.getByText("For each line of a table").click();
   await page.getByRole("button", { name: "rates.csv", exact: true }).click();
-  await next(page).click();
-  await expect(page.getByText("The price comes once the program has run here")).toBeVisible();
+  await expect(page.getByRole("button", { name: "Complete the form first" })).toBeDisabled();
   release();
-  await expect(priceStep(page)).toBeVisible();
+  await page.getByRole("button", { name: "Run the free preview first" }).click();
+  await expect(page.getByText("2 runs, in 1 job")).toBeVisible();
+  await expect(getPayButton(page)).toBeEnabled();
 });

@@ -1,7 +1,7 @@
 import type { Page } from "@playwright/test";
 import { parseAbiItem } from "viem";
 import { expect, test } from "./support/fixtures.ts";
-import { AGREED, CHOSEN, chooseCompanies, goToPrice, takeExample } from "./support/request-form.ts";
+import { AGREED, CHOSEN, chooseOffers, setPriceLimit, takeExample } from "./support/request-form.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
 const deposited = parseAbiItem(
@@ -18,11 +18,13 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await visitor.open("#/request");
   await visitor.connect();
 
-  // The form: files, the run, typed terms and the step itself survive.
+  // The form: files, the run, typed terms and options survive.
   await takeExample(page, "A year of weather in Seattle");
   await reload();
   await expect(page.getByRole("list", { name: "Data files" }).getByText("seattle-weather.csv")).toBeVisible();
-  await goToPrice(page, "145");
+  await setPriceLimit(page, "145");
+  await page.getByText("Show me the offers before I pay.").click();
+  await expect(page.getByRole("button", { name: "Ask for offers" })).toBeEnabled();
   await reload();
   await expect(page.getByRole("button", { name: "Ask for offers" })).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
@@ -39,7 +41,7 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await page.getByRole("button", { name: "Ask for offers" }).click();
 
   // Offers come again from the relays, trust stays.
-  await chooseCompanies(page);
+  await chooseOffers(page);
   await expect(page.getByText(CHOSEN)).toBeVisible();
   await reload();
   await expect(page.getByText(CHOSEN)).toBeVisible();

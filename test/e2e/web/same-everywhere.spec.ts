@@ -13,6 +13,7 @@ import { DECIMALS, dollars } from "../../../packages/devnet/src/organizations.ts
 import { root } from "../../../scripts/lib/workspace.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
+import { selectProviders } from "./support/request-form.ts";
 
 const FUNDS = 5_000;
 const PROGRAM = `export default ({ files }) =>
@@ -135,14 +136,13 @@ async function runInBrowser(visit: Visit, { program, data, trusted }: Job): Prom
   await open("#/request");
   await connect();
   await page.locator("input[type=file]").setInputFiles([program, data]);
-  await page.getByRole("button", { name: "Next: the price" }).click();
-  for (const { organization } of trusted) {
-    await page.getByText(organization, { exact: true }).click();
-    await expect(page.getByRole("checkbox", { name: organization })).toBeChecked();
-  }
+  await selectProviders(
+    page,
+    trusted.map(({ organization }) => organization),
+  );
   await page.getByRole("button", { name: "Advanced" }).click();
   const suggestedMaxPrice = parseAmount(await page.getByLabel("Maximum price per provider").inputValue());
-  const likelyCost = findAmount(await page.getByText(/^At most .*, usually/).textContent(), "usually");
+  const likelyCost = findAmount(await page.getByText(/^Likely price/).textContent(), "Likely price");
   const start = page.getByRole("button", { name: /^Pay up to .* and start$/ });
   const maxTotal = findAmount(await start.textContent(), "Pay up to");
   await start.click();

@@ -3,7 +3,7 @@ import { startColludingMarket } from "./support/colluding-market.ts";
 import { test as base, expect } from "./support/fixtures.ts";
 import { START_TIMEOUT_MS } from "./support/local-market.ts";
 import { assertPlain, savePicture } from "./support/looks.ts";
-import { fillInRequest, TRUSTED } from "./support/request-form.ts";
+import { fillInRequest, selectProviders } from "./support/request-form.ts";
 import { connectWallet } from "./support/visitor.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
@@ -28,8 +28,8 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await visitor.open("#/request");
   await visitor.connect();
   await fillInRequest(page, "150");
-  for (const name of TRUSTED) await page.getByText(name, { exact: true }).click();
-  await expect(page.getByText("If a second round is needed, both together cost at most 1,215.00 tUSD.")).toBeVisible();
+  await selectProviders(page);
+  await expect(page.getByRole("region", { name: "Maximum" })).toContainText(/Second round, only if needed757\.50/);
   await page.getByRole("button", { name: "Advanced" }).click();
   await savePicture(page, "second-round-price");
   await page.getByRole("button", { name: /^Pay up to 1,215\.00\stUSD and start$/ }).click();

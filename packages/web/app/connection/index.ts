@@ -15,7 +15,7 @@ export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";
 export { Amount, type Balances, type TokenUnit, useBalances, useSpendable, useToken } from "./tokens.tsx";
 export {
-  type ChosenCompany,
+  type ChosenProvider,
   chooseFor,
   type Trust,
   trustToJson,

@@ -16,6 +16,8 @@ export type Trust = {
   readonly save: (policy: unknown) => Promise<void>;
   /** Puts a provider on the allow list, and takes it off the deny list. */
   readonly allow: (provider: Address, organization?: string) => Promise<void>;
+  /** The same for several providers, in one write. */
+  readonly allowAll: (providers: readonly ChosenProvider[]) => Promise<void>;
   /** Takes a provider off both lists. */
   readonly forget: (provider: Address) => Promise<void>;
   /** Puts a provider on the deny list, and takes it off the allow list. */
@@ -72,13 +74,8 @@ export function useTrust(): Trust {
     policy,
     history,
     save,
-    allow: (provider, organization) =>
-      change((current) => {
-        const next = without(current, provider);
-        const before = current.allow.find((entry) => isAddressEqual(entry.provider, provider));
-        const entry = { ...before, provider, ...(organization === undefined ? {} : { organization }) };
-        return { ...next, allow: [...next.allow, entry] };
-      }),
+    allow: (provider, organization) => change((current) => withAllowed(current, { provider, organization })),
+    allowAll: (providers) => change((current) => providers.reduce(withAllowed, current)),
     forget: (provider) => change((current) => without(current, provider)),
     deny: (provider, reason) =>
       change((current) => {
@@ -89,19 +86,18 @@ export function useTrust(): Trust {
 }
 
 /** A provider that may compute one job. */
-export type ChosenCompany = { readonly provider: Address; readonly organization?: string | undefined };
+export type ChosenProvider = { readonly provider: Address; readonly organization?: string | undefined };
 
 const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
 
 /**
  * Keeps who may compute a job, whatever the trust list says.
  *
- * @param jobId - Job.
  * @param providers - Nobody else gets it.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
-export async function chooseFor(jobId: Hex, companies: readonly ChosenCompany[]): Promise<void> {
-  await writeSetting(chosenFor(jobId), companies);
+export async function chooseFor(jobId: Hex, providers: readonly ChosenProvider[]): Promise<void> {
+  await writeSetting(chosenFor(jobId), providers);
 }
 
 /**
@@ -111,9 +107,9 @@ export async function chooseFor(jobId: Hex, companies: readonly ChosenCompany[])
  */
 export function useJobTrust(
   jobId: Hex,
-): Trust & { readonly choose: (companies: readonly ChosenCompany[]) => Promise<void> } {
+): Trust & { readonly choose: (providers: readonly ChosenProvider[]) => Promise<void> } {
   const trust = useTrust();
-  const { isLoaded, value: chosen } = useSetting<readonly ChosenCompany[]>(chosenFor(jobId));
+  const { isLoaded, value: chosen } = useSetting<readonly ChosenProvider[]>(chosenFor(jobId));
   const policy = useMemo(
     () => (chosen === undefined ? trust.policy : policyFor(trust.policy, chosen)),
     [trust.policy, chosen],
@@ -122,13 +118,13 @@ export function useJobTrust(
     ...trust,
     policy,
     isLoaded: trust.isLoaded && isLoaded,
-    choose: (companies) => chooseFor(jobId, companies),
+    choose: (providers) => chooseFor(jobId, providers),
   };
 }
 
 /** A policy that takes these providers alone. A block still counts, since it may be newer than the choice. */
-function policyFor(policy: TrustPolicy, chosen: readonly ChosenCompany[]): TrustPolicy {
-  const isChosen = (entry: ChosenCompany): boolean =>
+function policyFor(policy: TrustPolicy, chosen: readonly ChosenProvider[]): TrustPolicy {
+  const isChosen = (entry: ChosenProvider): boolean =>
     chosen.some(({ provider }) => isAddressEqual(provider, entry.provider));
   const known = policy.allow.filter(isChosen);
   const others = chosen.filter(({ provider }) => !known.some((entry) => isAddressEqual(entry.provider, provider)));
@@ -146,6 +142,13 @@ function readPolicy(stored: unknown): TrustPolicy {
     // Written by another version of the app: nobody is trusted rather than somebody by accident.
     return strictest;
   }
+}
+
+function withAllowed(policy: TrustPolicy, { provider, organization }: ChosenProvider): TrustPolicy {
+  const next = without(policy, provider);
+  const before = policy.allow.find((entry) => isAddressEqual(entry.provider, provider));
+  const entry = { ...before, provider, ...(organization === undefined ? {} : { organization }) };
+  return { ...next, allow: [...next.allow, entry] };
 }
 
 function without(policy: TrustPolicy, provider: Address): TrustPolicy {

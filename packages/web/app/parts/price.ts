@@ -1,39 +1,19 @@
-import type { Address } from "@quorate/core";
-import { estimateCost, suggestMaxPrice } from "@quorate/sdk/jobs";
-import type { ProfileRecord } from "@quorate/wire";
-import { isOnline } from "./online.ts";
+import { useQuery } from "@tanstack/react-query";
+import { useSession, useTrustPolicy } from "../connection/index.ts";
 
-/**
- * What providers ask for a place, of those that are online and run an engine.
- *
- * @param profiles - From relays.
- * @param engine - In exactly this version, if one is given.
- * @param token - Token of the job.
- * @param now - Unix s of this machine.
- * @returns Base units, lowest first.
- */
-export function askingPrices(
-  profiles: Iterable<ProfileRecord>,
-  engine: { readonly name: string; readonly version?: string },
-  token: Address,
-  now: number,
-): readonly bigint[] {
-  return [...profiles]
-    .filter(
-      (record) =>
-        isOnline(record, now) &&
-        record.profile.body.engines.some(
-          ({ name, version }) => name === engine.name && version === (engine.version ?? version),
-        ),
-    )
-    .flatMap(({ profile }) => {
-      const price = profile.body.prices?.find((entry) => entry.token.toLowerCase() === token.toLowerCase());
-      return price === undefined ? [] : [price.from];
-    })
-    .sort((a, b) => (a < b ? -1 : Number(a > b)));
-}
+const REFRESH_MS = 15_000;
 
-/** What a job with the default options costs at these prices, for people who haven't chosen anything yet. */
-export function usualCost(asking: readonly bigint[], token: Address): bigint | undefined {
-  return estimateCost(asking, { options: { token, priceCeiling: suggestMaxPrice(asking) ?? 0n } }).likelyCost;
+/** What the checkout card will show as the example's likely price, in base units of the network's first token. */
+export function useUsualCost(): bigint | undefined {
+  const session = useSession();
+  const { isLoaded, policy } = useTrustPolicy(session.networkKey);
+  const { data } = useQuery({
+    queryKey: ["usual cost", session.networkKey, policy.accept, policy.allow, policy.deny],
+    enabled: isLoaded,
+    refetchInterval: REFRESH_MS,
+    // Loaded on demand, to keep the first screen small.
+    queryFn: async ({ signal }) =>
+      (await (await import("./example-price.ts")).priceExample(session, policy, signal)) ?? null,
+  });
+  return data ?? undefined;
 }

@@ -1,6 +1,6 @@
 // Steps through the form for a job.
 import assert from "node:assert/strict";
-import { expect, type Page } from "@playwright/test";
+import { expect, type Locator, type Page } from "@playwright/test";
 import { type Hex, isHash } from "viem";
 
 /** The three cheapest organizations of the local market. */
@@ -10,15 +10,20 @@ export const AGREED = "3 of 3 providers agreed";
 /** What it says when enough have been chosen. */
 export const CHOSEN = "3 providers will see your data:";
 
-/**
- * Fills in the form with the stock example and terms for three providers, up to the price.
- *
- * @param page the app
- * @param ceiling maximum price per provider, whole test dollars
- */
+/** The checkout card. */
+export function getCheckout(page: Page): Locator {
+  return page.getByRole("complementary", { name: "Checkout" });
+}
+
+/** The card's button, once nothing else is missing. */
+export function getPayButton(page: Page): Locator {
+  return page.getByRole("button", { name: /^Pay up to .* and start$/ });
+}
+
+/** Fills in the form with the stock example, and calls {@link setPriceLimit}. */
 export async function fillInRequest(page: Page, ceiling: string): Promise<void> {
   await takeExample(page, "Risk and return of five stocks");
-  await goToPrice(page, ceiling);
+  await setPriceLimit(page, ceiling);
 }
 
 /** Takes one of the examples with public data. */
@@ -28,27 +33,30 @@ export async function takeExample(page: Page, title: string): Promise<void> {
   await expect(page.getByRole("list", { name: "Data files" }).getByText(/csv$/)).toBeVisible();
 }
 
-/**
- * Leads a form whose program runs to the price, without a spare provider.
- *
- * @param page the app
- * @param ceiling maximum price per provider, whole test dollars
- */
-export async function goToPrice(page: Page, ceiling: string): Promise<void> {
-  // Pressed before the trial run is over, it waits for it.
-  await page.getByRole("button", { name: "Next: the price" }).click();
+/** Opens the advanced options, and sets the maximum price per provider in test dollars and no spare provider. */
+export async function setPriceLimit(page: Page, ceiling: string): Promise<void> {
   await page.getByRole("button", { name: "Advanced" }).click();
   await page.getByLabel("Maximum price per provider").fill(ceiling);
   await page.getByLabel("Spare providers", { exact: true }).fill("0");
 }
 
-/**
- * Sends the request without having chosen providers.
- *
- * @param page the app
- * @returns the job's id
- */
+/** Selects exactly these providers in the checkout card, and leaves its list open. */
+export async function selectProviders(page: Page, names: readonly string[] = TRUSTED): Promise<void> {
+  const list = page.getByRole("list", { name: "Providers that are online" });
+  const change = getCheckout(page).getByRole("button", { name: "Change" });
+  await expect(list.or(change)).toBeVisible();
+  if (await change.isVisible()) await change.click();
+  for (const name of names) await expect(list.getByRole("checkbox", { name })).toBeAttached();
+  for (const label of await list.locator("label").all()) {
+    const checked = names.includes((await label.textContent()) ?? "");
+    if ((await label.getByRole("checkbox").isChecked()) !== checked) await label.click();
+    await expect(label.getByRole("checkbox")).toBeChecked({ checked });
+  }
+}
+
+/** Sends the request to see the offers before paying. The advanced options must be open. */
 export async function publishRequest(page: Page): Promise<Hex> {
+  await page.getByText("Show me the offers before I pay.").click();
   await page.getByRole("button", { name: "Ask for offers" }).click();
   return await jobOfPage(page);
 }
@@ -61,15 +69,11 @@ export async function jobOfPage(page: Page): Promise<Hex> {
   return jobId;
 }
 
-/**
- * Chooses providers as their offers come.
- *
- * @param page a job that collects offers
- * @param names whom
- */
-export async function chooseCompanies(page: Page, names: readonly string[] = TRUSTED): Promise<void> {
+/** Chooses providers on the page of a job, as their offers come. */
+export async function chooseOffers(page: Page, names: readonly string[] = TRUSTED): Promise<void> {
+  const offers = page.getByRole("list", { name: "Offers" });
   for (const name of names) {
-    await page.getByRole("button", { name: `Choose ${name}`, exact: true }).click();
-    await expect(page.getByRole("button", { name: `Take ${name} out` })).toBeVisible();
+    await offers.getByText(name, { exact: true }).click();
+    await expect(offers.getByRole("checkbox", { name })).toBeChecked();
   }
 }

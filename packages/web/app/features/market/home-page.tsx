@@ -1,6 +1,6 @@
 import { lazy, type ReactNode, Suspense, useEffect } from "react";
-import { Amount, useProfiles, useSession } from "../../connection/index.ts";
-import { askingPrices, usualCost } from "../../parts/price.ts";
+import { Amount, useSession } from "../../connection/index.ts";
+import { useUsualCost } from "../../parts/price.ts";
 import { programWords } from "../../parts/program-words.ts";
 import { useQuestionPrice } from "../../parts/use-question-price.ts";
 import { routes } from "../../routes.ts";
@@ -16,9 +16,7 @@ const MarketNow = lazy(() => import("./market-now.tsx"));
 export default function HomePage(): ReactNode {
   const { isLocal, network } = useSession();
   const token = network.tokens[0]?.address;
-  const { profiles } = useProfiles();
-  const jobPrice =
-    token && usualCost(askingPrices(profiles.values(), { name: "quickjs" }, token, Date.now() / 1_000), token);
+  const jobPrice = useUsualCost();
   const offer = useQuestionPrice();
   useEffect(() => {
     document.title = "Quorate";

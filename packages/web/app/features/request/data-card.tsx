@@ -15,11 +15,9 @@ import type { StoredDraft } from "./use-draft.ts";
 export function DataCard({
   stored,
   prepared,
-  children,
 }: {
   readonly stored: StoredDraft;
   readonly prepared: Prepared;
-  readonly children?: ReactNode;
 }): ReactNode {
   const { draft, files, latest, change, changeFiles } = stored;
   const [said, setSaid] = useState<readonly string[]>([]);
@@ -89,11 +87,13 @@ export function DataCard({
     }
   };
   return (
-    <Card title="Your data">
+    <Card isPlain title="Your files">
       <div className="stack">
         <FileDrop
           label={
-            files.data.length === 0 ? "Drop a spreadsheet here: Excel, OpenDocument or CSV" : "Drop another file here"
+            files.data.length === 0
+              ? "Drop a spreadsheet (Excel, OpenDocument, CSV) or a script (Python, JavaScript and more)"
+              : "Drop another spreadsheet or a script"
           }
           button="Choose a file"
           isMultiple
@@ -151,7 +151,6 @@ export function DataCard({
           />
         )}
         {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
-        {children}
       </div>
     </Card>
   );

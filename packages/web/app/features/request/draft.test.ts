@@ -88,8 +88,8 @@ describe("the parts of a package", () => {
 it("a stored draft is read with defaults, and one of another version is not", () => {
   assert.deepEqual(readDraft(undefined), emptyDraft);
   assert.deepEqual(readDraft({ version: 2, step: 4 }), emptyDraft);
-  const read = readDraft({ version: 1, step: 3, limits: { fuelMillions: "5" }, terms: { seats: "5" } });
-  assert.equal(read.step, 3);
+  const read = readDraft({ version: 1, step: 3, label: "May", limits: { fuelMillions: "5" }, terms: { seats: "5" } });
+  assert.equal(read.label, "May");
   assert.deepEqual(read.limits, { ...emptyDraft.limits, fuelMillions: "5" });
   assert.equal(read.terms.seats, "5");
 });

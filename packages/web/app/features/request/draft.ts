@@ -3,7 +3,7 @@ import { languages, runtimeOf } from "@quorate/runtimes";
 import type { MapTask } from "@quorate/sdk";
 import { resolveLimits } from "@quorate/sdk/jobs";
 import type { Answers } from "@quorate/tables";
-import type { ChosenCompany } from "../../connection/index.ts";
+import type { ChosenProvider } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/task-runs.ts";
 import { wholeNumber } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
@@ -38,9 +38,6 @@ export const LONGEST_NAME = 200;
 /** Where the program comes from. */
 export type ProgramSource = "example" | "ready" | "file" | "editor";
 
-/** Steps of the form. */
-export type DraftStep = 1 | 2 | 3 | 4;
-
 /** Terms as they are typed; what is undefined follows the market or the other fields. */
 export type DraftTerms = {
   readonly token?: string | undefined;
@@ -71,7 +68,6 @@ export type DraftLimits = {
 /** The form, files aside. */
 export type RequestDraft = {
   readonly version: 1;
-  readonly step: DraftStep;
   readonly source: ProgramSource;
   /** Name of an example, or of a ready program with its version. */
   readonly example?: string | undefined;
@@ -82,7 +78,7 @@ export type RequestDraft = {
   /** How a table is read that can be read in several ways, by the option that decides. */
   readonly reading?: Omit<Answers, "columns"> | undefined;
   /** Providers that may compute this job; those on the trust list if absent. */
-  readonly companies?: readonly ChosenCompany[] | undefined;
+  readonly companies?: readonly ChosenProvider[] | undefined;
   /** What the program runs for, one after the other; once if absent. */
   readonly each?: Each | undefined;
   /** The one column of a table that the program gets; all if absent. */
@@ -108,6 +104,8 @@ export type RequestDraft = {
     | undefined;
   /** Whether a second panel follows a job without a result. Default: as in the SDK. */
   readonly secondPanel?: boolean | undefined;
+  /** Whether the user sees the offers before paying. */
+  readonly reviewOffers?: boolean | undefined;
 };
 
 /** What is packed. */
@@ -137,7 +135,6 @@ export type DraftFiles = {
 /** The form before anything was typed. */
 export const emptyDraft: RequestDraft = {
   version: 1,
-  step: 1,
   source: "example",
   args: "",
   stdin: "",

@@ -23,7 +23,7 @@ export async function chooseProgram(
   const next = await readyForm(name, published);
   const { draft, files } = latest();
   changeFiles({ program: next.files.program, data: files.data.slice(0, 1) });
-  change({ ...next.draft, step: draft.step, terms: draft.terms, companies: draft.companies });
+  change({ ...next.draft, terms: draft.terms, companies: draft.companies });
 }
 
 /** A form with a ready program. */

@@ -1,5 +1,5 @@
 import { lazy, type ReactNode, Suspense } from "react";
-import type { Task } from "../../lib/use-task.ts";
+import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
 import { ChooseProgram } from "./choose-program.tsx";
 import { DataCard } from "./data-card.tsx";
@@ -25,24 +25,22 @@ const ReadyProgram = lazy(() => import("./ready-program.tsx"));
 
 const NO_STDIN = "-";
 
-/** First step: somebody's data, and what should happen with it. */
+/** The data, and the program that runs on it. */
 export function ProgramStep({
   stored,
   known,
   ready,
   prepared,
   problems,
-  loading,
 }: {
   readonly stored: StoredDraft;
   readonly known: KnownTasks;
   readonly ready: Ready | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
-  /** Loads the program that was chosen. */
-  readonly loading: Task;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
+  const loading = useTask();
   const takeExample = async (example: Example): Promise<void> => {
     changeFiles(await loadExample(example));
     change({
@@ -85,9 +83,10 @@ export function ProgramStep({
   };
   const title = ready?.program.title ?? (draft.source === "example" ? draft.label : "Your program");
   return (
-    <div className="stack-wide">
+    <>
       <DataCard stored={stored} prepared={prepared} />
       <Card
+        isPlain
         title={files.program === undefined ? "What do you want to do with it?" : title}
         aside={
           files.program === undefined ? undefined : (
@@ -148,7 +147,7 @@ export function ProgramStep({
           ) : undefined}
         </div>
       </Card>
-    </div>
+    </>
   );
 }
 

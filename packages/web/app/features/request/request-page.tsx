@@ -11,10 +11,7 @@ export default function RequestPage(): ReactNode {
   const stored = useDraft();
   const { isOpening, error } = useLinked(stored);
   return (
-    <Page
-      title="New job"
-      lead="Bring your data, choose what to do with it, and see the result at once. Then let providers check it."
-    >
+    <Page title="New job" width={stored?.files.program === undefined ? "narrow" : "wide"}>
       {error === undefined ? undefined : <ErrorNote error={error} />}
       {stored?.aside === undefined ? undefined : (
         <Note>

@@ -7,7 +7,7 @@ import { formatBytes } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
 import type { Headings } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
-import { Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
+import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import type { Parts } from "./draft.ts";
 import { NeededLimits } from "./needed-limits.tsx";
@@ -18,7 +18,7 @@ import type { useLiveRun } from "./use-live-run.ts";
 
 const wholes = new Intl.NumberFormat(locale);
 
-/** What the program gives in this browser, beside what it's made of. */
+/** The free run in this browser. */
 export function ResultPane({
   parts,
   tasks,
@@ -43,9 +43,12 @@ export function ResultPane({
   const cautions = useMemo(() => (parts === undefined ? [] : cautionsOf(parts)), [parts]);
   const isBusy = state.kind === "loading" || state.kind === "running";
   return (
-    <aside className={styles.result} aria-label="Result">
-      <Card title="Result" aside={<span className="soft small">in this browser, for free</span>}>
+    <div className={styles.preview}>
+      <Card isPlain title="Preview" aside={<Badge>Free, not verified</Badge>}>
         <div className="stack">
+          <p className="soft small">
+            This runs in your browser only. Nobody else has checked it, so it proves nothing to others.
+          </p>
           {parts === undefined || waitsFor !== undefined ? (
             <p className="soft">{waitsFor ?? "It appears here."}</p>
           ) : (
@@ -67,7 +70,7 @@ export function ResultPane({
                       ) : undefined}
                     </>
                   ) : (
-                    <Button kind={state.kind === "idle" && !hasRun ? "primary" : "secondary"} onPress={start}>
+                    <Button onPress={start}>
                       <Play size={16} aria-hidden />
                       {state.kind === "done" || hasRun ? "Run it again" : "Run it here"}
                     </Button>
@@ -105,7 +108,7 @@ export function ResultPane({
           )}
         </div>
       </Card>
-    </aside>
+    </div>
   );
 }
 

@@ -1,60 +1,104 @@
 import type { JobRecord } from "@quorate/sdk";
 import { type ReactNode, useMemo } from "react";
-import { AddressName } from "../../../connection/index.ts";
-import { count } from "../../../lib/format.ts";
+import { AddressName, useNames, useProfiles, useToken } from "../../../connection/index.ts";
+import { count, formatAmount, shortHex } from "../../../lib/format.ts";
+import { useTask } from "../../../lib/use-task.ts";
 import { useChainTime } from "../../../market/index.ts";
+import { hasProvider } from "../../../parts/supply.ts";
 import { Card, Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
-import styles from "./job.module.css";
+import { ProviderRow } from "../checkout/provider-row.tsx";
+import styles from "../request.module.css";
+import { agreedEscrows } from "./begun.ts";
 import { Diagnoses } from "./offers/diagnoses.tsx";
-import { OfferItem } from "./offers/offer-item.tsx";
-import { OfferedPanel } from "./offers/offered-panel.tsx";
-import { offersState } from "./offers/offers.ts";
+import { OfferPayment } from "./offers/offer-payment.tsx";
+import { type OfferRow, offersState } from "./offers/offers.ts";
 import { useOffers } from "./offers/use-offers.ts";
 import type { PageRun } from "./use-run.ts";
+import { reasonInUnits, sentence } from "./words.ts";
 
-/** Offers as they come, who would compute, and the button that pays. */
+/** A request that isn't paid yet. After a checkout it only waits. Otherwise it lists the offers and asks for payment. */
 export function OffersView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
   const { jobId, request } = record;
   const now = useChainTime();
-  const { trust } = page;
-  const { policy, history } = trust;
+  const { policy, history, choose } = page.trust;
   const { received, error, isListening } = useOffers(record);
   const state = useMemo(
     () => offersState({ jobId, request, policy, history, received, now: now ?? 0 }),
     [jobId, request, policy, history, received, now],
   );
+  const { profiles } = useProfiles();
+  const getLabel = useNames();
+  const unit = useToken(request.token);
+  const choosing = useTask();
   const isExpired = now !== undefined && now >= request.expiry;
+  const isPaying = !isExpired && (page.consent !== undefined || (page.canSend && agreedEscrows.has(jobId)));
+  const failure = choosing.error ?? error;
+
+  const toggle = ({ received: { offer } }: OfferRow, isOn: boolean): Promise<void> => {
+    const { provider } = offer;
+    const others = policy.allow.filter((entry) => !hasProvider([offer], entry));
+    const organization = profiles.get(provider.toLowerCase())?.profile.body.name;
+    const next = isOn ? [...others, { provider, organization }] : others;
+    return choose(next.map((entry) => ({ provider: entry.provider, organization: entry.organization })));
+  };
+  const describe = ({ received: { facts }, judgement, role, reasons }: OfferRow): string | undefined => {
+    if (judgement.onAllowList && role === undefined) {
+      return reasons.map((reason) => sentence(reasonInUnits(reason, (value) => formatAmount(value, unit)))).join(" ");
+    }
+    return facts.onProbation ? "On probation" : role === "spare" ? "On standby" : undefined;
+  };
+  const offers = (
+    <ul className="stack-tight" aria-label="Offers">
+      {state.rows.map((row) => {
+        const { provider, price, signature } = row.received.offer;
+        return (
+          <ProviderRow
+            key={signature}
+            provider={provider}
+            name={getLabel(provider).name ?? shortHex(provider)}
+            price={price}
+            token={request.token}
+            note={describe(row)}
+            isSelected={row.judgement.onAllowList}
+            onChange={(isOn) => void choosing.run(() => toggle(row, isOn))}
+          />
+        );
+      })}
+    </ul>
+  );
   return (
-    <div className={styles.sides}>
-      <div className="stack-wide">
-        {error === undefined ? undefined : <ErrorNote error={error} />}
-        {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
-        <Card
-          title={`${state.rows.length === 0 ? "Offers" : count(state.rows.length, "offer")}`}
-          aside={
-            <span className="soft small">
-              {isExpired ? "Time's up" : <Countdown until={request.expiry} now={now} over="time's up" />}
-            </span>
-          }
-        >
-          {state.rows.length === 0 ? (
-            isExpired || !isListening ? (
-              <p className="soft">Nobody made an offer.</p>
-            ) : (
-              <Wait>Waiting for providers to answer</Wait>
-            )
+    <div className={styles.offers}>
+      <Card
+        title={isPaying ? "Starting your job" : "Offers"}
+        aside={
+          <span className="soft small">
+            <Countdown until={request.expiry} now={now} over="Time's up" />
+          </span>
+        }
+      >
+        <div className="stack">
+          {failure === undefined ? undefined : <ErrorNote error={failure} />}
+          {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
+          {isPaying ? (
+            <>
+              <Wait>
+                {page.event?.type === "selected" ? "Preparing the payment" : "Waiting for your providers to confirm"}
+              </Wait>
+              <Disclosure title="Offers so far">{offers}</Disclosure>
+            </>
           ) : (
-            <ul className={styles.offers} aria-label="Offers">
-              {state.rows.map((row) => (
-                <li key={row.received.offer.signature}>
-                  <OfferItem row={row} record={record} now={now} trust={trust} />
-                </li>
-              ))}
-            </ul>
+            <>
+              {state.rows.length > 0 ? (
+                offers
+              ) : isExpired || !isListening ? (
+                <p className="soft">Nobody made an offer.</p>
+              ) : (
+                <Wait>Waiting for providers to answer</Wait>
+              )}
+              <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
+            </>
           )}
-        </Card>
-        {state.unusable.length === 0 ? undefined : (
-          <Card>
+          {state.unusable.length === 0 ? undefined : (
             <Disclosure title={`${count(state.unusable.length, "message")} that can't be used`}>
               <ul className="stack-tight">
                 {state.unusable.map(({ sender, code, reason }) => (
@@ -64,10 +108,9 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
                 ))}
               </ul>
             </Disclosure>
-          </Card>
-        )}
-      </div>
-      <OfferedPanel record={record} state={state} page={page} isExpired={isExpired} />
+          )}
+        </div>
+      </Card>
     </div>
   );
 }

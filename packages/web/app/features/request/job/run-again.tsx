@@ -20,8 +20,7 @@ export function RunAgain({
     mutationFn: async () => {
       const form = await findForm(jobId);
       if (form === undefined) throw new Error("This job's program can't be opened here.");
-      const { draft, files } = form;
-      await storeDraft({ draft: { ...draft, step: 1 }, files });
+      await storeDraft(form);
       location.hash = routes.request;
     },
   });

@@ -11,7 +11,7 @@ export function formOfRun({ form, manifest, files }: TaskWork): Draft {
   const all = [...files].map(([name, bytes]): DraftFile => ({ name, bytes }));
   const program = all.find(({ name }) => name === manifest.program);
   return {
-    draft: { ...readDraft(form), step: 1, tried: undefined, again: undefined },
+    draft: { ...readDraft(form), tried: undefined, again: undefined },
     files: { program, data: all.filter((file) => file !== program) },
   };
 }

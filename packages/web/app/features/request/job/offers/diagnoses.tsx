@@ -34,7 +34,12 @@ export function Diagnoses({
     gcTime: 10_000,
     queryFn: ({ signal }) => requester.diagnoseOffers(jobId, latest.current, { signal, format }),
   });
-  const words = (query.data ?? []).map((diagnosis) =>
+  // Right after publishing, it's normal that the trusted providers haven't answered yet.
+  const isEarly = query.dataUpdatedAt - (record.publishedAt ?? 0) < DIAGNOSE_MS;
+  const shown = query.data?.filter(
+    ({ code }) => !isEarly || (code !== "NO_ANSWER_YET" && code !== "ALL_OFFERS_REFUSED"),
+  );
+  const words = (shown ?? []).map((diagnosis) =>
     diagnosisWords(diagnosis, {
       record,
       needed: getMaxJobCost(request),

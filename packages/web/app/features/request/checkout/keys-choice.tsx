@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
-import { unlockSecret, useSecret, useSession } from "../../connection/index.ts";
-import { useTask } from "../../lib/use-task.ts";
-import { Button, Checkbox, ErrorNote, Note, Wait } from "../../ui/index.ts";
+import { unlockSecret, useSecret, useSession } from "../../../connection/index.ts";
+import { useTask } from "../../../lib/use-task.ts";
+import { Button, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 
 /** Where the keys of the job come from. */
 export function KeysChoice({

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import type { Address, Requirements } from "@quorate/core";
-import type { KnownProvider } from "@quorate/sdk";
+import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk";
 import { testAddress } from "@quorate/testkit";
-import { companiesFor, needWords } from "./supply.ts";
+import { listCandidates, selectProviders } from "./supply.ts";
 
 const [dollars, ether] = [testAddress(1), testAddress(2)];
 const engine = { name: "quickjs", version: "1" };
@@ -35,18 +35,45 @@ function bySecond(name: string, memoryBytes: number): KnownProvider {
 it("providers are ranked by what this job costs, and only within the job's token", () => {
   const providers = [bySecond("Metered", 2 ** 30), byProfile("Flat", dollars, 50n), byProfile("Ether", ether, 1n)];
   const listed = (token: Address) =>
-    companiesFor({ providers, ...work }, { token }).map(({ name, price }) => `${name} ${price}`);
+    listCandidates({ providers, ...work }, { token }).map(({ name, price }) => `${name} ${price}`);
   assert.deepEqual(listed(dollars), ["Flat 50", "Metered 130"]);
   assert.deepEqual(listed(ether), ["Ether 1"]);
 });
 
 it("a provider that allows less says what to change, before anything is sent", () => {
-  const [small] = companiesFor(
+  const [small] = listCandidates(
     { providers: [bySecond("Small", 2 ** 27)], ...work },
     { token: dollars, priceCeiling: 100n },
   );
-  assert.deepEqual(
-    small?.needs?.map((need) => needWords(need, { symbol: "USD", decimals: 2 })),
-    ["Memory: 128 MiB", "Maximum price per provider: 1.30\u00a0USD"],
+  assert.deepEqual(small?.needs, [
+    { figure: "memoryBytes", to: 2 ** 27 },
+    { figure: "priceCeiling", to: 130n },
+  ]);
+});
+
+const entries = (...numbers: number[]) => numbers.map((number) => ({ provider: testAddress(number) }));
+
+function select(policy: object, chosen?: ReturnType<typeof entries>): Record<string, unknown> {
+  const founders = entries(3, 4, 5).map((entry) => ({ ...entry, name: "Founder" }));
+  const selection = selectProviders(
+    { providers: [byProfile("Online", dollars, 1n)] },
+    { policy: parseTrustPolicy({ version: 1, ...policy }), founders, chosen, seats: 3 },
   );
+  const lists = Object.entries(selection);
+  return Object.fromEntries(lists.map(([name, list]) => [name, list.map(({ provider }) => ({ provider }))]));
+}
+
+it("proposes the founding providers to a newcomer, but doesn't count them as agreed", () => {
+  assert.deepEqual(select({}), { agreed: [], proposed: entries(3, 4, 5) });
+});
+
+it("never proposes or selects a blocked provider", () => {
+  assert.deepEqual(select({ allow: entries(3), deny: entries(4) }), { agreed: entries(3), proposed: entries(5) });
+  assert.deepEqual(select({ deny: entries(4) }, entries(4, 6)), { agreed: entries(6), proposed: [] });
+});
+
+it("proposes nobody to a user who trusts enough providers or has another rule", () => {
+  assert.deepEqual(select({ allow: entries(6, 7, 8) }), { agreed: entries(6, 7, 8), proposed: [] });
+  assert.deepEqual(select({ accept: "anyone" }), { agreed: entries(9), proposed: [] });
+  assert.deepEqual(select({ accept: "history" }), { agreed: [], proposed: [] });
 });

@@ -1,30 +1,30 @@
 import type { Address } from "@quorate/core";
-import type { JobWishes } from "@quorate/sdk";
-import { JOB_LIMITS } from "@quorate/sdk/jobs";
+import { JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
-import { Amount, useToken } from "../../connection/index.ts";
-import { count, formatDuration, wholeNumber } from "../../lib/format.ts";
-import { Term } from "../../parts/term.tsx";
-import { Checkbox, Disclosure, Table, TextField } from "../../ui/index.ts";
-import type { DraftTerms } from "./draft.ts";
-import { describeEndings } from "./endings.ts";
-import type { ReadTerms, TermsContext } from "./terms.ts";
+import { Amount, useToken } from "../../../connection/index.ts";
+import { formatAmount, formatDuration, wholeNumber } from "../../../lib/format.ts";
+import { Term } from "../../../parts/term.tsx";
+import { Checkbox, Disclosure, Table, TextField } from "../../../ui/index.ts";
+import { type DraftTerms, LONGEST_NAME, nameOfJob } from "../draft.ts";
+import { describeEndings } from "../terms/endings.ts";
+import type { TermsContext } from "../terms/read-terms.ts";
+import type { Terms } from "../terms/use-terms.ts";
+import { KeysChoice } from "./keys-choice.tsx";
+import type { Order } from "./next-step.tsx";
+import { SecondRoundChoice } from "./second-round-choice.tsx";
 
-/** Everything that has a good value already, each explained where it stands. */
+/** The options whose defaults suit most jobs. */
 export function Advanced({
+  order: { stored, batch },
   terms,
-  context,
-  typed,
-  onChange,
-  children,
 }: {
-  readonly terms: ReadTerms;
-  readonly context: TermsContext;
-  readonly typed: DraftTerms;
-  readonly onChange: (terms: Partial<DraftTerms>) => void;
-  readonly children: ReactNode;
+  readonly order: Order;
+  readonly terms: Terms;
 }): ReactNode {
-  const { fields, problems } = terms;
+  const { draft, change } = stored;
+  const typed = draft.terms;
+  const onChange = (changed: Partial<DraftTerms>): void => change({ terms: { ...typed, ...changed } });
+  const { fields, problems, context } = terms;
   const { symbol } = context;
   const field = (
     name: keyof typeof fields,
@@ -36,6 +36,14 @@ export function Advanced({
   return (
     <Disclosure title="Advanced" isOpenAtFirst={Object.keys(problems).length > 0}>
       <div className="stack-wide">
+        <TextField
+          label="Name of the job"
+          hint="Only you see it."
+          placeholder={nameOfJob(stored)}
+          value={draft.label}
+          onChange={(label) => change({ label: label.slice(0, LONGEST_NAME) })}
+        />
+        <SecondRoundChoice stored={stored} terms={terms} jobs={batch?.jobs ?? 1} />
         <section className="stack">
           <h3>Providers</h3>
           <div className="grid-2">
@@ -110,6 +118,11 @@ export function Advanced({
             Allow providers on probation.{" "}
             <span className="soft">They recently gave an answer that most others contradicted.</span>
           </Checkbox>
+          {batch === undefined ? (
+            <Checkbox isSelected={draft.reviewOffers === true} onChange={(reviewOffers) => change({ reviewOffers })}>
+              Show me the offers before I pay.
+            </Checkbox>
+          ) : undefined}
         </section>
         <section className="stack">
           <h3>Time</h3>
@@ -139,7 +152,7 @@ export function Advanced({
             />
           </div>
           <Checkbox
-            isSelected={terms.wishes?.setVotes ?? typed.setVotes === true}
+            isSelected={terms.options?.setVotes ?? typed.setVotes === true}
             onChange={(setVotes) => onChange({ setVotes })}
           >
             Let them lock in their answers together.{" "}
@@ -176,8 +189,17 @@ export function Advanced({
             />
           </div>
         </section>
-        {terms.wishes === undefined ? undefined : <Endings wishes={terms.wishes} token={context.token} />}
-        {children}
+        {terms.options === undefined ? undefined : <Endings options={terms.options} token={context.token} />}
+        <section className="stack-tight">
+          <h3>Who sees what</h3>
+          <p className="soft">
+            Your program, data and result travel encrypted. Anyone can see the price, who took part, and whether they
+            agreed.
+          </p>
+        </section>
+        {batch === undefined ? (
+          <KeysChoice derivedKeys={draft.derivedKeys} onDerivedKeys={(derivedKeys) => change({ derivedKeys })} />
+        ) : undefined}
       </div>
     </Disclosure>
   );
@@ -190,22 +212,9 @@ function AskingHint({ context }: { readonly context: TermsContext }): ReactNode 
   if (lowest === undefined || highest === undefined) {
     return "No provider online has published a price. Enter what the work is worth to you.";
   }
-  return (
-    <>
-      {count(context.asking.length, "provider", "providers")} {context.asking.length === 1 ? "asks" : "ask"}{" "}
-      <Amount value={lowest} token={context.token} />
-      {highest === lowest ? (
-        ""
-      ) : (
-        <>
-          {" "}
-          to <Amount value={highest} token={context.token} />
-        </>
-      )}{" "}
-      or more. You pay what they offer, never more than this.
-      {unit.isConfigured ? "" : " Nobody has checked this token's name and unit."}
-    </>
-  );
+  const [from, to] = [lowest, highest].map((price) => formatAmount(price, unit));
+  const hint = `Published prices range from ${from} to ${to}. You pay what providers offer, never more than this.`;
+  return unit.isConfigured ? hint : `${hint} Nobody has checked this token's name and unit.`;
 }
 
 function InWords({
@@ -224,7 +233,7 @@ function InWords({
   );
 }
 
-function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token: Address }): ReactNode {
+function Endings({ options, token }: { readonly options: JobOptions; readonly token: Address }): ReactNode {
   return (
     <section className="stack">
       <h3>How it can end</h3>
@@ -234,7 +243,7 @@ function Endings({ wishes, token }: { readonly wishes: JobWishes; readonly token
       </p>
       <Table
         label="How the job can end, and what that costs"
-        rows={describeEndings(wishes)}
+        rows={describeEndings(options)}
         keyOf={({ title }) => title}
         columns={[
           {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { defaultWindowLimits } from "@quorate/core";
-import type { JobWishes } from "@quorate/sdk";
-import { getMaxJobCost, resolveJobOptions } from "@quorate/sdk/jobs";
+import { getMaxJobCost, type ResolvedJobOptions, resolveJobOptions } from "@quorate/sdk/jobs";
 import { describeEndings } from "./endings.ts";
-import { readTerms, type TermsContext } from "./terms.ts";
+import { readTerms, type TermsContext } from "./read-terms.ts";
+import { describeNeed, listWarnings } from "./warnings.ts";
 
 const token = `0x${"aa".repeat(20)}` as const;
 const unit = 1_000_000n;
-const context: Omit<TermsContext, "supply"> = {
+const context: TermsContext = {
   token,
   decimals: 6,
   symbol: "tUSD",
@@ -19,50 +19,50 @@ const context: Omit<TermsContext, "supply"> = {
   wallTimeMs: 20_000,
 };
 
-function wishesOf(terms: Parameters<typeof readTerms>[0], changes: Partial<TermsContext> = {}): JobWishes {
-  const { wishes, problems } = readTerms(terms, { ...context, ...changes });
-  assert.ok(wishes !== undefined, JSON.stringify(problems));
-  return wishes;
+function getOptions(terms: Parameters<typeof readTerms>[0], changes: Partial<TermsContext> = {}): ResolvedJobOptions {
+  const { options, problems } = readTerms(terms, { ...context, ...changes });
+  assert.ok(options !== undefined, JSON.stringify(problems));
+  return options;
 }
 
 describe("terms without typing", () => {
   it("follow what providers ask and the plan", () => {
-    const wishes = wishesOf({});
-    assert.equal(wishes.priceCeiling, 140n * unit);
-    assert.equal(wishes.bond, 140n * unit);
-    assert.equal(wishes.carrierFee, 7n * unit);
-    assert.deepEqual([wishes.seats, wishes.quorum, wishes.spares, wishes.shadows], [3, 2, 1, 0]);
-    assert.equal(wishes.commitWindow, 3_600);
+    const options = getOptions({});
+    assert.equal(options.priceCeiling, 140n * unit);
+    assert.equal(options.bond, 140n * unit);
+    assert.equal(options.carrierFee, 7n * unit);
+    assert.deepEqual([options.seats, options.quorum, options.spares, options.shadows], [3, 2, 1, 0]);
+    assert.equal(options.commitWindow, 3_600);
   });
 
   it("are the SDK's defaults", () => {
-    assert.deepEqual(wishesOf({}), resolveJobOptions({ token, priceCeiling: 140n * unit }));
+    assert.deepEqual(getOptions({}), resolveJobOptions({ token, priceCeiling: 140n * unit }));
   });
 
   it("suggest a price for the trusted providers, if they're enough", () => {
-    assert.equal(wishesOf({}, { trustedAsking: [200n, 200n, 400n] }).priceCeiling, 500n);
-    assert.equal(wishesOf({}, { trustedAsking: [200n, 200n] }).priceCeiling, 140n * unit);
+    assert.equal(getOptions({}, { trustedAsking: [200n, 200n, 400n] }).priceCeiling, 500n);
+    assert.equal(getOptions({}, { trustedAsking: [200n, 200n] }).priceCeiling, 140n * unit);
   });
 
   it("have windows that fit the program and the market", () => {
-    assert.equal(wishesOf({}, { wallTimeMs: 3_600_000 }).commitWindow, 7_200);
-    assert.equal(wishesOf({}, { windows: { minWindow: 5, maxWindow: 600 } }).commitWindow, 600);
+    assert.equal(getOptions({}, { wallTimeMs: 3_600_000 }).commitWindow, 7_200);
+    assert.equal(getOptions({}, { windows: { minWindow: 5, maxWindow: 600 } }).commitWindow, 600);
   });
 
   it("allow as many seats as the contract does", () => {
-    const { seats, quorum, spares } = wishesOf({ seats: "16" });
+    const { seats, quorum, spares } = getOptions({ seats: "16" });
     assert.deepEqual([seats, quorum, spares], [16, 9, 0]);
   });
 
   it("ask for a price when nobody says what it asks", () => {
-    const { problems, wishes } = readTerms({}, { ...context, asking: [] });
-    assert.equal(wishes, undefined);
+    const { problems, options } = readTerms({}, { ...context, asking: [] });
+    assert.equal(options, undefined);
     assert.match(problems.priceCeiling ?? "", /Enter an amount/);
   });
 
   it("let the quorum follow the seats", () => {
-    assert.equal(wishesOf({ seats: "5" }).quorum, 3);
-    assert.equal(wishesOf({ seats: "2" }).quorum, 2);
+    assert.equal(getOptions({ seats: "5" }).quorum, 3);
+    assert.equal(getOptions({ seats: "2" }).quorum, 2);
   });
 });
 
@@ -79,29 +79,36 @@ describe("terms that the market would refuse", () => {
   ];
   for (const [name, terms, field, words] of cases) {
     it(`${name}: said beside the field`, () => {
-      const { problems, wishes } = readTerms(terms, context);
-      assert.equal(wishes, undefined);
+      const { problems, options } = readTerms(terms, context);
+      assert.equal(options, undefined);
       assert.match((problems as Record<string, string>)[field] ?? "", words);
     });
   }
 });
 
-it("a price that too few take, and a run that is too long for its window, are warned of", () => {
-  assert.match(readTerms({ priceCeiling: "5" }, context).warnings.join(), /Prices start at 80\.00\stUSD/);
-  assert.match(readTerms({ priceCeiling: "90" }, context).warnings.join(), /2 of 5 providers/);
-  assert.match(
-    readTerms({ commitWindow: "3600" }, { ...context, wallTimeMs: 1_801_000 }).warnings.join(),
-    /wouldn't offer/,
+it("warns of a price that too few providers accept, and of a time limit that is too long for its window", () => {
+  const warn = (typed: Parameters<typeof readTerms>[0], changes: Partial<TermsContext> = {}): string =>
+    listWarnings(getOptions(typed, changes), { ...context, ...changes }).join();
+  assert.match(warn({ priceCeiling: "5" }), /Prices start at 80\.00\stUSD/);
+  assert.match(warn({ priceCeiling: "90" }), /2 of 5 providers/);
+  assert.match(warn({ commitWindow: "3600" }, { wallTimeMs: 1_801_000 }), /wouldn't offer/);
+  assert.equal(warn({}), "");
+});
+
+it("names the field that a provider needs changed", () => {
+  assert.equal(describeNeed({ figure: "memoryBytes", to: 2 ** 27 }, context), "Memory: 128 MiB");
+  assert.equal(
+    describeNeed({ figure: "priceCeiling", to: 1_300_000n }, context),
+    "Maximum price per provider: 1.30\u00a0tUSD",
   );
-  assert.deepEqual(readTerms({}, context).warnings, []);
 });
 
 describe("endings", () => {
-  const wishes = wishesOf({ priceCeiling: "100", spares: "0" });
-  const bound = getMaxJobCost(wishes);
+  const options = getOptions({ priceCeiling: "100", spares: "0" });
+  const bound = getMaxJobCost(options);
 
   it("pay out and return the whole escrow, whatever happens", () => {
-    for (const terms of [wishes, wishesOf({ spares: "2", shadows: "1", seats: "5" }), wishesOf({ seats: "2" })]) {
+    for (const terms of [options, getOptions({ spares: "2", shadows: "1", seats: "5" }), getOptions({ seats: "2" })]) {
       for (const { title, paid, settlementFee, refunded } of describeEndings(terms)) {
         assert.equal(paid + settlementFee + refunded, getMaxJobCost(terms), title);
       }
@@ -109,7 +116,7 @@ describe("endings", () => {
   });
 
   it("cost what the market's rules say", () => {
-    const [agree, late, declined, dissent, undecided] = describeEndings(wishes);
+    const [agree, late, declined, dissent, undecided] = describeEndings(options);
     assert.equal(bound, 305n * unit);
     assert.equal(agree?.refunded, 0n);
     assert.deepEqual([late?.refunded, late?.bonds], [100n * unit, "1 lost, the others returned"]);
@@ -120,7 +127,7 @@ describe("endings", () => {
 
   it("without a majority to spare have no dissent that leaves an answer", () => {
     assert.equal(
-      describeEndings(wishesOf({ seats: "2", spares: "0" })).some(
+      describeEndings(getOptions({ seats: "2", spares: "0" })).some(
         ({ title }) => title === "One gives a different answer",
       ),
       false,

@@ -1,0 +1,131 @@
+import type { Tasks } from "@quorate/sdk/tasks";
+import type { ReactNode } from "react";
+import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
+import { count, formatAmount } from "../../../lib/format.ts";
+import { type Task, useTask } from "../../../lib/use-task.ts";
+import { WalletButtons } from "../../../shell/connect.tsx";
+import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
+import type { Parts } from "../draft.ts";
+import { useStartBatch } from "../tasks/use-start-batch.ts";
+import type { Quote } from "../terms/quote.ts";
+import type { Terms } from "../terms/use-terms.ts";
+import type { StoredDraft } from "../use-draft.ts";
+import type { useLiveRun } from "../use-live-run.ts";
+import type { Ready } from "../use-ready.ts";
+import { listNames } from "./providers.tsx";
+import { useStartJob } from "./use-start-job.ts";
+
+/** What the form hands to the checkout. */
+export type Order = {
+  readonly stored: StoredDraft;
+  /** Undefined while the form is incomplete. */
+  readonly parts: Parts | undefined;
+  readonly ready: Ready | undefined;
+  /** Set if the program runs for many inputs. `seconds` is what one job takes, according to the preview. */
+  readonly batch:
+    | { readonly tasks: Tasks; readonly perJob: number; readonly jobs: number; readonly seconds: number | undefined }
+    | undefined;
+  /** Why it can't be sent yet. */
+  readonly obstacle: string | undefined;
+  readonly live: ReturnType<typeof useLiveRun>;
+  /** Whether exactly this content ran here, or is sent without that. */
+  readonly tried: "ran" | "skipped" | undefined;
+  readonly setSkipped: (isSkipped: boolean) => void;
+  readonly paying: Task;
+};
+
+type Props = { readonly order: Order; readonly terms: Terms; readonly quote: Quote };
+
+/** The card's main button. It leads through whatever is still missing: trust, a preview, a wallet, the payment. */
+export function NextStep({ order, terms, quote }: Props): ReactNode {
+  const { stored, batch, obstacle, live, tried, setSkipped } = order;
+  const { account } = useSession();
+  const { policy, allowAll } = useTrust();
+  const { run, isBusy, error } = useTask();
+  const { agreed, proposed } = terms.selection;
+  const missing = quote.options.seats - agreed.length;
+  const isPolicyOpen = policy.accept !== "allow-list" && (batch !== undefined || stored.draft.companies === undefined);
+  // Such a policy decides only once the offers are in, so the card can't name the providers.
+  const isReviewing = batch === undefined && (stored.draft.reviewOffers === true || (isPolicyOpen && missing > 0));
+
+  if (proposed.length > 0 && !isReviewing) {
+    const names = listNames(proposed.map(({ provider, organization = provider }) => ({ name: organization })));
+    return (
+      <>
+        <Button kind="primary" isDisabled={isBusy} onPress={() => void run(() => allowAll(proposed))}>
+          Trust the founding providers
+        </Button>
+        <p className="soft small">{names} can then read the jobs you send them.</p>
+        {error === undefined ? undefined : <ErrorNote error={error} />}
+      </>
+    );
+  }
+  if (missing > 0 && !isReviewing && !isPolicyOpen) {
+    return <Button isDisabled>Choose {count(missing, "more provider")}</Button>;
+  }
+  if (obstacle !== undefined) return <Button isDisabled>{obstacle}</Button>;
+  const { kind } = live.state;
+  const hasEnded = kind === "done" || kind === "failed";
+  return (
+    <>
+      {tried === "skipped" || (tried === undefined && hasEnded) ? (
+        <Checkbox isSelected={tried === "skipped"} onChange={setSkipped}>
+          Send it without a successful preview. <span className="soft">I pay even if it fails.</span>
+        </Checkbox>
+      ) : undefined}
+      {tried === undefined ? (
+        <Button kind="primary" isDisabled={kind !== "idle"} onPress={live.start}>
+          {kind === "idle" ? "Run the free preview first" : hasEnded ? "The preview failed" : "Waiting for the preview"}
+        </Button>
+      ) : account === undefined ? (
+        <WalletButtons />
+      ) : (
+        <Pay order={order} terms={terms} quote={quote} isReviewing={isReviewing} isPolicyOpen={isPolicyOpen} />
+      )}
+    </>
+  );
+}
+
+function Pay({
+  order,
+  terms,
+  quote,
+  isReviewing,
+  isPolicyOpen,
+}: Props & { readonly isReviewing: boolean; readonly isPolicyOpen: boolean }): ReactNode {
+  const { stored, parts, batch, paying } = order;
+  const { account, jobs } = useSession();
+  const secret = useSecret();
+  const startJob = useStartJob(order);
+  const startBatch = useStartBatch(stored);
+  if (account === undefined || parts === undefined) return undefined;
+  const needsSecret = batch === undefined && stored.draft.derivedKeys && !account.isContract && secret === undefined;
+  const isConnected = !account.isOnWrongNetwork && account.isContract !== undefined && jobs.wallet !== undefined;
+  const start = (): Promise<void> =>
+    batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote);
+  return (
+    <>
+      {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
+      <Button
+        kind="primary"
+        isDisabled={!isConnected || needsSecret || paying.isBusy}
+        onPress={() => void paying.run(start)}
+      >
+        {isReviewing ? "Ask for offers" : `Pay up to ${formatAmount(quote.maxTotal, terms.context)} and start`}
+      </Button>
+      {paying.isBusy ? (
+        <Wait>{account.isBurner ? "Sending your job" : "Preparing your job. Your wallet will ask you to sign"}</Wait>
+      ) : (
+        <p className="soft small">
+          {needsSecret
+            ? "Under Advanced, let your wallet sign first."
+            : isReviewing
+              ? "You pay nothing until you accept the offers."
+              : isPolicyOpen
+                ? "Any provider that your trust settings accept may get your program and data."
+                : "Only providers that you trust or chose can read your program and data."}
+        </p>
+      )}
+    </>
+  );
+}

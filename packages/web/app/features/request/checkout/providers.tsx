@@ -1,0 +1,122 @@
+import { type ReactNode, useState } from "react";
+import { useTrust } from "../../../connection/index.ts";
+import { count } from "../../../lib/format.ts";
+import { locale } from "../../../lib/locale.ts";
+import { useTask } from "../../../lib/use-task.ts";
+import { type Candidate, hasProvider } from "../../../parts/supply.ts";
+import { Button, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
+import type { Quote } from "../terms/quote.ts";
+import type { Terms } from "../terms/use-terms.ts";
+import { describeNeed } from "../terms/warnings.ts";
+import type { StoredDraft } from "../use-draft.ts";
+import { ProviderRow } from "./provider-row.tsx";
+
+const roles = { seat: undefined, spare: "On standby", shadow: "Doesn't vote" } as const;
+
+/** The providers that would run the job, and the list to change them. */
+export function Providers({
+  stored: { draft, change },
+  terms: { candidates, selection, context },
+  quote: { options, panel, reserve },
+}: {
+  readonly stored: StoredDraft;
+  readonly terms: Terms;
+  readonly quote: Quote;
+}): ReactNode {
+  const trust = useTrust();
+  const { run, error } = useTask();
+  const [wantsList, setWantsList] = useState(false);
+  const { seats, quorum, token } = options;
+  const { agreed } = selection;
+  const isShort = panel.length < seats;
+  // A batch has no selection of its own, so changes go to the trust list.
+  const isBatch = draft.each !== undefined;
+  const isOwnChoice = !isBatch && draft.companies !== undefined;
+  const toggle = ({ provider, name }: Candidate, isOn: boolean): void => {
+    setWantsList(true);
+    const entries = [{ provider, organization: name }];
+    const others = agreed.filter((entry) => !hasProvider(entries, entry));
+    if (isBatch) void run(() => (isOn ? trust.allow(provider, name) : trust.forget(provider)));
+    else change({ companies: isOn ? [...others, ...entries] : others });
+  };
+  const remember = async (isOn: boolean): Promise<void> => {
+    if (isOn) return await trust.allowAll(agreed);
+    for (const { provider } of agreed) await trust.forget(provider);
+  };
+  const explain = ({ needs }: Candidate): string | undefined =>
+    needs?.length
+      ? `It needs other settings. ${needs.map((need) => describeNeed(need, context)).join(", ")}.`
+      : needs && "It won't take the job with these settings.";
+  return (
+    <div className="stack-tight">
+      <div className="row-apart">
+        <h2>
+          {quorum} of {seats} providers must agree
+        </h2>
+        {isShort ? undefined : (
+          <Button kind="quiet" isSmall aria-expanded={wantsList} onPress={() => setWantsList(!wantsList)}>
+            {wantsList ? "Done" : "Change"}
+          </Button>
+        )}
+      </div>
+      {wantsList || isShort ? (
+        <>
+          <p className="soft small">
+            {isBatch
+              ? "These jobs go by your trust list, so changes here apply to later jobs too."
+              : "Choose providers that wouldn't help each other cheat. The cheapest of them run the job."}
+          </p>
+          <ul className="stack-tight" aria-label="Providers that are online">
+            {candidates.map((candidate) => (
+              <ProviderRow
+                key={candidate.provider}
+                {...candidate}
+                token={token}
+                note={explain(candidate)}
+                isSelected={hasProvider(agreed, candidate)}
+                onChange={(isOn) => toggle(candidate, isOn)}
+              />
+            ))}
+          </ul>
+          {isOwnChoice && agreed.length >= seats ? (
+            <Checkbox
+              isSelected={agreed.every((entry) => hasProvider(trust.policy.allow, entry))}
+              onChange={(isOn) => void run(() => remember(isOn))}
+            >
+              Trust them with my next jobs too
+            </Checkbox>
+          ) : undefined}
+          {isOwnChoice ? (
+            <Button kind="quiet" isSmall onPress={() => change({ companies: undefined })}>
+              Reset the selection
+            </Button>
+          ) : undefined}
+        </>
+      ) : (
+        <>
+          <ul className="stack-tight" aria-label="Selected providers">
+            {panel.map(({ role, ...candidate }) => (
+              <ProviderRow key={candidate.provider} {...candidate} token={token} note={roles[role]} />
+            ))}
+          </ul>
+          {reserve.length === 0 ? undefined : <p className="soft small">In reserve: {listNames(reserve)}.</p>}
+        </>
+      )}
+      {candidates.length >= seats ? undefined : (
+        <Note tone="warn">
+          {candidates.length === 0 ? (
+            <p>No provider online can run this for {context.symbol}.</p>
+          ) : (
+            <p>Only {count(candidates.length, "provider")} can run this right now. Others may join later.</p>
+          )}
+        </Note>
+      )}
+      {error === undefined ? undefined : <ErrorNote error={error} />}
+    </div>
+  );
+}
+
+/** Joins names as the reader's language does. */
+export function listNames(providers: readonly { readonly name: string }[]): string {
+  return new Intl.ListFormat(locale).format(providers.map(({ name }) => name));
+}

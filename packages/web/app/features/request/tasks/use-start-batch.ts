@@ -1,0 +1,68 @@
+import type { Hex } from "viem";
+import { generatePrivateKey } from "viem/accounts";
+import { navigate } from "wouter/use-hash-location";
+import { type ConnectedAccount, newPurse, useSession } from "../../../connection/index.ts";
+import { exclusively } from "../../../data/db.ts";
+import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
+import { count } from "../../../lib/format.ts";
+import { routes } from "../../../routes.ts";
+import type { Parts } from "../draft.ts";
+import type { Quote } from "../terms/quote.ts";
+import { deleteDraft, type StoredDraft } from "../use-draft.ts";
+import { needsPurse } from "./paying.ts";
+import { begin } from "./use-running.ts";
+
+type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
+type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Quote) => Promise<void>;
+
+/** Stores the batch, and opens the page that works on it. */
+export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
+  const { jobs, networkKey } = useSession();
+  return async (owner, parts, { tasks: { rows, tasks }, perJob }, quote) => {
+    const id = crypto.randomUUID();
+    const work = { ...parts, rows, tasks };
+    const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
+    const createPurse = async (): Promise<Hex | undefined> => {
+      if (!needsPurse(owner, quote.jobs)) return undefined;
+      // Several people may sign for a contract, and their signatures differ.
+      if (owner.isContract) return generatePrivateKey();
+      const taken = (await readRuns(networkKey)).map(({ purse }) => purse);
+      return await newPurse(jobs, taken);
+    };
+    const run = {
+      id,
+      label: draft.label || `${work.manifest.program}, ${inputs}`,
+      createdAt: Date.now(),
+      owner: owner.address,
+      count: tasks.length,
+      perJob,
+      wishes: quote.options,
+      secondPanel: quote.secondPanel,
+      jobs: {},
+      requested: [],
+      opened: [],
+      costs: {},
+      again: (await isAgain(draft.again, work)) ? draft.again : undefined,
+    };
+    // The storage is about to hold a key to money, and browsers evict storage that isn't marked as persistent.
+    void navigator.storage.persist();
+    // The lock keeps two tabs from taking the same account.
+    await exclusively(`purses/${networkKey}`, async () =>
+      addRun(networkKey, { ...run, purse: await createPurse() }, { ...work, form: draft }),
+    );
+    await deleteDraft();
+    begin(id);
+    navigate(routes.tasks(id).slice(1));
+  };
+}
+
+/** Whether these are still the inputs that failed: the form may have been filled in with others since. */
+async function isAgain(again: TaskRun["again"], { manifest, rows }: Omit<TaskWork, "form">): Promise<boolean> {
+  const before = again === undefined ? undefined : await readWork(again.id);
+  const columnsOf = ([row = {}]: TaskWork["rows"]): string => Object.keys(row).join();
+  return (
+    before?.manifest.program === manifest.program &&
+    columnsOf(before.rows) === columnsOf(rows) &&
+    again?.numbers.length === rows.length
+  );
+}

@@ -1,0 +1,48 @@
+import { shareOf } from "@quorate/core";
+import { type CostEstimate, estimateCost, getPanelCost, type RunTerms } from "@quorate/sdk/jobs";
+import { type Candidate, listPrices } from "../../../parts/supply.ts";
+
+/** The figures of the checkout card, in base units. */
+export type Quote = CostEstimate & {
+  /** The providers likely to take part, with what each would earn from one job. */
+  readonly panel: readonly (Candidate & { readonly role: "seat" | "spare" | "shadow" })[];
+  /** Selected providers that take part only in place of another, or in a second panel. */
+  readonly reserve: readonly Candidate[];
+  /** These add up to `maxTotal`. */
+  readonly max: Readonly<Record<"seats" | "standby" | "shadows" | "settlementFee" | "secondPanel", bigint>>;
+};
+
+/**
+ * Prices one job, or a batch of equal ones.
+ *
+ * @param selected - Cheapest first, which is the order in which offers are taken.
+ */
+export function getQuote(selected: readonly Candidate[], terms: RunTerms & { readonly jobs: number }): Quote {
+  const able = selected.filter(({ needs }) => needs === undefined);
+  const estimate = estimateCost(listPrices(able), terms);
+  const { options } = estimate;
+  const { seats, spares, shadows, priceCeiling, standbyBps } = options;
+  const size = seats + spares + shadows;
+  const bound = getPanelCost(Array<bigint>(size).fill(priceCeiling), options);
+  const jobs = BigInt(terms.jobs);
+  return {
+    ...estimate,
+    panel: able.slice(0, size).map((candidate, place) => {
+      const role = place < seats ? "seat" : place < seats + spares ? "spare" : "shadow";
+      const { price } = candidate;
+      return {
+        ...candidate,
+        role,
+        price: role === "spare" && price !== undefined ? shareOf(price, standbyBps) : price,
+      };
+    }),
+    reserve: able.slice(size),
+    max: {
+      seats: priceCeiling * BigInt(seats) * jobs,
+      standby: bound.standby * jobs,
+      shadows: bound.shadows * jobs,
+      settlementFee: bound.settlementFee * jobs,
+      secondPanel: estimate.maxTotal - estimate.maxCost,
+    },
+  };
+}

@@ -1,0 +1,99 @@
+import type { Address, WindowLimits } from "@quorate/core";
+import {
+  getDefaultWindows,
+  getQuorumBounds,
+  JOB_DEFAULTS,
+  JOB_LIMITS,
+  type ResolvedJobOptions,
+  resolveJobOptions,
+  suggestMaxPrice,
+} from "@quorate/sdk/jobs";
+import { amountText, type Unit } from "../../../lib/format.ts";
+import type { DraftTerms } from "../draft.ts";
+import { createFieldReader, type FieldReader } from "./field-reader.ts";
+
+/** What the defaults of the form's terms depend on. */
+export type TermsContext = Unit & {
+  readonly token: Address;
+  readonly windows: WindowLimits;
+  /** Seats and spares that the trust policy asks for. */
+  readonly plan: { readonly seats: number; readonly spares: number };
+  /** Prices of the providers that could run the program, lowest first, in base units. */
+  readonly asking: readonly bigint[];
+  /** The same for the selected providers. */
+  readonly trustedAsking: readonly bigint[];
+  /** The program's time limit. */
+  readonly wallTimeMs: number;
+};
+
+/** The form's terms, with every default filled in. */
+export type ReadTerms = Pick<FieldReader, "fields" | "problems"> & {
+  /** Undefined while a field has a problem. */
+  readonly options: ResolvedJobOptions | undefined;
+};
+
+/** A person needs this long to choose and pay. */
+const MIN_OFFER_WINDOW_S = 30;
+
+/** Turns the typed terms into job options. A field that wasn't typed in follows the market and the other fields. */
+export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
+  const { decimals, symbol, windows, token, asking, trustedAsking } = context;
+  const reader = createFieldReader(typed, context);
+  const { fields, problems, amount, percent, seconds } = reader;
+  const isValid = (): boolean => Object.keys(problems).length === 0;
+
+  const panel = readPanel(reader, context);
+  const size = isValid() ? panel : JOB_DEFAULTS;
+  const suggested = suggestMaxPrice(trustedAsking.length >= size.seats ? trustedAsking : asking, size);
+  const priceCeiling = amount("priceCeiling", suggested === undefined ? "" : amountText(suggested, decimals));
+  if (priceCeiling === 0n) problems.priceCeiling ??= `Enter a price above 0 ${symbol}.`;
+
+  const defaults = resolveJobOptions({ token, priceCeiling, ...getDefaultWindows(context.wallTimeMs, windows) });
+  // These default to a share of the maximum price, so they stay empty until there is one.
+  const readShare = (field: "bond" | "carrierFee"): bigint =>
+    problems.priceCeiling !== undefined && !typed[field] ? 0n : amount(field, amountText(defaults[field], decimals));
+  const window = { min: windows.minWindow, max: windows.maxWindow };
+  const options = resolveJobOptions({
+    token,
+    priceCeiling,
+    ...panel,
+    bond: readShare("bond"),
+    carrierFee: readShare("carrierFee"),
+    calloutBps: percent("calloutPercent", defaults.calloutBps, JOB_LIMITS.calloutBps),
+    standbyBps: percent("standbyPercent", defaults.standbyBps, JOB_LIMITS.standbyBps),
+    commitWindow: seconds("commitWindow", defaults.commitWindow, window),
+    revealWindow: seconds("revealWindow", defaults.revealWindow, window),
+    offerWindow: seconds("offerWindow", defaults.offerWindow, { ...window, min: MIN_OFFER_WINDOW_S }),
+    acceptProbation: typed.acceptProbation === true,
+    ...(typed.setVotes === undefined ? {} : { setVotes: typed.setVotes }),
+  });
+  return { fields, problems, options: isValid() ? options : undefined };
+}
+
+function readPanel(
+  { integer, problems }: FieldReader,
+  { plan }: TermsContext,
+): Pick<ResolvedJobOptions, "seats" | "quorum" | "spares" | "shadows"> {
+  const seats = integer("seats", Math.max(plan.seats, JOB_DEFAULTS.seats), JOB_LIMITS.seats);
+  const bounds = problems.seats === undefined ? getQuorumBounds(seats) : JOB_LIMITS.quorum;
+  const range = bounds.min === bounds.max ? bounds.min : `${bounds.min} to ${bounds.max}`;
+  const rule = `Of ${seats} providers, ${range} have to agree. That's more than half, so two answers can't both win.`;
+  const quorum = integer("quorum", bounds.min, bounds, problems.seats === undefined ? rule : undefined);
+  // The default spare never makes a panel too large.
+  const room = Math.max(0, JOB_LIMITS.panel.max - (seats || 0));
+  const spares = integer("spares", Math.min(Math.max(plan.spares, JOB_DEFAULTS.spares), room), JOB_LIMITS.spares);
+  const shadows = integer("shadows", JOB_DEFAULTS.shadows, JOB_LIMITS.shadows);
+  if (seats + spares + shadows > JOB_LIMITS.panel.max) {
+    problems.spares = `The total number of providers can't exceed ${JOB_LIMITS.panel.max}.`;
+  }
+  return { seats, quorum, spares, shadows };
+}
+
+/**
+ * The same terms in another token. Typed amounts are dropped, because 100 of one token isn't 100 of another.
+ *
+ * @param token - Undefined for the network's first.
+ */
+export function switchToken(terms: DraftTerms, token: Address | undefined): DraftTerms {
+  return { ...terms, token, priceCeiling: undefined, bond: undefined, carrierFee: undefined };
+}

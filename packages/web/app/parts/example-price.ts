@@ -1,0 +1,31 @@
+import { type Manifest, utf8 } from "@quorate/core";
+import { argumentsOf, findProgram } from "@quorate/programs";
+import { engines } from "@quorate/sandbox";
+import { listProviders, type TrustPolicy } from "@quorate/sdk";
+import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice } from "@quorate/sdk/jobs";
+import type { Session } from "../connection/index.ts";
+import { story, storyTable } from "./story.ts";
+import { filterSelected, getSupply, listCandidates, listPrices, selectProviders } from "./supply.ts";
+
+/** Prices the home page's example for the providers that the checkout card preselects. */
+export async function priceExample(
+  { network, relays }: Session,
+  policy: TrustPolicy,
+  signal: AbortSignal,
+): Promise<bigint | undefined> {
+  const token = network.tokens[0]?.address;
+  const engine = engines.find(({ name }) => name === "quickjs");
+  const source = await findProgram(story.program)?.source();
+  if (token === undefined || engine === undefined || source === undefined) return undefined;
+  const program = `${story.program}.js`;
+  const args = [...argumentsOf(story.settings)];
+  const manifest: Manifest = { version: 1, engine, program, args, env: {}, limits: resolveLimits() };
+  const files = new Map([[program, utf8(source)]]).set(story.file, utf8(storyTable));
+  const supply = getSupply(await listProviders(relays, { signal }), policy, { manifest, files });
+  const { seats } = JOB_DEFAULTS;
+  const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen: undefined, seats });
+  const candidates = listCandidates(supply, { token });
+  const selected = listPrices(filterSelected(candidates, selection));
+  const prices = selected.length >= seats ? selected : listPrices(candidates);
+  return estimateCost(prices, { options: { token, priceCeiling: suggestMaxPrice(prices) ?? 0n } }).likelyCost;
+}

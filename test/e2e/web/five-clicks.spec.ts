@@ -1,0 +1,102 @@
+import type { Locator } from "@playwright/test";
+import { jobMarketAbi } from "@quorate/abi";
+import { getFunds } from "@quorate/sdk";
+import { parseUnits } from "viem";
+import { DECIMALS, dollars } from "../../../packages/devnet/src/organizations.ts";
+import { expect, test } from "./support/fixtures.ts";
+import { assertAccessible, assertFits, checkPage, savePicture } from "./support/looks.ts";
+import { AGREED, getCheckout, getPayButton, jobOfPage, selectProviders } from "./support/request-form.ts";
+
+/** Every amount in an element's text, in base units. */
+async function readAmounts(element: Locator): Promise<bigint[]> {
+  const text = (await element.allInnerTexts()).join("\n");
+  return [...text.matchAll(/([\d,.]+)\stUSD/g)].map(([, digits = ""]) =>
+    parseUnits(digits.replaceAll(",", ""), DECIMALS),
+  );
+}
+
+const sum = (amounts: readonly bigint[]): bigint => amounts.reduce((total, amount) => total + amount, 0n);
+
+for (const size of ["desktop", "phone"] as const) {
+  test(`five clicks lead from the example to a paid result, at the price shown: ${size}`, async ({ visit, market }) => {
+    const { page, context, open } = await visit({ size });
+    await context.addInitScript(() => {
+      const count = (): void => sessionStorage.setItem("clicks", `${Number(sessionStorage.getItem("clicks")) + 1}`);
+      addEventListener("click", ({ isTrusted }) => isTrusted && count(), { capture: true });
+    });
+    const pressInView = async (button: Locator): Promise<void> => {
+      await expect(button).toBeInViewport({ ratio: 1 });
+      expect(await page.evaluate(() => scrollY), "nobody had to scroll").toBe(0);
+      await button.click();
+    };
+    await open("#/");
+    await page.getByRole("button", { name: "Draw the winners" }).click();
+    await expect(page.getByRole("main")).toContainText(/282\.50\stUSD/);
+    await page.getByRole("link", { name: "Let three providers check it" }).click();
+
+    // 80 + 90 + 100, 5% of 110 for the spare, and 5% of the price limit of 140 for settling: the home page's figure.
+    const checkout = getCheckout(page);
+    const likely = parseUnits("282.5", DECIMALS);
+    await expect(checkout.getByText(/^Likely price/)).toContainText("282.50");
+    await pressInView(checkout.getByRole("button", { name: "Trust the founding providers" }));
+    await pressInView(checkout.getByRole("button", { name: "Use a test wallet" }));
+    await expect(getPayButton(page)).toBeEnabled();
+
+    const providers = await readAmounts(checkout.getByRole("list", { name: "Selected providers" }));
+    const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
+    expect(sum([...providers, ...fee]), "the lines above the likely price").toBe(likely);
+    const lines = await readAmounts(checkout.getByRole("region", { name: "Maximum" }).getByRole("definition"));
+    expect(lines).toHaveLength(4);
+    expect(await readAmounts(checkout.getByText(/^Maximum/))).toStrictEqual([sum(lines)]);
+    expect(await readAmounts(getPayButton(page))).toStrictEqual([sum(lines)]);
+    const [held, returned] = await readAmounts(checkout.getByText(/^The contract holds/));
+    await savePicture(page, `checkout-ready-${size}`);
+    await pressInView(getPayButton(page));
+
+    const jobId = await jobOfPage(page);
+    await expect(page.getByText(AGREED).first()).toBeVisible();
+    await expect(page.getByText("Fola").first()).toBeVisible();
+    expect(await page.evaluate(() => sessionStorage.getItem("clicks"))).toBe("5");
+
+    const { client, token, network } = market;
+    const [opened] = await client.getContractEvents({
+      address: network.market,
+      abi: jobMarketAbi,
+      eventName: "JobOpened",
+      args: { jobId },
+      fromBlock: 0n,
+    });
+    const reader = { public: client, chainId: network.chainId, market: network.market };
+    const { wallet, free } = await getFunds(reader, { token, account: opened?.args.requester ?? "0x" });
+    expect(dollars(5_000) - wallet, "what the contract took").toBe(held);
+    expect(free, "what came back").toBe(returned);
+    expect(dollars(5_000) - wallet - free, "what the job cost").toBe(likely);
+  });
+}
+
+test("the checkout card is accessible, and can't be paid with too few providers", async ({ visit }) => {
+  const { page, open, connect } = await visit({ wallet: "funded" });
+  await open("#/request?program=draw&example=yes");
+  await expect(
+    page
+      .getByRole("region", { name: /^Result/ })
+      .getByText("Fola")
+      .first(),
+  ).toBeVisible();
+  await expect(page.getByRole("button", { name: "Trust the founding providers" })).toBeVisible();
+  await checkPage(page, "checkout");
+  await connect();
+  await expect(getPayButton(page)).toHaveCount(0);
+
+  await selectProviders(page, ["Ember Grid", "Cirrus Cloud"]);
+  await expect(page.getByRole("button", { name: "Choose 1 more provider" })).toBeDisabled();
+  await selectProviders(page, ["Ember Grid", "Borealis Labs", "Cirrus Cloud"]);
+  // 90 + 110 + 120 without a spare, and 5% of the price limit of 150.
+  await expect(getCheckout(page).getByText(/^Likely price/)).toContainText("327.50");
+  await page.getByRole("button", { name: "Advanced" }).click();
+  await page.getByText("No second round").click();
+  await expect(getPayButton(page)).toContainText("465.00");
+  await assertFits(page, "the options");
+  await assertAccessible(page, "the options");
+  await savePicture(page, "checkout-options");
+});
