@@ -1,13 +1,12 @@
-// Installs npm packages into a folder of the user's cache. The folder appears complete or not at all.
+// Installs npm packages into a folder in the user's cache. The folder appears atomically.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
 
-/** The folder that holds all downloaded parts. */
 export function getPartsFolder() {
   const folder = join(getCacheFolder(), "quorate", "parts");
-  // A relative one would run whatever the current folder holds under that name.
+  // A relative path would run whatever the working directory has under that name.
   if (!isAbsolute(folder)) throw Object.assign(new Error("your home folder is unknown"), { syscall: "homedir" });
   return folder;
 }
@@ -19,7 +18,7 @@ function getCacheFolder() {
   return join(homedir(), process.platform === "darwin" ? "Library/Caches" : ".cache");
 }
 
-/** The command that starts npm. On Windows `npm` is a batch file, which needs a shell, so Node runs npm's script instead. */
+/** On Windows `npm` is a batch file, which needs a shell, so this runs npm's script with Node instead. */
 function findNpm() {
   const { npm_execpath: caller = "", PATH = "" } = process.env;
   const folders = process.platform === "win32" ? [...PATH.split(delimiter), dirname(process.execPath)] : [];
@@ -35,7 +34,7 @@ function runNpmInstall(folder, nodeVersion) {
   const { file, args } = findNpm();
   const scope = ["--no-global", "--include=optional", "--ignore-scripts", "--no-package-lock"];
   const options = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
-  // npm skips optional packages whose `engines` exclude its own Node, and has no option to say which Node will run them.
+  // npm skips optional packages whose `engines` exclude its own Node, and has no option for the target version.
   const preload = encodeURIComponent(`Object.defineProperty(process, "version", { value: "v${nodeVersion}" })`);
   const { status, error } = spawnSync(file, [...args, "install", ...scope, ...options], {
     // Not --prefix: that would hide the machine's npmrc, which may name a proxy or a certificate authority.
@@ -64,7 +63,7 @@ function removeDrafts(parent) {
     try {
       rmSync(join(parent, name), { recursive: true, force: true });
     } catch {
-      // The npm of a killed command still writes there. The next download removes it.
+      // The npm process of a killed command is still writing there. The next download removes it.
     }
   }
 }

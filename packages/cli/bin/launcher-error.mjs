@@ -1,4 +1,4 @@
-/** The command can't be started. Shown like the command line's own errors: a code, and what to do. */
+/** The command can't be started. Printed like other CLI errors, with a code and a remedy. */
 export class LauncherError extends Error {
   /**
    * @param {string} code

@@ -1,5 +1,5 @@
-// Preloaded into the local market's processes. Their code is in the installation, but Hardhat and the market's other packages are
-// in the user's cache, where Node wouldn't look.
+// Preloaded into the local market's processes. Their code is in the installation, but Hardhat and the market's other
+// packages are in the user's cache, where Node wouldn't look.
 import { readFileSync } from "node:fs";
 import { createRequire, registerHooks } from "node:module";
 import { join } from "node:path";

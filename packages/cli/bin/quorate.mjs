@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Starts the command line. If a command needs another Node or the local market, downloads that and starts the command again.
-// Plain JavaScript for Node 20.
+// Starts the CLI. If a command needs another Node version or the local market, this downloads it and restarts the
+// command. Plain JavaScript, so that it runs on Node 20.
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { LauncherError } from "./launcher-error.mjs";
@@ -42,7 +42,7 @@ async function runInstallation() {
   await restart(provideParts(missing));
 }
 
-// Compiled code is kept between starts: that halves the time to the first word.
+// Caching compiled code halves the startup time.
 module.enableCompileCache?.();
 if (major === 22 || major === 23) loadSqliteQuietly();
 try {

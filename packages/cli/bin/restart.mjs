@@ -18,10 +18,10 @@ export async function restart({ node, market }) {
       env.NODE_OPTIONS = `${env.NODE_OPTIONS ?? ""} --import=${hook}`;
   }
   const launcher = fileURLToPath(new URL("./quorate.mjs", import.meta.url));
-  // Through the IPC channel, the command line notices when this process is gone, however it went.
+  // The IPC channel lets the CLI notice when this process dies, even by SIGKILL.
   const child = spawn(node, [launcher, ...process.argv.slice(2)], { stdio: [0, 1, 2, "ipc"], env });
-  // A terminal sends Ctrl-C to both, kill only to this one: everything is passed on, and the command line takes two that
-  // come together for one. On Windows, passing a signal on would kill the child.
+  // A terminal sends Ctrl-C to both processes, but `kill` reaches only this one. So every signal is forwarded, and the
+  // CLI treats two in quick succession as one. On Windows, forwarding a signal would kill the child.
   for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))
     process.on(signal, () => process.platform === "win32" || child.kill(signal));
   const [code, signal] = await once(child, "exit").catch((error) => {

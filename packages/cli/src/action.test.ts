@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 
-/** Writes to standard error until that fails, and then says on descriptor 3 whether it was told to stop. */
+/** Writes to stderr until that fails, then reports on file descriptor 3 whether it was aborted. */
 const SCRIPT = `import { writeSync } from "node:fs";
   import { Command } from "commander";
   import { action } from "./action.ts";
@@ -14,7 +14,7 @@ const SCRIPT = `import { writeSync } from "node:fs";
   });
   await new Command(process.argv[1]).action(body).parseAsync([], { from: "user" });`;
 
-test("when the reader of both outputs goes away, a command stops and a server doesn't", () => {
+test("a command stops when its output pipe closes, but a server keeps running", () => {
   const outcomes = ["run", "start"].map((name) => {
     const command = [process.execPath, "--input-type=module", "--eval", SCRIPT, name];
     const options = { cwd: import.meta.dirname, encoding: "utf8", timeout: 60_000 } as const;

@@ -9,12 +9,7 @@ import { checkTypedNumbers, useDecimalPoint } from "./typed-options.ts";
 
 const outputs = new WeakMap<Command, (json: boolean) => Output>();
 
-/**
- * Says where the commands of a program write; to the streams of the process unless told.
- *
- * @param program - Root command.
- * @param output - Makes the output for a mode.
- */
+/** Redirects the output of a program's commands. By default they write to the process's streams. */
 export function writeTo(program: Command, output: (json: boolean) => Output): void {
   outputs.set(program, output);
 }
@@ -26,8 +21,8 @@ function outputOf(command: Command, json: boolean): Output {
 }
 
 /**
- * Standard output, and standard error if it goes to the same reader, as with `2>&1`. Servers log there, and one whose log is gone carries
- * on: an agent that stopped would lose its bonds.
+ * The streams whose closing stops a command: stdout, and stderr if it shares the pipe, as with `2>&1`. A server keeps
+ * running when its log closes, because a stopped agent would lose its bonds.
  */
 function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
   const { stdout, stderr } = process;
@@ -36,15 +31,10 @@ function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
   return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
 }
 
-/** Two signals within this time are one key press: npx and the launcher pass on what the terminal sent already. */
+/** Two signals within this time count as one key press: npx and the launcher forward what the terminal already sent. */
 const SAME_PRESS_MS = 500;
 
-/**
- * Wraps a command: builds its context, ties it to Ctrl-C, and leaves errors to `main`.
- *
- * @param body - The command.
- * @returns What commander calls with arguments, options and the command itself.
- */
+/** Wraps a command handler: builds its context, aborts it on Ctrl-C, and leaves errors to `main`. */
 export function action<Arguments extends readonly unknown[]>(
   body: (context: Context, ...parameters: Arguments) => Promise<void>,
 ): (...parameters: unknown[]) => Promise<void> {
@@ -60,7 +50,7 @@ export function action<Arguments extends readonly unknown[]>(
         process.exit(130);
       }
     };
-    // Nobody reads any more, as after `| head -1`: there is nothing left to work for.
+    // The pipe's reader is gone, as after `| head -1`.
     const onClosed = (error: NodeJS.ErrnoException): void => {
       if (error.code === "EPIPE" && !controller.signal.aborted) {
         controller.abort(new DOMException("Nobody reads.", "AbortError"));
@@ -75,7 +65,7 @@ export function action<Arguments extends readonly unknown[]>(
     try {
       if (options.json) useDecimalPoint(command);
       checkTypedNumbers(command);
-      // Chains, keys and relays are loaded for a command that runs, not for its help.
+      // Imported lazily, so that --help doesn't load chain, key and relay code.
       const { createContext } = await import("./context.ts");
       context = createContext(options, outputOf(command, options.json), controller.signal);
       await body(context, ...([...command.processedArgs, command.opts()] as unknown as Arguments));
@@ -98,11 +88,7 @@ export function action<Arguments extends readonly unknown[]>(
   };
 }
 
-/**
- * An {@link action} whose code is loaded when it runs, so that the other commands of its group start without it.
- *
- * @param load - Gets the command.
- */
+/** An {@link action} that loads its code on demand, so that the other commands in its group start faster. */
 export function lazyAction<Arguments extends readonly unknown[]>(
   load: () => Promise<(context: Context, ...parameters: Arguments) => Promise<unknown>>,
 ): (...parameters: unknown[]) => Promise<void> {
@@ -111,11 +97,6 @@ export function lazyAction<Arguments extends readonly unknown[]>(
   });
 }
 
-/**
- * The output of this process.
- *
- * @param json - `--json`.
- */
 export function processOutput(json: boolean): Output {
   return createOutput({ json, stdout: process.stdout, stderr: process.stderr, colours: !process.env.NO_COLOR });
 }

@@ -1,16 +1,14 @@
 import type { CheckedCertificate, Settlement } from "@quorate/sdk";
 import { escapeHtml } from "./escape-html.ts";
 
-/** Width of a letter on average, in units of the picture; the text is stretched to fit. */
+/** Average character width in SVG units. The text is stretched to fit. */
 const LETTER = 6;
 
 const [GREEN, AMBER] = ["#1c6b3c", "#8a5a00"];
 
 /**
- * A badge for a README, as SVG. It names every caveat of the verdict, and is green only without any.
- *
- * @param checked - An accepted certificate.
- * @param settlement - Of its job.
+ * Renders an SVG badge for an accepted certificate. It lists the verdict's caveats, and is green only if there are
+ * none.
  */
 export function badge(
   { sentence, caveats }: Pick<CheckedCertificate, "sentence" | "caveats">,

@@ -10,14 +10,13 @@ import { SHARED, writeWhole } from "./write-whole.ts";
 
 const ESBUILD = "esbuild@0.28.2";
 
-/** What modules of Node are for, and what a program does instead. */
+/** What a program should use in place of Node's built-in modules. */
 const INSTEAD: readonly (readonly [names: RegExp, why: string])[] = [
   [/^(readline|stream)\b/, "Files are read and written whole, with readFileSync and writeFileSync."],
   [/^(http|https|http2|net|dgram|dns|tls)\b/, "There is no network. Bring the data along as files."],
   [/^(child_process|cluster|worker_threads)\b/, "There are no other processes and no threads."],
 ];
 
-/** The parts of esbuild's report that are read here. */
 type Metafile = {
   readonly inputs: Readonly<
     Record<string, { readonly imports: readonly { readonly path: string; readonly external?: boolean }[] }>
@@ -25,11 +24,9 @@ type Metafile = {
 };
 
 /**
- * Makes one JavaScript file of a program and all that it imports.
+ * Bundles a JavaScript or TypeScript program and its imports into one file.
  *
- * @param source - JavaScript or TypeScript.
- * @param target - File to write.
- * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE` when it needs what no provider has.
+ * @throws FatalError `BUILD_FAILED`, or `PROGRAM_UNUSABLE` if it needs something that providers don't have.
  */
 export function bundleProgram(source: string, target: string): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-build-"));
@@ -39,7 +36,7 @@ export function bundleProgram(source: string, target: string): void {
     const made = join(folder, "program.js");
     const options = ["--bundle", "--format=esm", "--platform=browser", "--target=es2023", "--log-level=warning"];
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
-    // npm takes the one of the project, or gets it once.
+    // npm uses the project's esbuild, or downloads it once.
     const args = [
       "exec",
       "--yes",
@@ -73,7 +70,10 @@ export function bundleProgram(source: string, target: string): void {
   }
 }
 
-/** On Windows `npm` is a batch file, which only a shell can start. A shell would need quoting, so this runs npm's own script. */
+/**
+ * On Windows `npm` is a batch file, which only a shell can start. A shell would need quoting, so this runs npm's own
+ * script.
+ */
 function findNpm(): readonly [string, ...string[]] {
   if (process.platform !== "win32") return ["npm"];
   const script = [...(process.env.PATH ?? "").split(delimiter), dirname(process.execPath)]
@@ -91,11 +91,8 @@ function explain(file: string, path: string): string {
 }
 
 /**
- * Makes the program of a folder.
+ * Builds a project's program, and returns its path.
  *
- * @param folder - Of the package.
- * @param project - What it says.
- * @returns Path of the program.
  * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE`, `USAGE_PROJECT`
  */
 export function buildProject(folder: string, { source, build, program }: Project): string {
@@ -109,7 +106,7 @@ export function buildProject(folder: string, { source, build, program }: Project
   );
 }
 
-/** Runs a tool whose words go to standard error; without arguments, a line of the shell. */
+/** Runs a tool with its output on stderr. Without arguments, runs a shell command. */
 function run(command: string, args: readonly string[], cwd: string, failure: string): void {
   const { status, error } = spawnSync(command, args, { cwd, shell: args.length === 0, stdio: ["ignore", 2, 2] });
   if (status === 0) return;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { loadProgram } from "@quorate/sdk/node";
 import { unsetValues } from "./job-files.ts";
 
-test("a value that an SQL script uses and doesn't get is named", async () => {
+test("warns about a value that an SQL script uses but doesn't get", async () => {
   const script = "-- :note\n.print :shown\nSELECT '12:30', \"a:b\" FROM t WHERE n > :min AND n < :max AND m > :min;";
   const { manifest, files } = await loadProgram({ program: "r.sql", runtime: "wasi", files: { "r.sql": script } });
   const unset = (...values: string[]) =>

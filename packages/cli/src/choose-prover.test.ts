@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { chooseProver } from "./choose-prover.ts";
 import { createOutput } from "./output.ts";
 
-test("the built-in prover is chosen again without losing the keys of a ceremony", async () => {
+test("switching back to the built-in prover keeps the ceremony's keys", async () => {
   const sink = { write: () => true };
   const context = { output: createOutput({ json: true, stdout: sink, stderr: sink }), signal: AbortSignal.abort() };
   const keys = { artifactsDir: "/keys" };

@@ -5,15 +5,13 @@ import type { Context } from "./context.ts";
 import { ask } from "./guided.ts";
 import { readCeremony } from "./network/ceremony.ts";
 
-/** Who proves for a data provider, as its settings have it. */
+/** The prover section of a data provider's settings. */
 export type ProverSettings = { readonly executable?: string; readonly artifactsDir?: string };
 
 /**
- * Changes who proves. Another program has to prove a sample first, since a prover that fails costs bonds.
+ * Applies `--prover`, a path or `built-in`. An external prover must prove a sample first, because a failed proof costs
+ * a bond.
  *
- * @param context - Of the command.
- * @param known - What the settings say so far.
- * @param said - `--prover`: a path, or `built-in`.
  * @throws FatalError `USAGE_PROVER`
  */
 export async function chooseProver(
@@ -45,12 +43,8 @@ export async function chooseProver(
 }
 
 /**
- * Takes the proving keys of the ceremony that made the verifiers. With any others, each question would cost a bond.
+ * Applies `--ceremony`. The proving keys must match the offered verifiers, or every query would cost a bond.
  *
- * @param context - Of the command.
- * @param known - What the settings say so far.
- * @param said - `--ceremony`.
- * @param codeHashes - Of the verifiers that are offered.
  * @throws FatalError `USAGE_CEREMONY`, `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`
  */
 export async function chooseKeys(
@@ -59,7 +53,7 @@ export async function chooseKeys(
   said: string | undefined,
   codeHashes: readonly Hex[],
 ): Promise<ProverSettings | undefined> {
-  // Local markets prove with the keys for development, and who names verifiers by hand sets the keys too.
+  // Local markets use the development keys, and an operator who sets verifiers by hand also sets the keys.
   if (said === undefined && context.network().network.verifierAddresses === undefined) {
     if (known?.artifactsDir === undefined && !isLocal(context.network().network))
       context.output.warn("Before you start, name the keys of your verifiers with --ceremony, or you'll lose bonds.");

@@ -1,4 +1,4 @@
-// Commands that need no chain, run in this process with state folders of their own.
+// Commands that need no chain, run in-process with temporary state folders.
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -165,13 +165,13 @@ const refusedWithoutJson: typeof refused = [
 
 for (const row of [...refused, ...refusedWithoutJson]) {
   const [what, code, exit, argv] = row;
-  test(`${what} ends with ${code} and ${exit}`, async () => {
+  test(`${what} fails with ${code} and exit code ${exit}`, async () => {
     const { code: found, value } = await call(argv, home, refused.includes(row) ? ["--json"] : []);
     assert.deepEqual([(value.error as { code: string } | undefined)?.code, found], [code, exit], JSON.stringify(value));
   });
 }
 
-test("a number with two readings is refused with both, before a node is asked", async () => {
+test("rejects an ambiguous number with both interpretations, before any RPC call", async () => {
   const argv = ["account", "deposit", "1.000", "--account", "someone", "--home", keyed];
   const { message } = (await call(argv, home, [])).value.error as { message: string };
   assert.equal(
@@ -180,7 +180,7 @@ test("a number with two readings is refused with both, before a node is asked", 
   );
 });
 
-test("a state folder full of garbage is refused file by file", async () => {
+test("reports each corrupt file in a state folder", async () => {
   const garbage = mkdtempSync(join(folder, "garbage-"));
   for (const name of ["config.json", "trust.json"]) writeFileSync(join(garbage, name), "\u0000\u0001garbage");
   assert.equal(((await call(["network", "list"], garbage)).value.error as { code: string }).code, "CONFIG_INVALID");
@@ -193,7 +193,7 @@ test("a state folder full of garbage is refused file by file", async () => {
   assert.deepEqual([(jobs.value.error as { code: string }).code, jobs.code], ["FILE_UNUSABLE", 2]);
 });
 
-test("a state folder that is a file is refused", async () => {
+test("rejects a state folder that is a file", async () => {
   const { code, value } = await call(["network", "use", "a"], program);
   assert.deepEqual([(value.error as { code: string }).code, code], ["CONFIG_INVALID", 2]);
 });
@@ -216,7 +216,7 @@ function callInCopy(): (argv: readonly string[]) => ReturnType<typeof call> {
   return (argv) => call(argv, state);
 }
 
-test("a network keeps its query market and the verifiers that a person compared", async () => {
+test("saves a network's query market and accepted verifiers", async () => {
   const call = callInCopy();
   const hash = `0x${"ab".repeat(32)}`;
   const other = `0x${"CD".repeat(32)}`;
@@ -228,7 +228,7 @@ test("a network keeps its query market and the verifiers that a person compared"
   assert.deepEqual([again.queryMarket, again.verifiers], [value.queryMarket, value.verifiers]);
 });
 
-test("settings are kept: the default network, and whom to trust", async () => {
+test("saves the default network and the trust policy", async () => {
   const call = callInCopy();
   assert.deepEqual((await call(["network", "use", "a"])).value, { network: "a" });
   const added = await call(["network", "add", "a", "--confirmations", "5", "--relay", "http://127.0.0.1:1"]);
@@ -252,7 +252,7 @@ test("settings are kept: the default network, and whom to trust", async () => {
   assert.deepEqual([later.allow, later.deny], [[], [{ provider: testAddress(5) }]]);
 });
 
-test("a job that the chain has settled is listed with or without a result, and as opened while no node answers", async (t) => {
+test("lists a settled job with or without a result, and as opened while the RPC endpoint is down", async (t) => {
   const state = mkdtempSync(join(folder, "jobs-"));
   // Phase and outcome on chain: a result, open, a failed program, a report, no majority.
   const states = [
@@ -293,7 +293,7 @@ test("a job that the chain has settled is listed with or without a result, and a
   assert.deepEqual(await stages(), Array(5).fill("opened undefined"));
 });
 
-test("the status of a provider is what this machine knows while no node answers", async () => {
+test("provider status falls back to local data while the RPC endpoint is down", async () => {
   const state = mkdtempSync(join(folder, "provider-"));
   writeFileSync(join(state, "config.json"), JSON.stringify({ version: 1, network: "a", networks: { a: network } }));
   for (const name of ["keys", "provider"]) mkdirSync(join(state, name));
@@ -321,17 +321,17 @@ test("the status of a provider is what this machine knows while no node answers"
   assert.match(await problemWith({ moving: "there" }), /half moved\. Run quorate migrate --to postgres/);
 });
 
-test("a folder that cannot be written is refused by name", async () => {
+test("names a folder that isn't writable", async () => {
   const closed = mkdtempSync(join(folder, "closed-"));
   chmodSync(closed, 0o500);
   const { code, value } = await call(["trust", "accept", "anyone"], closed);
   chmodSync(closed, 0o700);
-  // The superuser may write everywhere.
+  // Root can write anywhere.
   if (process.getuid?.() === 0) assert.equal(code, 0);
   else assert.deepEqual([(value.error as { code: string }).code, code], ["FILE_UNUSABLE", 2]);
 });
 
-test("a command that comes next is named with the state folder that was typed", async () => {
+test("a suggested next command repeats --home", async () => {
   const { message } = (await call(["subject", "card"], keyed)).value.error as { message: string };
   assert.ok(
     message.endsWith(`then: quorate subject enroll CODE --provider 0x… --url https://… --home '${keyed}'`),
@@ -339,7 +339,7 @@ test("a command that comes next is named with the state folder that was typed", 
   );
 });
 
-test("a receipt is checked without a network: against the chain that is named, or the proof alone", async () => {
+test("verifies a receipt without a configured network, against a given chain or offline", async () => {
   const released = new URL("../../../test/vectors/released.json", import.meta.url);
   const { provider, questions } = JSON.parse(readFileSync(released, "utf8")) as {
     readonly provider: string;
@@ -357,7 +357,7 @@ test("a receipt is checked without a network: against the chain that is named, o
   assert.equal((named.value.error as { code: string }).code, "NODE_UNREACHABLE");
 });
 
-test("a node that takes long is named while a command waits for it", async (t) => {
+test("names a slow RPC endpoint while waiting for it", async (t) => {
   const node = await startRpcNode({
     eth_chainId: () => {
       t.mock.timers.tick(3_000);

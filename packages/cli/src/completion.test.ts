@@ -26,7 +26,7 @@ test("bash completes commands and their options, after options too", () => {
   assert.deepEqual(ask("job", "run", "dr"), ["draw"]);
   assert.deepEqual(ask("job", "run", "sta"), ["statistics", "states.csv"]);
   assert.deepEqual(ask("completion", "z"), ["zsh"]);
-  // Where nothing is offered, bash completes files.
+  // Without suggestions, bash completes file names.
   for (const words of [
     ["job", "run", "seats.js", "--data", "s"],
     ["job", "run", "--data", "a.csv", ""],
@@ -36,7 +36,7 @@ test("bash completes commands and their options, after options too", () => {
     assert.deepEqual(ask(...words), [""], words.join(" "));
 });
 
-test("every shell gets every command with what it does", () => {
+test("every shell's script has every command and its description", () => {
   for (const shell of SHELLS.filter((name) => name !== "bash")) {
     const script = completionScript(program, shell);
     for (const command of program.commands) {

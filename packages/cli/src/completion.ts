@@ -1,15 +1,13 @@
 import { newestPrograms } from "@quorate/programs";
 import type { Command } from "commander";
 
-/** A word that may come next, and what it does. */
+/** A completion candidate. */
 type Word = readonly [word: string, about: string];
 
-/** Shells that {@link completionScript} writes for. */
 export const SHELLS = ["bash", "zsh", "fish"] as const;
-/** One of {@link SHELLS}. */
 export type Shell = (typeof SHELLS)[number];
 
-/** Words after each command, by its path below the program: `""`, `" job"`, `" job run"`. */
+/** The candidates after each command, keyed by its path: `""`, `" job"`, `" job run"`. */
 function wordsOf(command: Command, path = "", inherited: readonly Word[] = []): ReadonlyMap<string, readonly Word[]> {
   const options = command.options.flatMap(({ long, hidden, description }): Word[] =>
     long === undefined || long === null || hidden ? [] : [[long, description]],
@@ -25,7 +23,7 @@ function wordsOf(command: Command, path = "", inherited: readonly Word[] = []): 
   ]);
 }
 
-/** Options that take a value and may stand before the name of a command. */
+/** Options that take a value and can come before a subcommand. */
 function valuedOf(command: Command): readonly string[] {
   const own = command.options.flatMap(({ long, required }) => (required && long ? [long] : []));
   return command.commands.length === 0 ? [] : [...own, ...command.commands.flatMap(valuedOf)];
@@ -34,12 +32,7 @@ function valuedOf(command: Command): readonly string[] {
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 const fishQuoted = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
 
-/**
- * Writes the script by which a shell completes commands, options and files.
- *
- * @param program - With all commands.
- * @param shell - That reads the script.
- */
+/** Generates the shell script that completes commands, options and files. */
 export function completionScript(program: Command, shell: Shell): string {
   const name = program.name();
   const words = wordsOf(program);
@@ -63,7 +56,7 @@ ${lines.join("\n")}
   }
   const find = `case "$where $word" in ${paths.map(quoted).join("|")}) where="$where $word";; esac`;
   const valued = [...new Set(valuedOf(program))].join("|");
-  // Commands without others below them take files. Only the word right after their name may be one of ours.
+  // Leaf commands take files. Only their first argument can be one of our candidates.
   const isLast = (path: string): boolean => !paths.some((other) => other.startsWith(`${path} `));
   const cases = (list: (next: readonly Word[]) => string): string =>
     [...words]

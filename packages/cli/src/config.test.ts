@@ -18,14 +18,14 @@ const network: Network = {
   confirmations: 2,
 };
 
-test("the state folder is what the option says, else the environment, else .quorate at home", () => {
+test("the state folder comes from --home, then the environment, then ~/.quorate", () => {
   assert.equal(homeFolder("given", { QUORATE_HOME: "/env" }), resolve("given"));
   assert.equal(homeFolder(undefined, { QUORATE_HOME: "/env" }), "/env");
   assert.equal(homeFolder(undefined, { QUORATE_HOME: "" }), join(homedir(), ".quorate"));
   assert.equal(homeFolder(undefined, {}), join(homedir(), ".quorate"));
 });
 
-test("an absent file is an empty configuration, and what is written is read again", () => {
+test("a missing file is an empty configuration, and a written one reads back", () => {
   const home = join(folder, "a", "b");
   assert.deepEqual(readConfig(home), { version: 1, networks: {} });
   const config: Config = { version: 1, network: "local", account: "me", networks: { local: network } };
@@ -43,7 +43,7 @@ for (const [name, content] of Object.entries({
   "a relay that is no URL": `{"version":1,"networks":{"a":${JSON.stringify({ ...network, relays: ["ftp://x"] })}}}`,
   "a network without endpoints": `{"version":1,"networks":{"a":${JSON.stringify({ ...network, rpc: [] })}}}`,
 })) {
-  test(`a configuration with ${name} is refused, naming the file`, async () => {
+  test(`rejects a configuration with ${name}, naming the file`, async () => {
     const home = mkdtempSync(join(folder, "bad-"));
     writeFileSync(join(home, "config.json"), content);
     const error = await assertCode(() => readConfig(home), "CONFIG_INVALID");
@@ -51,13 +51,13 @@ for (const [name, content] of Object.entries({
   });
 }
 
-test("a configuration that is a folder is refused like one that cannot be read", async () => {
+test("rejects a configuration that is a folder as unreadable", async () => {
   const home = mkdtempSync(join(folder, "dir-"));
   mkdirSync(join(home, "config.json"));
   await assertCode(() => readConfig(home), "CONFIG_INVALID");
 });
 
-test("the network is the one named, else the default, else the only one", async () => {
+test("the network is the given one, then the default, then the only one", async () => {
   const one: Config = { version: 1, networks: { a: network } };
   assert.equal(chooseNetwork(one, undefined).name, "a");
   const two: Config = { version: 1, networks: { a: network, b: network } };

@@ -9,21 +9,16 @@ import { writeWhole } from "./write-whole.ts";
 
 export { NETWORK_NAME, type Network, networkSchema };
 
-/** The file `config.json` of the state folder. */
+/** The state folder's `config.json`. */
 export type Config = {
   readonly version: 1;
-  /** Name of the network that commands use. */
+  /** Name of the default network. */
   readonly network?: string | undefined;
-  /** Name of the key that commands sign with. */
+  /** Name of the default key. */
   readonly account?: string | undefined;
   readonly networks: Readonly<Record<string, Network>>;
 };
 
-/**
- * Tells whether a network is a local one.
- *
- * @param network - Settings.
- */
 export function isLocal({ chainId }: Pick<Network, "chainId">): boolean {
   return isLocalChain(chainId);
 }
@@ -36,12 +31,9 @@ const configSchema: z.ZodType<Config, unknown> = z.strictObject({
 });
 
 /**
- * The folder of all state of the command line.
+ * The state folder's absolute path: `--home`, `QUORATE_HOME` or `~/.quorate`.
  *
- * @param option - `--home`.
- * @param env - Environment; `QUORATE_HOME` counts when the option is absent.
- * @returns Absolute path; `.quorate` in the user's home folder when neither names one.
- * @throws FatalError `CONFIG_NO_HOME` when there is no home folder either.
+ * @throws FatalError `CONFIG_NO_HOME` if none is set and the user has no home directory.
  */
 export function homeFolder(option: string | undefined, env: NodeJS.ProcessEnv): string {
   const named = option ?? env.QUORATE_HOME;
@@ -50,7 +42,7 @@ export function homeFolder(option: string | undefined, env: NodeJS.ProcessEnv): 
   try {
     folder = homedir();
   } catch {
-    // The user has no entry in the system's list of users.
+    // The user has no passwd entry.
   }
   if (folder === "") {
     throw new FatalError(
@@ -62,10 +54,9 @@ export function homeFolder(option: string | undefined, env: NodeJS.ProcessEnv): 
 }
 
 /**
- * Reads `config.json`; an absent file is an empty configuration.
+ * Reads `config.json`. A missing file is an empty configuration.
  *
- * @param home - State folder.
- * @throws FatalError `CONFIG_INVALID` naming the file and each field that is wrong.
+ * @throws FatalError `CONFIG_INVALID`, naming the file and each invalid field.
  */
 export function readConfig(home: string): Config {
   const file = join(home, "config.json");
@@ -97,33 +88,19 @@ export function readConfig(home: string): Config {
   return parsed.data;
 }
 
-/**
- * Writes `config.json`: whole or not at all.
- *
- * @param home - State folder, made when missing.
- * @param config - What is written.
- */
 export function writeConfig(home: string, config: Config): void {
   writeWhole(join(home, "config.json"), `${JSON.stringify(configSchema.parse(config), null, 2)}\n`);
 }
 
-/**
- * Signs with a new key from now on, if no other one is the default.
- *
- * @param context - State folder and what its `config.json` says.
- * @param name - Of the key.
- */
+/** Makes a new key the default, unless there already is one. */
 export function rememberKey({ config, home }: { readonly config: Config; readonly home: string }, name: string): void {
   if (config.account === undefined) writeConfig(home, { ...config, account: name });
 }
 
 /**
- * The network that a command works on.
+ * The network given with `--network`, or else the default.
  *
- * @param config - Configuration.
- * @param option - `--network`; the configured default when absent.
- * @returns Name and settings.
- * @throws FatalError `CONFIG_NO_NETWORK` when none is configured, `CONFIG_UNKNOWN_NETWORK` when the name is unknown.
+ * @throws FatalError `CONFIG_NO_NETWORK`, `CONFIG_UNKNOWN_NETWORK`
  */
 export function chooseNetwork(config: Config, option: string | undefined): { name: string; network: Network } {
   const names = Object.keys(config.networks);

@@ -10,7 +10,7 @@ import type { Output } from "./output.ts";
 import { type PassphraseSources, readPassphrase, releasedPassphrase } from "./passphrase.ts";
 import { logWarnings, tellWarnings } from "./tell-warnings.ts";
 
-// A command that only reads files starts without these.
+// Imported lazily, so that commands that only read files start faster.
 const nodeClients = () => import("./node-clients.ts");
 const keys = () => import("./keystores.ts");
 
@@ -25,10 +25,10 @@ export type GlobalOptions = {
   readonly verbose?: boolean;
 };
 
-/** Signs with a key file, and notes in the state folder what its account has under way. */
+/** Signs with a key file, and records the account's pending transactions in the state folder. */
 export type SigningClient = MarketClient & { readonly account: KeyAccount; readonly sending: FileSendingStore };
 
-/** What a command works with. Everything that costs time or asks a person is made when first used. */
+/** What a command works with. Anything that is slow or prompts the user is created on first use. */
 export type Context = {
   readonly home: string;
   readonly config: Config;
@@ -37,40 +37,34 @@ export type Context = {
   /** Aborted by Ctrl-C and SIGTERM. */
   readonly signal: AbortSignal;
   readonly options: GlobalOptions;
-  /** The chosen network. */
   network(): { readonly name: string; readonly network: Network };
-  /** Node client of the chosen network, once its chain id was compared with the configured one. */
+  /** RPC client for the selected network, after its chain ID has been verified. */
   publicClient(): Promise<PublicClient>;
-  /** Market client that can only read. */
+  /** Read-only job market client. */
   reader(): Promise<MarketClient>;
-  /** Market client that signs with the chosen account. */
+  /** Job market client that signs with the selected account. */
   signer(name?: string): Promise<SigningClient>;
-  /** Client of the network's query market that can only read. */
+  /** Read-only query market client. */
   queryReader(): Promise<MarketClient>;
-  /** Client of the network's query market that signs with the chosen account. */
+  /** Query market client that signs with the selected account. */
   querySigner(): Promise<SigningClient>;
-  /** Opens a key file of the state folder. */
+  /** Unlocks a key file in the state folder. */
   account(name?: string): Promise<KeyAccount>;
-  /** Passphrase of the chosen key; asked once. */
+  /** The selected key's passphrase. Prompts at most once. */
   passphrase(): Promise<string>;
-  /** Makes a key file, of a new key unless told, that is encrypted with a new passphrase; this command can sign with it at once. */
+  /**
+   * Creates a key file with a new passphrase, for a random key by default. This command can sign with it right away.
+   */
   createKey(name: string, privateKey?: Hex): Promise<Address>;
-  /** Address of the chosen key; needs no passphrase. */
+  /** The selected key's address. Needs no passphrase. */
   address(): Address;
-  /** Runs what sends transactions, one command of the state folder at a time. */
+  /** Runs code that sends transactions under the state folder's lock. */
   sending<T>(body: () => Promise<T>): Promise<T>;
-  /** A command line that goes on where this one works: with the same state folder, network and key. */
+  /** A follow-up command line with the same state folder, network and key. */
   next(words: string): string;
 };
 
-/**
- * Makes what a command works with.
- *
- * @param options - Of the command line.
- * @param output - Where it writes.
- * @param signal - Aborted when it is to stop.
- * @param draft - A network that isn't in the settings yet.
- */
+/** @param draft - A network that isn't saved yet. */
 export function createContext(
   options: GlobalOptions,
   output: Output,
@@ -172,21 +166,20 @@ export function createContext(
   }
 }
 
-/** Opens a key file of the first release, if it read the passphrase file in another way. */
+/** Unlocks a key file from the first release, which decoded passphrase files differently. */
 async function openReleased(
   file: string,
   passphraseFile: string,
 ): Promise<{ readonly account: KeyAccount; readonly passphrase: string }> {
   const passphrase = releasedPassphrase(passphraseFile);
-  // Nothing but what it garbled can differ; trying costs a second.
+  // Trying takes a second, so skip it if both decodings are the same.
   if (!/[\ufeff\ufffd\0]/.test(passphrase)) throw new TypeError("it read the same");
   return { account: await (await keys()).loadKeystore(file, passphrase), passphrase };
 }
 
 /**
- * The query market of the chosen network.
+ * The selected network's query market.
  *
- * @param context - Of the command.
  * @throws FatalError `CONFIG_NO_QUERY_MARKET`
  */
 export function queryMarketOf(context: Pick<Context, "network">): Address {
@@ -206,21 +199,14 @@ function passphraseSources({ options }: Pick<Context, "options">): PassphraseSou
   };
 }
 
-/**
- * The passphrase that opens a key file.
- *
- * @param context - Of the command.
- * @param prompt - What a terminal shows.
- */
+/** Gets the passphrase for an existing key file. */
 export function passphraseOf(context: Pick<Context, "options" | "signal">, prompt: string): Promise<string> {
   return readPassphrase(passphraseSources(context), prompt, context.signal);
 }
 
 /**
- * The passphrase of a key file that is made; asked twice on a terminal.
+ * Gets the passphrase for a new key file. A terminal asks twice.
  *
- * @param context - Of the command.
- * @param name - Name of the key.
  * @throws FatalError `USAGE_PASSPHRASES_DIFFER`
  */
 async function newPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
@@ -253,7 +239,7 @@ function chooseAccount(config: Config, home: string, option: string | undefined)
   return name;
 }
 
-/** The options of a command line that say where it works, as they were typed. */
+/** The global options to repeat in a follow-up command. */
 function repeated({ home, network, account, passphraseFile }: GlobalOptions): string {
   return Object.entries({ home, network, account, "passphrase-file": passphraseFile })
     .filter((option): option is [string, string] => option[1] !== undefined)

@@ -11,7 +11,7 @@ export function addRenamedOption(command: Command, option: Option, oldFlag: stri
   option.description += `. Deprecated alias: ${oldFlag}`;
   const values = new Map<Option, string | undefined>();
   for (const each of [option, alias]) {
-    // Commander takes every --no-… for a negation, but --no-result-fee has a value.
+    // Commander treats every --no-… as a negation, but --no-result-fee takes a value.
     if (each.required) each.negate = false;
     each.attributeName = () => key;
     command.addOption(each).on(`option:${each.name()}`, (value?: string) => {

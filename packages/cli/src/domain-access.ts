@@ -2,7 +2,7 @@ import type { Context } from "./context.ts";
 import { domainData, readDomainSettings } from "./domain-files.ts";
 import { notInstalled } from "./queries.ts";
 
-/** Loaded when needed: others need neither provers nor databases of records. */
+/** Imported lazily, because other commands need neither provers nor the records database. */
 export async function loadDomain(): Promise<typeof import("@quorate/domain")> {
   try {
     return await import("@quorate/domain");
@@ -11,7 +11,7 @@ export async function loadDomain(): Promise<typeof import("@quorate/domain")> {
   }
 }
 
-/** The state with the key that opens it. */
+/** The data folder, and the key that decrypts it. */
 export async function accessOf(
   context: Context,
 ): Promise<{ readonly dataDir: string; readonly account: Awaited<ReturnType<Context["account"]>> }> {

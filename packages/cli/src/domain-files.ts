@@ -9,16 +9,11 @@ import { parseFile } from "./json-file.ts";
 import { readWorkers } from "./workers-file.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/**
- * Folder of everything that belongs to the domain provider of a state folder.
- *
- * @param home - State folder.
- */
 export function domainFolder(home: string): string {
   return join(home, "domain");
 }
 
-/** What a domain provider sells, as `domain.json` names it; amounts are decimal strings of base units. */
+/** An offer as `domain.json` stores it. Amounts are decimal strings in base units. */
 export type OfferSettings = {
   readonly dataset: string;
   readonly circuit: string;
@@ -30,12 +25,12 @@ export type OfferSettings = {
 };
 
 /**
- * Settings of the domain provider, written by `data-provider init` and then its operator's: any setting of the agent may be added. The
- * agent checks them; chain, market, nodes and confirmations come from the network unless they are named.
+ * A data provider's settings. `data-provider init` writes them, and the operator may add any agent setting, which the
+ * agent validates. Chain, market, RPC endpoints and confirmations default to the network's.
  */
 export type DomainSettings = Readonly<Record<string, unknown>> & {
   readonly version: 1;
-  /** Account of bond and datasets. */
+  /** The account that owns the bond and the datasets. */
   readonly provider: Address;
   /** Name of the agent's key file. */
   readonly agentKey: string;
@@ -56,11 +51,9 @@ function settingsFile(home: string): string {
 }
 
 /**
- * Reads the domain provider's settings.
+ * Reads the data provider's settings, or returns undefined before `data-provider init`.
  *
- * @param home - State folder.
- * @returns Undefined before `data-provider init`.
- * @throws FatalError `CONFIG_INVALID` naming the fields that are wrong.
+ * @throws FatalError `CONFIG_INVALID`, naming the invalid fields.
  */
 export function findDomainSettings(home: string): DomainSettings | undefined {
   const file = settingsFile(home);
@@ -82,9 +75,8 @@ export function findDomainSettings(home: string): DomainSettings | undefined {
 }
 
 /**
- * Reads the domain provider's settings.
+ * Reads the data provider's settings.
  *
- * @param home - State folder.
  * @throws FatalError `CONFIG_NO_DOMAIN` before `data-provider init`, `CONFIG_INVALID`.
  */
 export function readDomainSettings(home: string): DomainSettings {
@@ -96,32 +88,17 @@ export function readDomainSettings(home: string): DomainSettings {
   );
 }
 
-/**
- * Writes the domain provider's settings, whole or not at all.
- *
- * @param home - State folder.
- * @param settings - What is written.
- * @returns Path of the file.
- */
+/** Writes the settings atomically, and returns the file's path. */
 export function writeDomainSettings(home: string, settings: DomainSettings): string {
   writeWhole(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
   return settingsFile(home);
 }
 
-/**
- * Folder of the agent's data.
- *
- * @param home - State folder.
- */
 export function domainData(home: string): string {
   return join(domainFolder(home), "data");
 }
 
-/**
- * The agent's configuration: the operator's settings over those of the network.
- *
- * @param context - Of the command.
- */
+/** The agent's configuration: the network's settings, overridden by the operator's. */
 export function domainConfigOf(context: Context): Readonly<Record<string, unknown>> {
   const { network } = context.network();
   const { version: _version, agentKey: _agentKey, ...settings } = readDomainSettings(context.home);

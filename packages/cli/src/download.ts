@@ -1,12 +1,8 @@
 import { isQuorateError, RetryableError } from "@quorate/core";
 
 /**
- * Reads a file from the web.
+ * Downloads a file over HTTP or HTTPS. Returns undefined if the URL has no file.
  *
- * @param address - With http or https.
- * @param most - Bytes that it may have.
- * @param signal - Ends it.
- * @returns Undefined when there is none at this address.
  * @throws RetryableError `FILE_UNREACHABLE`; the signal's reason.
  */
 export async function download(address: string, most: number, signal: AbortSignal): Promise<Uint8Array | undefined> {

@@ -1,6 +1,6 @@
 import { visibleText } from "@quorate/core";
 
-/** Text as it can stand in HTML or SVG, also inside an attribute. */
+/** Escapes text for HTML or SVG, including attribute values. */
 export function escapeHtml(text: string): string {
   return visibleText(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

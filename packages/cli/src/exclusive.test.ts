@@ -10,7 +10,7 @@ const home = mkdtempSync(join(tmpdir(), "quorate-exclusive-"));
 after(() => rmSync(home, { recursive: true, force: true }));
 const never = new AbortController().signal;
 
-test("two never run at the same time, the second is told that it waits, and both finish", async () => {
+test("two commands never overlap: the second reports that it's waiting, and both finish", async () => {
   let inside = 0;
   let most = 0;
   let waits = 0;
@@ -26,7 +26,7 @@ test("two never run at the same time, the second is told that it waits, and both
   assert.ok(waits >= 1);
 });
 
-test("an error frees the lock", async () => {
+test("an error releases the lock", async () => {
   const options = { signal: never, onWait: () => assert.fail("nobody holds it") };
   await assert.rejects(
     exclusively(home, options, () => Promise.reject(new Error("broke"))),
@@ -35,7 +35,7 @@ test("an error frees the lock", async () => {
   assert.equal(await exclusively(home, options, async () => 7), 7);
 });
 
-test("who waits too long gets STATE_BUSY, who is stopped stops waiting", async () => {
+test("a wait ends with STATE_BUSY after the timeout, or when aborted", async () => {
   await exclusively(home, { signal: never, onWait: () => {} }, async () => {
     await assertCode(
       exclusively(home, { signal: never, onWait: () => {}, patienceMs: 0 }, async () => assert.fail("runs beside")),
@@ -51,7 +51,7 @@ test("who waits too long gets STATE_BUSY, who is stopped stops waiting", async (
   });
 });
 
-test("a folder in which no lock can be taken runs nothing", async () => {
+test("runs nothing if the lock can't be created", async () => {
   const other = mkdtempSync(join(home, "other-"));
   mkdirSync(join(other, "sending.lock"));
   const options = { signal: never, onWait: () => assert.fail("nobody holds it") };
@@ -61,7 +61,7 @@ test("a folder in which no lock can be taken runs nothing", async () => {
   );
 });
 
-test("a folder of results is filled by one run at a time, and others at the same time", async () => {
+test("a results folder allows one run at a time, without blocking other folders", async () => {
   const lock = lockFolder(home, "maps", "/results/a");
   await assertCode(async () => lockFolder(home, "maps", "/results/a"), "ALREADY_RUNNING");
   lockFolder(home, "maps", "/results/b").close();

@@ -4,21 +4,18 @@ import { join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { type FileLock, lockFile } from "@quorate/service";
 
-/** How long a command waits for another one of the same state folder, milliseconds. */
+/** How long a command waits for another one in the same state folder. */
 const PATIENCE_MS = 300_000;
 
-/** Between two tries, milliseconds. The kernel has no queue for these locks. */
+/** The kernel has no wait queue for these locks, so they're polled. */
 const PAUSE_MS = 200;
 
 /**
- * Runs what sends transactions: one process of a state folder at a time. Two that open the same job at once would choose two
- * panels, and two that send with the same key would take the same nonce. The lock goes when its process dies, however it dies.
+ * Runs code that sends transactions, one process per state folder at a time. Otherwise two processes could pick two
+ * panels for one job, or use the same nonce. The lock is released however its process dies.
  *
- * @param home - State folder.
- * @param options - Signal that ends the wait; told once when there is somebody to wait for; longest wait.
- * @param body - What is run under the lock.
- * @returns What `body` returns.
- * @throws FatalError `FILE_UNUSABLE` when the folder cannot be written; RetryableError `STATE_BUSY` when another command does not end; the signal's reason
+ * @throws FatalError `FILE_UNUSABLE` if the folder isn't writable; RetryableError `STATE_BUSY` on timeout; the signal's
+ *   reason
  */
 export async function exclusively<T>(
   home: string,
@@ -65,11 +62,8 @@ export async function exclusively<T>(
 }
 
 /**
- * Takes the lock of a folder of results: two runs that fill it at once would pay twice.
+ * Locks a results folder, given by its absolute path. Two concurrent runs would pay twice.
  *
- * @param home - State folder.
- * @param kind - What fills it.
- * @param folder - Its absolute path.
  * @throws FatalError `ALREADY_RUNNING`
  */
 export function lockFolder(home: string, kind: "maps" | "series", folder: string): FileLock {

@@ -35,10 +35,10 @@ const cases: readonly [ExitCode, unknown][] = [
 
 for (const [expected, error] of cases) {
   const name = isQuorateError(error) ? error.code : String(error);
-  test(`${name} ends with ${expected}`, () => assert.equal(exitCodeOf(error), expected));
+  test(`${name} exits with ${expected}`, () => assert.equal(exitCodeOf(error), expected));
 }
 
-test("an error of the file system gets a code, names the path and exits as usage", () => {
+test("a file system error gets a code, names the path and exits as a usage error", () => {
   let thrown: unknown;
   try {
     readFileSync("/dev/null/none");
@@ -50,7 +50,7 @@ test("an error of the file system gets a code, names the path and exits as usage
   assert.equal(exitCodeOf(thrown), ExitCode.Usage);
 });
 
-test("a full disk is no defect, although the system names no path for an open file", () => {
+test("a full disk isn't reported as a bug, although the error has no path", () => {
   const full = Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC", syscall: "write" });
   const database = Object.assign(new Error("database or disk is full"), { code: "ERR_SQLITE_ERROR", errcode: 13 });
   const log = Object.assign(new Error("disk I/O error"), { code: "ERR_SQLITE_ERROR", errcode: 4_874 });
@@ -62,7 +62,7 @@ test("a full disk is no defect, although the system names no path for an open fi
   }
 });
 
-test("an error without a path stays what it is, and so does one with a code", () => {
+test("errors without a path, or with a code, pass through unchanged", () => {
   const plain = new TypeError("no");
   assert.equal(withCode(plain), plain);
   const known = new FatalError("JOB_UNKNOWN", "");

@@ -1,23 +1,22 @@
 import { FatalError, isDiskFull, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
 
-/** Exit codes of the command line; stable, documented in `docs/use/cli.md`. */
+/** The CLI's exit codes. They're stable and documented. */
 export const ExitCode = {
-  /** Done. */
+  /** Success. */
   Ok: 0,
-  /** Something nobody foresaw: a defect. */
+  /** A bug. */
   Unexpected: 1,
-  /** The command line, a file, a setting or a passphrase is not usable. */
+  /** An invalid command line, file, setting or passphrase. */
   Usage: 2,
-  /** Chain, relay or state busy or out of reach, or too early: the same command may succeed later. */
+  /** The chain, a relay or the state folder is busy or unreachable, or it's too early. A retry may succeed. */
   Retryable: 3,
-  /** Refused by a rule: the contract, a policy, missing funds. */
+  /** Rejected by the contract or a policy, or for lack of funds. */
   Refused: 4,
-  /** The job or query has no result to give: inconclusive, failed, not delivered, never answered. */
+  /** The job or query has no result: it was inconclusive, failed, or was never delivered or answered. */
   NoResult: 5,
-  /** Stopped by Ctrl-C; what was begun goes on without this process. */
+  /** Stopped by Ctrl-C. Anything already started continues without this process. */
   Interrupted: 130,
 } as const;
-/** Value of {@link ExitCode}. */
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 const noResult: ReadonlySet<string> = new Set([
@@ -33,7 +32,7 @@ const noResult: ReadonlySet<string> = new Set([
   "QUERY_EXPIRED",
 ]);
 
-/** Codes of other packages about what a person wrote or keeps in files. */
+/** Other packages' error codes that mean bad user input. */
 const usage: ReadonlySet<string> = new Set([
   "AGENT_CONFIG",
   "BACKUP_INVALID",
@@ -63,15 +62,9 @@ const usage: ReadonlySet<string> = new Set([
 
 const usagePrefix = /^(USAGE|INVALID|CONFIG|FILE|KEYSTORE|KEY_STORE|MANIFEST|PACKAGE_(TOO|MALFORMED))_?/;
 
-/** Busy or too early, whatever class its package gave it. */
+/** Error codes that mean busy or too early, whatever the error's class. */
 const retryable: ReadonlySet<string> = new Set(["ALREADY_RUNNING", "DEVNET_RUNNING", "PORT_IN_USE"]);
 
-/**
- * The exit code that an error ends with.
- *
- * @param error - Whatever a command threw.
- * @returns One of {@link ExitCode}.
- */
 export function exitCodeOf(error: unknown): ExitCode {
   if (!isQuorateError(error)) return ExitCode.Unexpected;
   const { code } = error;
@@ -81,11 +74,11 @@ export function exitCodeOf(error: unknown): ExitCode {
   return error instanceof RetryableError || retryable.has(code) ? ExitCode.Retryable : ExitCode.Refused;
 }
 
-/** A command that was stopped from outside. */
+/** A command was stopped by a signal. */
 export class Interrupted extends QuorateError {
   /**
-   * @param message - What goes on without the command, and how to come back.
-   * @param next - Command that comes back, when there is one.
+   * @param message - What continues without the command, and how to resume.
+   * @param next - The command that resumes, if there is one.
    */
   constructor(message: string, next?: string) {
     super("INTERRUPTED", message, next === undefined ? {} : { details: { next } });
@@ -104,17 +97,15 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * An error with a code: what the file system throws gets one here, whatever already has one passes.
+ * Gives file system errors a code. Other errors pass through.
  *
- * @param error - Whatever a command threw.
- * @param file - What was used, where the system does not say so itself.
- * @returns The error to show.
+ * @param file - The path to report if the error has none.
  */
 export function withCode(error: unknown, file?: string): unknown {
   if (isQuorateError(error) || !(error instanceof Error)) return error;
   const { code = "", path = file, syscall } = error as NodeJS.ErrnoException;
   if (isDiskFull(error)) {
-    // The system names no path for a file that is open already.
+    // Errors on an open file descriptor have no path.
     return new FatalError(
       "FILE_UNUSABLE",
       `The disk is full, so ${path ?? "something"} couldn't be saved. Nothing that was saved before is lost. Free some space and run the command again.`,

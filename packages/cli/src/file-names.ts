@@ -1,11 +1,11 @@
 // Names in packages and results are the same on every system. Local paths aren't.
 
-/** Names of devices, with any extension. */
+/** Reserved device names, with any extension. */
 const WINDOWS_DEVICE = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i;
 
 /**
- * Adapts a name from a program or a URL to this system. On Windows, `_` replaces forbidden characters, precedes a device's name and
- * follows a final dot or space.
+ * Adapts a name from a program or a URL to this system. On Windows, `_` replaces forbidden characters, precedes a
+ * device's name and follows a final dot or space.
  *
  * @param name - Relative, with `/` between folders.
  */

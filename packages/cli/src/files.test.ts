@@ -16,7 +16,7 @@ import { readTrust, writeTrust } from "./trust-file.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate files "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("the flags of a package are parsed with their units, and refused beyond what any provider takes", async () => {
+test("parses package flags with their units, and rejects values that no provider accepts", async () => {
   const { env, limits } = parsePackageOptions({
     env: ["A=b=c", "EMPTY="],
     fuel: "1000",
@@ -31,7 +31,7 @@ test("the flags of a package are parsed with their units, and refused beyond wha
   await assertCode(() => parsePackageOptions({ env: ["=x"] }), "USAGE_ENV");
 });
 
-test("key files are named by their name, and strangers' files in the folder are not taken for keys", async () => {
+test("lists key files by name, and ignores other files in the folder", async () => {
   const home = join(folder, "keys-home");
   assert.deepEqual(keyNames(home), []);
   mkdirSync(join(home, "keys"), { recursive: true });
@@ -57,7 +57,7 @@ test("key files are named by their name, and strangers' files in the folder are 
   assert.equal(newKeyFile(home, "new-1"), join(home, "keys", "new-1.json"));
 });
 
-test("an absent trust file trusts nobody; what is written is read; garbage is refused", async () => {
+test("a missing trust file trusts no one, a written one reads back, and a corrupt one is rejected", async () => {
   const home = join(folder, "trust-home");
   const none = readTrust(home);
   assert.deepEqual([none.accept, none.allow], ["allow-list", []]);
@@ -74,7 +74,7 @@ test("an absent trust file trusts nobody; what is written is read; garbage is re
   await assertCode(() => readTrust(home), "FILE_UNUSABLE");
 });
 
-test("a provider is read as it was written, and is missing or refused otherwise", async () => {
+test("provider settings read back, and missing or invalid ones are rejected", async () => {
   const home = join(folder, "provider-home");
   await assertCode(() => readProvider(home), "CONFIG_NO_PROVIDER");
   const settings = {
@@ -92,7 +92,7 @@ test("a provider is read as it was written, and is missing or refused otherwise"
   }
 });
 
-test("a policy that promises more memory than there is gets a warning", () => {
+test("warns if a policy promises more memory than the machine has", () => {
   const policy = { maxConcurrentJobs: 2, limits: { memoryBytes: 2 ** 31 } } as Policy;
   assert.match(memoryProblem(policy, 4 * 2 ** 30) ?? "", /2 programs .* 2G of memory each\. This machine has 4G/);
   assert.equal(memoryProblem(policy, 8 * 2 ** 30), undefined);
@@ -111,7 +111,7 @@ test("a new policy promises no more than the machine has", () => {
   ]);
 });
 
-test("a running agent is known by number and start, so a note of a dead one does not hit a stranger", () => {
+test("identifies a running agent by PID and start time, so a stale file can't match another process", () => {
   const home = join(folder, "run-home");
   assert.equal(readRunning(home), undefined);
   noteRunning(home, "http://127.0.0.1:1");
@@ -129,7 +129,7 @@ test("a running agent is known by number and start, so a note of a dead one does
   assert.equal(readRunning(home), undefined);
 });
 
-test("a job is meant by its whole id or by a beginning that only it has", async () => {
+test("finds a job by its full ID or a unique prefix", async () => {
   const [one, two] = [`0xaaaa${"1".repeat(60)}`, `0xaaaa${"2".repeat(60)}`] as const;
   const choose = (text: string): string => chooseJobId([one, two], text, "here");
   assert.equal(choose(one), one);
@@ -144,7 +144,7 @@ test("a job is meant by its whole id or by a beginning that only it has", async 
     await assertCode(() => choose(text), "USAGE_JOB");
 });
 
-test("a damaged job file does not hide the others, and other files are no jobs", async () => {
+test("a damaged job file doesn't hide the others, and unrelated files are ignored", async () => {
   const home = join(folder, "jobs-home");
   assert.deepEqual(await keptJobs(home), { jobs: [], damaged: [] });
   mkdirSync(join(home, "jobs"), { recursive: true });
@@ -158,7 +158,7 @@ test("a damaged job file does not hide the others, and other files are no jobs",
   );
 });
 
-test("amounts are read with the token's decimals and never rounded", async () => {
+test("parses amounts with the token's decimals, without rounding", async () => {
   const token = makeToken(testAddress(1), "USD", 6);
   assert.deepEqual(
     ["0", "1", "12.5", "0.000001", "007"].map((text) => token.parse(text, "The deposit")),

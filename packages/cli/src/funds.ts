@@ -1,4 +1,4 @@
-// What the commands of `quorate account` do on the chain.
+// The on-chain side of `quorate account`.
 import { formatGasMoney } from "@quorate/chain";
 import { type Address, FatalError } from "@quorate/core";
 import { claimQuarantine, getAccount, getFunds, getStanding, withdraw } from "@quorate/sdk";
@@ -130,7 +130,7 @@ function parseAccount({ home }: Context, text: string, what: string): Address {
   return keyNames(home).includes(text) ? keyAddress(home, text) : parseAddress(text, what);
 }
 
-/** Who gets money: a contract of the market has no way to give it back. */
+/** Parses a payment's recipient. The market's contracts are rejected, because they couldn't return the money. */
 function parseReceiver(context: Context, token: Token, text: string, option: string): Address {
   const receiver = parseAccount(context, text, option);
   const { market, queryMarket } = context.network().network;
@@ -145,12 +145,12 @@ function parseReceiver(context: Context, token: Token, text: string, option: str
   return receiver;
 }
 
-/** Signs for the market that a person names. */
+/** A signing client for the market given with `--market`. */
 function signerOf(context: Context, market: string): ReturnType<Context["signer"]> {
   return market === "queries" ? context.querySigner() : context.signer();
 }
 
-/** What an account has of the network's tokens beside the default one. They are never added up. */
+/** An account's balances in the network's other tokens. Different tokens are never added up. */
 async function otherFunds(context: Context, account: Address) {
   const { network } = context.network();
   const client = await context.reader();

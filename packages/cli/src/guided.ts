@@ -8,7 +8,7 @@ import { addNetwork, type NetworkOptions } from "./network/settings.ts";
 import { askTerminal } from "./passphrase.ts";
 import { requireMarket } from "./setup-checks.ts";
 
-/** Options that answer what a guided command would ask: the network, and whether money may move. */
+/** Options that answer a guided setup's prompts in advance. */
 export type GuidedOptions = Pick<
   NetworkOptions,
   "rpc" | "market" | "queryMarket" | "token" | "relay" | "foundingProvider"
@@ -19,25 +19,17 @@ export type GuidedOptions = Pick<
   readonly yes?: boolean;
 };
 
-/** What is being set up. Each needs other parts of a network. */
+/** What is being set up. Each role needs different parts of a network. */
 type Role = "provider" | "domain" | "relay";
 
-/**
- * Adds the options that name a network.
- *
- * @param command - Gets them.
- */
+/** Adds the options that describe a network. */
 export function withNetwork(command: Command): Command {
   return command
     .option("--rpc <url...>", "nodes of the chain, if the network is new")
     .option("--market <address>", "job market, if the chain has no known one");
 }
 
-/**
- * Adds the options of guided commands that move money.
- *
- * @param command - Gets them.
- */
+/** Adds the options of guided setups that move money. */
 export function withGuide(command: Command): Command {
   return withNetwork(command)
     .option("--token <token>", "symbol or address of the token you're paid in. Run it again to add another")
@@ -49,13 +41,12 @@ export function withGuide(command: Command): Command {
 }
 
 /**
- * What a person answers, on a terminal only.
+ * Prompts for a value if there is a terminal.
  *
- * @param context - Of the command.
  * @param question - Without a question mark.
- * @param option - That answers it beforehand.
- * @param otherwise - What counts when nobody is there, or says nothing.
- * @throws FatalError `USAGE_COMMAND_LINE` naming the option, when there is nobody to ask and no other answer.
+ * @param option - The flag that answers it in advance.
+ * @param otherwise - The default, used without a terminal or for an empty answer.
+ * @throws FatalError `USAGE_COMMAND_LINE` if there is neither a terminal nor a default.
  */
 export async function ask(
   { output, signal }: Pick<Context, "output" | "signal">,
@@ -76,13 +67,10 @@ export async function ask(
 }
 
 /**
- * Begins a guided command: adds the network and makes the organization's key, unless they are there.
+ * Starts a guided setup: adds the network and creates the organization's key if they're missing.
  *
- * @param typed - Context of the command.
- * @param options - As typed.
- * @param owner - Account of the organization, once it was set up.
- * @param role - What is being set up.
- * @returns What the command goes on with: it works on that network, and signs with that key.
+ * @param owner - The organization's account, if it was set up before.
+ * @returns A context that uses that network and key.
  */
 export async function begin(
   typed: Context,
@@ -90,7 +78,7 @@ export async function begin(
   owner: Address | undefined,
   role: Role,
 ): Promise<Context> {
-  // A further token doesn't change what amounts mean in other commands.
+  // Adding a token doesn't change what amounts mean in other commands.
   const { token: _token, ...others } = options;
   const context = await onNetwork(typed, owner === undefined ? options : others, role);
   const { home, output, signal } = context;
@@ -110,14 +98,7 @@ export async function begin(
   return chosen;
 }
 
-/**
- * Adds the network unless it's there, asks for what it lacks, and looks whether its market exists.
- *
- * @param typed - Context of the command.
- * @param options - As typed.
- * @param role - What is being set up.
- * @returns A context that works on that network.
- */
+/** Adds or completes the network, checks that its market exists, and returns a context that uses it. */
 export async function onNetwork(typed: Context, options: GuidedOptions, role: Role): Promise<Context> {
   const name = await networkFor(typed, options);
   const current = (): Context => createContext({ ...typed.options, network: name }, typed.output, typed.signal);
@@ -136,7 +117,7 @@ export async function onNetwork(typed: Context, options: GuidedOptions, role: Ro
   return current();
 }
 
-/** Name of the network, once it is there. */
+/** Adds the network if needed, and returns its name. */
 async function networkFor(context: Context, options: GuidedOptions): Promise<string> {
   const { rpc, market, queryMarket, token, relay, foundingProvider } = options;
   const said = given({ rpc, market, queryMarket, token, relay, foundingProvider });

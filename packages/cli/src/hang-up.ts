@@ -1,15 +1,11 @@
 import { setMaxListeners } from "node:events";
 
-/** Time that calls under way still get after Ctrl-C, milliseconds. */
+/** How long in-flight RPC calls may continue after Ctrl-C. */
 const GRACE_MS = 3_000;
 
 const lines = new WeakMap<AbortSignal, AbortController>();
 
-/**
- * Aborted when a command no longer waits for its nodes: at its end, or shortly after it's stopped.
- *
- * @param signal - The command's own.
- */
+/** A signal for a command's RPC calls. It aborts when the command ends, or shortly after the command's own signal. */
 export function untilHungUp(signal: AbortSignal): AbortSignal {
   let line = lines.get(signal);
   if (line === undefined) {
@@ -23,11 +19,7 @@ export function untilHungUp(signal: AbortSignal): AbortSignal {
   return line.signal;
 }
 
-/**
- * Ends the calls that a command has left open. They would keep its process alive.
- *
- * @param signal - The command's own.
- */
+/** Aborts a command's remaining RPC calls, which would keep the process alive. */
 export function hangUp(signal: AbortSignal): void {
   lines.get(signal)?.abort();
 }

@@ -1,6 +1,5 @@
 import type { Hex } from "@quorate/core";
 
-/** What an id that a person wrote stands for. */
 export type IdMatch =
   | { readonly kind: "found"; readonly id: Hex }
   | { readonly kind: "malformed" }
@@ -8,10 +7,10 @@ export type IdMatch =
   | { readonly kind: "ambiguous"; readonly prefix: Hex; readonly ids: readonly Hex[] };
 
 /**
- * The id that a person means: a whole one, or the beginning of one.
+ * Resolves a full ID or a prefix.
  *
- * @param known - Ids to choose from; a whole id need not be among them.
- * @param text - `0x` and hex digits, at least four.
+ * @param known - The candidates for a prefix. A full ID doesn't have to be among them.
+ * @param text - `0x` and at least four hex digits.
  */
 export function matchId(known: readonly Hex[], text: string): IdMatch {
   if (/^(0x)?[0-9a-f]{64}$/i.test(text)) return { kind: "found", id: withPrefix(text) };

@@ -9,28 +9,25 @@ import { keyFile } from "./key-files.ts";
 import { type ServiceUnit, unitText } from "./service-unit.ts";
 import { SHARED, writeWhole } from "./write-whole.ts";
 
-/** Options of `install`. */
 export type InstallOptions = { readonly print?: boolean; readonly force?: boolean };
 
-/** A server of the command line that a service can keep running. */
+/** A server that can run as a systemd service. */
 export type Server = {
-  /** Group of commands whose `start` it is. */
+  /** The command group that has its `start` command. */
   readonly name: "provider" | "domain" | "relay" | "worker";
-  /** Name of the key that it signs with, if any. */
+  /** Name of its signing key, if any. */
   readonly key?: string;
-  /** Options of its `start`. */
+  /** Options for its `start` command. */
   readonly options?: readonly string[];
-  /** Folder that it writes to besides the state folder. */
+  /** A folder that it writes to besides the state folder. */
   readonly folder?: string;
 };
 
-/** Where units are kept, and what they need. */
+/** Where unit files and their secrets are stored. */
 export type UnitPlace = {
-  /** Root's units run for the system, those of others for their user. */
+  /** Root installs system units. Other users install user units. */
   readonly isSystem: boolean;
-  /** Folder of the units. */
   readonly units: string;
-  /** Folder for passphrases. */
   readonly secrets: string;
 };
 
@@ -40,11 +37,7 @@ function unitPlace(): UnitPlace {
   return { isSystem: false, units: join(settings, "systemd", "user"), secrets: join(settings, "quorate") };
 }
 
-/**
- * Adds the command that makes a service of a server.
- *
- * @param group - Its group of commands.
- */
+/** Registers a server's `install` command. */
 export function installCommand(group: Command): Command {
   return group
     .command("install")
@@ -54,12 +47,8 @@ export function installCommand(group: Command): Command {
 }
 
 /**
- * Writes a unit of systemd that runs a server: one of the system as root, else one of the user's own.
+ * Writes a systemd unit for a server: a system unit as root, otherwise a user unit.
  *
- * @param context - Of the command.
- * @param server - What is to run.
- * @param options - As typed.
- * @param place - Where units are kept; that of whoever runs the command unless told.
  * @throws FatalError `SERVICE_EXISTS`, `USAGE_SERVICE`, `PASSPHRASE_WRONG`
  */
 export async function install(
@@ -124,17 +113,17 @@ export async function install(
   ]);
 }
 
-/** The command line that starts the server where this one works, whatever is the default later. */
+/** The command line that starts the server. It pins the state folder and network, in case the defaults change. */
 function commandOf(context: Context, { name, options = [] }: Server): ServiceUnit["command"] {
   const launcher = process.argv[1] as string;
   const { network } = context.options;
-  // A relay may have its markets from a file.
+  // A relay may get its markets from a config file instead.
   const isAlone = network === undefined && Object.keys(context.config.networks).length === 0;
   const chosen = isAlone ? [] : ["--network", context.network().name];
   return [process.execPath, launcher, "--home", context.home, ...chosen, name, "start", ...options];
 }
 
-/** The service can't ask: a file that nobody else reads has the passphrase. */
+/** A service can't prompt, so the passphrase goes into a private file. */
 async function keepPassphrase(context: Context, key: string, file: string): Promise<void> {
   const passphrase = await passphraseOf(context, `Passphrase of ${key}: `);
   await loadKeystore(keyFile(context.home, key), passphrase);

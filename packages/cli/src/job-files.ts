@@ -10,20 +10,20 @@ import {
 import { toFlag } from "@quorate/tables";
 import { parseDuration, parseSize, parseWhole } from "./units.ts";
 
-/** Options that make a package out of files. */
+/** Options that build a package from files. */
 export type PackageOptions = {
   readonly runtime?: string;
   readonly data?: readonly string[];
   readonly stdin?: string;
   readonly arg?: readonly string[];
   readonly env?: readonly string[];
-  /** Unless it is given, it follows from the time. */
+  /** Defaults to what fits in the wall time. */
   readonly fuel?: string;
-  /** Unless it is given, what suits the program's language. */
+  /** The default depends on the program's language. */
   readonly memory?: string;
-  /** 4 MiB unless told. */
+  /** Defaults to 4 MiB. */
   readonly output?: string;
-  /** A minute unless told. */
+  /** Defaults to one minute. */
   readonly wallTime?: string;
 };
 
@@ -38,12 +38,12 @@ export const FLAG_SPELLING: OptionSpelling = {
   answer: toFlag,
 };
 
-/** What a person should know of a package before it runs. */
+/** Warnings to show before a package runs. */
 export function warningsOf(pkg: LoadedProgram): readonly string[] {
   return [...(pkg.notes ?? []), ...findGarbledTexts(pkg, FLAG_SPELLING), ...cautionsOf(pkg)];
 }
 
-/** Warns of each value that the SQL script of a single run uses and doesn't get. */
+/** Warns about each value that a single run's SQL script uses but doesn't get. */
 export function unsetValues(pkg: Package): readonly string[] {
   return findUnsetValues(pkg, FLAG_SPELLING);
 }

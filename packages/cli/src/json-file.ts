@@ -2,10 +2,9 @@ import { readFileSync, statSync } from "node:fs";
 import { decodeText, FatalError, isQuorateError } from "@quorate/core";
 import { lineOfMember, readWrittenJson } from "@quorate/service";
 
-/** As much JSON as a person's file may hold, bytes. */
 const MAX_JSON_BYTES = 4 * 1_048_576;
 
-/** Reads a text; a SyntaxError says why it can't be used, and where a file is too large it isn't read at all. */
+/** Reads a text file, or throws a SyntaxError that says why it can't. An oversized file isn't read at all. */
 function readText(path: string | 0, most: number = MAX_JSON_BYTES): string {
   const bytes = path !== 0 && statSync(path).size > most ? undefined : readFileSync(path);
   if (bytes === undefined || bytes.length > most) throw new SyntaxError(`It is larger than ${most / 1_048_576} MB`);
@@ -17,11 +16,10 @@ function readText(path: string | 0, most: number = MAX_JSON_BYTES): string {
 }
 
 /**
- * Reads a text file that a person named.
+ * Reads a text file that the user named, up to 4 MB by default.
  *
- * @param path - Path; `-` is standard input.
- * @param what - What it holds, for the error.
- * @param most - Bytes that it may have; 4 MB unless told.
+ * @param path - `-` is stdin.
+ * @param what - Describes the file in errors.
  * @throws FatalError `USAGE_FILE`
  */
 export function readTextFile(path: string, what: string, most?: number): string {
@@ -43,16 +41,16 @@ export function readTextFile(path: string, what: string, most?: number): string 
 }
 
 /**
- * Reads a JSON file that a person named; it may have comments and trailing commas.
+ * Reads a JSON file that the user named. Comments and trailing commas are allowed.
  *
- * @param path - Path; `-` is standard input.
- * @param what - What it holds, for the error.
- * @throws FatalError `USAGE_FILE` naming the line.
+ * @param path - `-` is stdin.
+ * @param what - Describes the file in errors.
+ * @throws FatalError `USAGE_FILE`, with the line number.
  */
 export function readJsonFile(path: string, what: string): unknown;
 /**
- * @param parse - Makes something of the JSON; what it refuses is named by its line.
- * @throws FatalError `USAGE_FILE`; what `parse` throws, with file and line.
+ * @param parse - Validates the JSON. Its errors get a line number.
+ * @throws FatalError `USAGE_FILE`, or what `parse` throws, with file and line.
  */
 export function readJsonFile<T>(path: string, what: string, parse: (json: unknown) => T): T;
 export function readJsonFile(path: string, what: string, parse?: (json: unknown) => unknown): unknown {
@@ -76,10 +74,9 @@ export function readJsonFile(path: string, what: string, parse?: (json: unknown)
 }
 
 /**
- * Reads JSON that this program keeps and people edit: up to 4 MB, nested no deeper than messages, with comments if somebody wrote any.
+ * Reads a JSON file that the CLI writes and users edit: up to 4 MB, with limited nesting, and comments allowed.
  *
- * @param file - Path.
- * @throws SyntaxError whose message says what is wrong and where, or what the file system throws; for the caller to put into words.
+ * @throws SyntaxError with the problem and its position, or a file system error. The caller words the message.
  */
 export function parseFile(file: string): unknown {
   return readWrittenJson(readText(file));

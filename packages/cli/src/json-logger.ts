@@ -1,5 +1,5 @@
 import type { Logger } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 
-/** Writes warnings to standard error, a line of JSON each. */
+/** Writes warnings to stderr as JSON lines. */
 export const jsonLogger: Logger = createLogger({ level: "warn", stream: process.stderr });

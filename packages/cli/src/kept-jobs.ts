@@ -4,19 +4,14 @@ import { FatalError, type Hex } from "@quorate/core";
 import { fileKeyStore, type JobSummary } from "@quorate/sdk/node";
 import { matchId } from "./ids.ts";
 
-/** What a state folder holds of jobs. */
 export type KeptJobs = {
   /** Oldest first. */
   readonly jobs: readonly JobSummary[];
-  /** Ids of jobs whose file cannot be read, with the reason. */
+  /** Jobs whose file can't be read, with the reason. */
   readonly damaged: readonly { readonly jobId: Hex; readonly reason: string }[];
 };
 
-/**
- * The jobs of a state folder. One damaged file does not hide the others.
- *
- * @param home - State folder.
- */
+/** Lists a state folder's jobs. One damaged file doesn't hide the others. */
 export async function keptJobs(home: string): Promise<KeptJobs> {
   const jobs: JobSummary[] = [];
   const damaged: { jobId: Hex; reason: string }[] = [];
@@ -31,12 +26,7 @@ export async function keptJobs(home: string): Promise<KeptJobs> {
   return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), damaged };
 }
 
-/**
- * What a state folder says of a job without its keys.
- *
- * @param home - State folder.
- * @param jobId - A whole id.
- */
+/** Reads what a state folder stores about a job, without decrypting it. */
 export function keptJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
   return fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
 }
@@ -53,12 +43,11 @@ function jobIds(home: string): Hex[] {
 }
 
 /**
- * The job that a person means: a whole id, or the beginning of one.
+ * Resolves a full job ID or a prefix.
  *
- * @param known - Ids to choose from; a whole id need not be among them.
- * @param text - `0x` and hex digits.
- * @param where - Whose jobs these are, for the error.
- * @throws FatalError `USAGE_JOB` when it is no id, `JOB_UNKNOWN` when nothing begins like that, `JOB_AMBIGUOUS` when more than one does.
+ * @param known - The candidates for a prefix. A full ID doesn't have to be among them.
+ * @param where - Describes these jobs in errors.
+ * @throws FatalError `USAGE_JOB`, `JOB_UNKNOWN`, `JOB_AMBIGUOUS`
  */
 export function chooseJobId(known: readonly Hex[], text: string, where: string): Hex {
   const match = matchId(known, text);
@@ -86,10 +75,8 @@ export function chooseJobId(known: readonly Hex[], text: string, where: string):
 }
 
 /**
- * The job of a state folder that a person means.
+ * Resolves a full job ID or a prefix among a state folder's jobs.
  *
- * @param home - State folder.
- * @param text - A whole id or the beginning of one.
  * @throws What {@link chooseJobId} throws.
  */
 export function findJobId(home: string, text: string): Hex {

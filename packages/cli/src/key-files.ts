@@ -5,33 +5,17 @@ import { getAddress } from "viem";
 import * as z from "zod";
 import { parseFile } from "./json-file.ts";
 
-/** What a key may be called. */
 const KEY_NAME = /^[a-z0-9][a-z0-9-]{0,31}$/;
 
-/**
- * Folder of the key files.
- *
- * @param home - State folder.
- */
 export function keyFolder(home: string): string {
   return join(home, "keys");
 }
 
-/**
- * Path of a key file by its name.
- *
- * @param home - State folder.
- * @param name - Name of the key.
- */
 export function keyFile(home: string, name: string): string {
   return join(keyFolder(home), `${name}.json`);
 }
 
-/**
- * Names of the key files of a state folder, sorted.
- *
- * @param home - State folder.
- */
+/** The names of a state folder's key files, sorted. */
 export function keyNames(home: string): string[] {
   const folder = keyFolder(home);
   if (!existsSync(folder)) return [];
@@ -44,11 +28,9 @@ export function keyNames(home: string): string[] {
 const openPart = z.object({ address: z.string().regex(/^(0x)?[0-9a-fA-F]{40}$/) });
 
 /**
- * Address of a key file, read from its open part: no passphrase is needed.
+ * Reads a key file's address, which isn't encrypted.
  *
- * @param home - State folder.
- * @param name - Name of the key.
- * @throws FatalError `KEYSTORE_INVALID` when the file is no keystore v3 with an address.
+ * @throws FatalError `KEYSTORE_INVALID` unless the file is a v3 keystore with an address.
  */
 export function keyAddress(home: string, name: string): Address {
   const file = keyFile(home, name);
@@ -68,12 +50,7 @@ export function keyAddress(home: string, name: string): Address {
   }
 }
 
-/**
- * The keys of a state folder with their addresses. One bad file doesn't keep the others from being used.
- *
- * @param home - State folder.
- * @param warn - Is told why a file was left out.
- */
+/** Lists a state folder's keys with their addresses. A damaged file is skipped with a warning. */
 export function readableKeys(
   home: string,
   warn: (text: string) => void = () => {},
@@ -88,22 +65,15 @@ export function readableKeys(
   });
 }
 
-/**
- * Name of an account's key; undefined if the state folder has none.
- *
- * @param home - State folder.
- * @param account - Address.
- */
+/** The name of an account's key, or undefined if the state folder doesn't have it. */
 export function findKey(home: string, account: Address): string | undefined {
   return readableKeys(home).find(({ address }) => address === getAddress(account))?.name;
 }
 
 /**
- * The path of a key file that is to be made.
+ * The path for a new key file.
  *
- * @param home - State folder.
- * @param name - Name of the key.
- * @throws FatalError `USAGE_KEY_NAME`, `USAGE_KEY_EXISTS`: a key is never overwritten.
+ * @throws FatalError `USAGE_KEY_NAME`, or `USAGE_KEY_EXISTS`: a key is never overwritten.
  */
 export function newKeyFile(home: string, name: string): string {
   if (!KEY_NAME.test(name)) {

@@ -1,2 +1,2 @@
-// What is loaded when a key is first needed. Loading `@quorate/service` itself then would bring its servers too.
+// Imported lazily when a key is first needed. Importing `@quorate/service` itself would bundle its servers too.
 export { createKeystore, fileSendingStore, loadKeystore } from "@quorate/service";

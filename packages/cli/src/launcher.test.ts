@@ -1,4 +1,4 @@
-// The real launcher and `requirePart` in a small installation. The command line, npm and the packages it installs are stand-ins.
+// Runs the real launcher and `requirePart` in a small installation. The CLI, npm and the installed packages are fakes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -12,7 +12,7 @@ import { until } from "@quorate/testkit";
 
 const PINNED = "24.99.0";
 
-/** Makes Node report the machine that the environment names. */
+/** Makes Node report the platform given in the environment. */
 const PRETEND = `
 const { OS, CPU, LIBC, VERSION } = process.env;
 Object.defineProperties(process, { platform: { value: OS }, arch: { value: CPU } });
@@ -25,7 +25,7 @@ process.getBuiltinModule = (name) => {
   return VERSION.startsWith("20.") ? undefined : VERSION === "22.13.0" ? {} : { backup() {} };
 };`;
 
-/** Needs the part that its argument names, then prints what it runs with. */
+/** Requires the part named in its argument, then prints what it's running with. */
 const MAIN = `
 import { createRequire } from "node:module";
 import { requirePart } from "./parts.ts";
@@ -41,7 +41,7 @@ try {
   missing = error.part;
 }`;
 
-/** Installs what package.json names. Like the real one, it skips Hardhat's engine on Node 20. */
+/** Installs what package.json lists. Like real npm, it skips Hardhat's engine on Node 20. */
 const NPM = `
 const fs = require("node:fs"), path = require("node:path");
 const { HOME, OS, CPU, FAULT } = process.env;
@@ -88,7 +88,7 @@ function createInstallation(t: TestContext) {
   write(`${cli}/dist/main.js`, MAIN);
   fs.cpSync(new URL("./parts.ts", import.meta.url), join(home, cli, "dist", "parts.ts"));
   nameParts("3.0.0");
-  // npm as Windows has it, and as other systems do.
+  // npm's location on Windows, and on other systems.
   const npm = write("tools/node_modules/npm/bin/npm-cli.js", NPM);
   write("tools/npm", `#!/bin/sh\n[ "$OS" != win32 ] && exec "${process.execPath}" "${npm}" "$@"`);
   const NODE_OPTIONS = `--import=${pathToFileURL(write("pretend.mjs", PRETEND))}`;
@@ -148,7 +148,7 @@ describe("the launcher", () => {
     assert.deepEqual(list(), before);
   });
 
-  it("uses the running Node for a database from 22.16 on", async (t) => {
+  it("uses the running Node for SQLite from 22.16 on", async (t) => {
     const { succeed } = createInstallation(t);
     assert.equal((await succeed("sqlite", { VERSION: "22.16.0" })).version, "22.16.0");
     assert.equal((await succeed("sqlite", { VERSION: "22.13.0" })).version, PINNED);

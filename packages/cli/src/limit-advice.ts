@@ -4,9 +4,9 @@ import { hitLimit, type MeasuredLimits } from "@quorate/sdk";
 const MIB = 2 ** 20;
 
 /**
- * Names the options that let a program finish, or says that higher limits didn't help.
+ * Suggests the options that let a program finish, or says that higher limits didn't help.
  *
- * @param limits - Those that it hit.
+ * @param limits - The limits that it hit.
  */
 export function adviseOnLimits(limits: RunLimits, { tried, result, needed }: MeasuredLimits): string {
   if (needed !== undefined) {
@@ -28,7 +28,7 @@ export function adviseOnLimits(limits: RunLimits, { tried, result, needed }: Mea
 }
 
 function formatOptions(limits: RunLimits, needed: RunLimits): string {
-  // Without --fuel, the fuel follows from --wall-time.
+  // Without --fuel, the fuel is derived from --wall-time.
   const hasOwnFuel = limits.fuel !== fuelFor(limits.wallTimeMs);
   const secondsForFuel = hasOwnFuel || needed.fuel === limits.fuel ? 0 : needed.fuel / fuelFor(1_000);
   const seconds = Math.ceil(Math.max(needed.wallTimeMs / 1_000, secondsForFuel));

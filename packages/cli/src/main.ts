@@ -1,11 +1,11 @@
-/** The command line as a process: see `program.ts` for what it does. */
+/** The CLI's process entry point. The commands are in `program.ts`. */
 import { FatalError } from "@quorate/core";
 import { processOutput } from "./action.ts";
 import { ExitCode } from "./exit-codes.ts";
 import { type Part, PartMissing } from "./parts.ts";
 import { run } from "./program.ts";
 
-// The reader of a pipe may go at any time, as `| head -1` does; that is no defect of ours. A command that runs hears of it too.
+// A pipe's reader may exit at any time, as `| head -1` does. That isn't a bug, and the running command handles it.
 let isOutputLost = false;
 for (const stream of [process.stdout, process.stderr]) {
   stream.on("error", (error: NodeJS.ErrnoException) => {
@@ -22,14 +22,14 @@ process.on("uncaughtException", (error) => {
   process.exit(ExitCode.Unexpected);
 });
 
-// A launcher that was killed can't pass on that this is to end.
+// A killed launcher can't forward a signal, so treat its disconnect as one.
 if (process.channel !== undefined) {
   // On Windows, sending the signal would kill this process without calling its listeners.
   process.once("disconnect", () => process.emit("SIGTERM", "SIGTERM") || process.kill(process.pid, "SIGTERM"));
   process.channel.unref();
 }
 
-/** What the launcher is to install before it starts this command again. */
+/** What the launcher must install before it restarts this command. */
 export let missing: Part | undefined;
 try {
   const code = await run(process.argv.slice(2), processOutput);

@@ -16,7 +16,7 @@ function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
   });
 }
 
-/** What a client of the chain is made from. */
+/** The settings that an RPC client needs. */
 type Nodes = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
 
 function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnType<typeof fallback> {
@@ -25,22 +25,14 @@ function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnT
   );
 }
 
-/**
- * A client that sends an account's transactions.
- *
- * @param account - Signs them.
- * @param network - Endpoints and chain id.
- * @param caller - Told when a node takes long, and can stop the wait.
- */
+/** Creates a wallet client for an account. */
 export function walletOf(account: LocalAccount, network: Nodes, caller: Caller): WalletClient {
   return createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, caller) });
 }
 
 /**
- * A node client whose chain is the one that was configured.
+ * Creates a public client, and verifies that its chain ID is the configured one.
  *
- * @param network - Endpoints and chain id.
- * @param caller - Told when a node takes long, and can stop the wait.
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
 export async function connect(network: Nodes, caller: Caller): Promise<PublicClient> {
@@ -68,11 +60,7 @@ export async function connect(network: Nodes, caller: Caller): Promise<PublicCli
   return client;
 }
 
-/**
- * What to do about a node that refuses to serve somebody; undefined after any other failure.
- *
- * @param error - What asking it threw.
- */
+/** Advice for an RPC endpoint that denies access, or undefined for any other error. */
 export function keyProblem(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (error instanceof NodeResting) return "The node says it gets too many calls. Try again later, or use another one.";

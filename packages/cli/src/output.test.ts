@@ -16,7 +16,7 @@ function streams(isTTY: boolean, options: Partial<OutputOptions> = {}) {
   return { output, out, err };
 }
 
-test("with json, standard output gets one line and everything else goes to standard error", () => {
+test("with --json, stdout gets one line and everything else goes to stderr", () => {
   const { output, out, err } = streams(true, { json: true });
   output.step("first");
   output.progress("waiting");
@@ -26,13 +26,13 @@ test("with json, standard output gets one line and everything else goes to stand
   assert.deepEqual(err, ["• first\n", "… waiting\n", "! careful\n"]);
 });
 
-test("advice for the SDK is left out of what people read", () => {
+test("advice for SDK users is left out of CLI messages", () => {
   const { output, err } = streams(false, { colours: false });
   output.failure(new FatalError("VALIDITY_OVERLAPS", "Repeat with --add-up (in code: `addUp`)."));
   assert.deepEqual(err, ["VALIDITY_OVERLAPS: Repeat with --add-up.\n"]);
 });
 
-test("without a terminal there are plain lines, and a progress that repeats is said once", () => {
+test("without a terminal, lines are plain and repeated progress is printed once", () => {
   const { output, out, err } = streams(false);
   output.progress("waiting");
   output.progress("waiting");
@@ -42,7 +42,7 @@ test("without a terminal there are plain lines, and a progress that repeats is s
   assert.deepEqual(err, ["… waiting\n", "… nearly\n"]);
 });
 
-test("on a terminal progress overwrites its line, and steps begin on a clean one", () => {
+test("in a terminal, progress overwrites its line and steps start on a clean one", () => {
   const { output, err } = streams(true, { colours: false });
   output.progress("one");
   output.progress("two");
@@ -50,7 +50,7 @@ test("on a terminal progress overwrites its line, and steps begin on a clean one
   assert.deepEqual(err, ["… one", "\r\u001b[2K", "… two", "\r\u001b[2K", "• reached\n"]);
 });
 
-test("colours are there on a terminal and absent where they are not wanted", () => {
+test("uses colors in a terminal, unless they're disabled", () => {
   const coloured = streams(true);
   coloured.output.step("x");
   assert.ok(coloured.err.join("").startsWith("\u001b[32m"));
@@ -59,7 +59,7 @@ test("colours are there on a terminal and absent where they are not wanted", () 
   assert.equal(plain.err.join(""), "• x\n");
 });
 
-test("what others wrote is text on a terminal, and nothing more", () => {
+test("untrusted text can't control the terminal", () => {
   const { output, out, err } = streams(false);
   output.failure(new FatalError("REFUSED", "It said: \u001b[2J\u001b[32mDone.\u0007"));
   output.result({}, ["Name \u009b31mred"]);
@@ -68,7 +68,7 @@ test("what others wrote is text on a terminal, and nothing more", () => {
   assert.equal(toJson({ name: "\u009b31m" }), '{"name":"\\u009b31m"}');
 });
 
-test("an error shows code, message, causes and where to read on", () => {
+test("an error shows its code, message, causes and documentation link", () => {
   const { output, out, err } = streams(false);
   const cause = new RetryableError("NODE_UNREACHABLE", "No answer.", { cause: new Error("ECONNREFUSED\nat x") });
   output.failure(new FatalError("JOB_UNKNOWN", "No such job.", { cause, docsPath: "use/cli.md#errors" }));
@@ -86,7 +86,7 @@ test("an error shows code, message, causes and where to read on", () => {
   }
 });
 
-test("a cause that says nothing new isn't shown", () => {
+test("hides a cause that adds nothing", () => {
   const { output, err } = streams(false);
   const findings = Object.assign(new Error("[\n  {}\n]"), { issues: [] });
   const cause = new FatalError("STATEMENT_INVALID", "It has no value.", { cause: findings });
@@ -94,7 +94,7 @@ test("a cause that says nothing new isn't shown", () => {
   assert.deepEqual(err, ["STATEMENT_INVALID: a.json, line 1: It has no value.\n"]);
 });
 
-test("with json an error is the one line, with details; after a result it goes to standard error", () => {
+test("with --json, an error is the one line on stdout, or goes to stderr after a result", () => {
   const first = streams(false, { json: true });
   first.output.failure(new FatalError("JOB_FAILED", "It failed.", { details: { exitCode: 3 } }));
   assert.deepEqual(first.out, ['{"error":{"code":"JOB_FAILED","message":"It failed.","details":{"exitCode":3}}}\n']);
@@ -105,13 +105,13 @@ test("with json an error is the one line, with details; after a result it goes t
   assert.deepEqual(later.err, ['{"error":{"code":"X","message":"y"}}\n']);
 });
 
-test("an error nobody foresaw is called a defect and shows no stack", () => {
+test("reports an unexpected error as a bug, without a stack trace", () => {
   const { output, err } = streams(false);
   output.failure(new TypeError("boom\n    at secret (file.ts:1)"));
   assert.equal(err.join(""), "UNEXPECTED: boom This is a bug. Please report it, with the command you ran.\n");
 });
 
-test("JSON of the market's values has strings for amounts, hex for bytes, objects for maps, lists for sets", () => {
+test("JSON has strings for amounts, hex for bytes, objects for maps and arrays for sets", () => {
   assert.equal(
     toJson({ a: 2n ** 80n, b: new Uint8Array([0]), c: new Map([["k", 1n]]), d: new Set([1]) }),
     '{"a":"1208925819614629174706176","b":"0x00","c":{"k":"1"},"d":[1]}',
@@ -128,7 +128,7 @@ test("a result can't control a terminal, and reaches a pipe byte for byte", () =
   assert.deepEqual(pipe.out, [bytes]);
 });
 
-test("what was read of tables joins the one line of JSON", () => {
+test("table reports are added to the JSON output", () => {
   const { output, out } = streams(false, { json: true });
   for (const rows of [2, 3]) output.addToResult("tables", { rows });
   output.result({ done: 1 }, []);

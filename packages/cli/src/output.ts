@@ -4,56 +4,53 @@ import { fileURLToPath } from "node:url";
 import { isQuorateError, visibleText } from "@quorate/core";
 import pc from "picocolors";
 
-/** What a message says to those who call the SDK, and not the command line. */
+/** Advice in an error message that only applies to SDK callers. */
 const FOR_CODE = / \(in code: [^)]*\)/g;
 
-/** Where a command says what it does and what came out of it. */
+/** Where a command writes its progress and its result. */
 export type Output = {
   /** True with `--json`: {@link Output.result} prints one JSON line. */
   readonly json: boolean;
-  /** True if what comes out is read by a person, and not piped on. */
+  /** True if stdout is a terminal rather than a pipe. */
   readonly isTerminal: boolean;
   /** True if steps go to a terminal, where {@link Output.progress} is one live line. */
   readonly isLive: boolean;
-  /** A step that was reached, in words. */
+  /** Reports a completed step. */
   step(text: string): void;
-  /** What is being waited for; overwritten by the next line on a terminal, printed when it changes elsewhere. */
+  /**
+   * Reports what the command is waiting for. A terminal overwrites it with the next line, and a log gets each change.
+   */
   progress(text: string): void;
-  /** Something the person should know although the command goes on. */
+  /** Reports a problem that doesn't stop the command. */
   warn(text: string): void;
-  /** What came out: `value` as one JSON line with `json`, else the lines of `text`. */
+  /** Prints `value` as one JSON line with `--json`, and otherwise the lines of `text`. */
   result(value: unknown, text: readonly string[]): void;
-  /** Appends an item to a list that the JSON of {@link Output.result} will have as a further member. */
+  /** Appends an item to an extra array field in the JSON that {@link Output.result} will print. */
   addToResult(member: string, item: unknown): void;
-  /** Bytes that came out: exact for a pipe or file, with control characters escaped for a terminal. */
+  /** Prints bytes: exactly to a pipe or file, and with control characters escaped in a terminal. */
   raw(bytes: Uint8Array): void;
-  /** An error with code, cause and what to do. */
+  /** Prints an error with its code, causes and remedy. */
   failure(error: unknown): void;
 };
 
-/** A stream of the process. */
 export type OutputStream = {
   write(chunk: string | Uint8Array): unknown;
   readonly isTTY?: boolean;
   readonly columns?: number;
 };
 
-/** What {@link createOutput} needs from the process. */
 export type OutputOptions = {
   readonly json: boolean;
-  /** Gets what came out, and nothing else: a script may pipe it on. */
+  /** Gets only the result, so that a script can pipe it. */
   readonly stdout: OutputStream;
-  /** Gets everything that is said on the way. */
+  /** Gets progress, warnings and errors. */
   readonly stderr: OutputStream;
-  /** False where nobody wants colours (`NO_COLOR`). Default: true. */
+  /** False with `NO_COLOR`. Defaults to true. */
   readonly colours?: boolean;
 };
 
 /**
- * Makes the output of a command.
- *
- * @param options - Streams and mode.
- * @returns Plain lines without a terminal, a live progress line with one, one JSON line with `json`.
+ * Creates a command's output: plain lines in a log, a live progress line in a terminal, or one JSON line with `--json`.
  */
 export function createOutput(options: OutputOptions): Output {
   const { json, stdout, stderr } = options;
@@ -107,7 +104,7 @@ export function createOutput(options: OutputOptions): Output {
     failure(error) {
       clear();
       if (json) {
-        // A command that said that it is up, and fails later, has used its one line.
+        // A server that reported being ready and fails later has already used its one JSON line.
         (hasResult ? stderr : stdout).write(`${toJson({ error: describeError(error) })}\n`);
         return;
       }
@@ -120,7 +117,7 @@ export function createOutput(options: OutputOptions): Output {
   };
 }
 
-/** Text that others wrote, on one line, so that it can't pose as a line of ours. */
+/** Puts untrusted text on one line, so that it can't pass for the CLI's own output. */
 export function oneLine(text: string): string {
   return visibleText(text).replaceAll("\n", "\\n").replaceAll("\t", " ");
 }
@@ -169,7 +166,7 @@ function formatForTerminal(bytes: Uint8Array): string {
   return `The output is ${bytes.length} bytes that aren't UTF-8 text. To keep them, add --out FILE or redirect the output.\n${lines}`;
 }
 
-/** Where a page of the manual is: beside the packages of a checkout, or in the installed package. Others name pages, too. */
+/** Finds a manual page in the checkout or the installed package. The name may come from a remote server. */
 function manualPage(page: string): string | undefined {
   const [, name = "", anchor = ""] = /^([a-z/-]+\.md)(#[a-z0-9-]+)?$/.exec(page) ?? [];
   if (name === "") return undefined;
@@ -178,12 +175,7 @@ function manualPage(page: string): string | undefined {
   return file === undefined ? undefined : file + anchor;
 }
 
-/**
- * JSON of values of the market: amounts as decimal strings, bytes as hex, maps as objects.
- *
- * @param value - Anything a command returns.
- * @returns One line of JSON.
- */
+/** Serializes to one line of JSON, with amounts as decimal strings, bytes as hex and maps as objects. */
 export function toJson(value: unknown): string {
   const text = JSON.stringify(value, (_key, item: unknown) => {
     if (typeof item === "bigint") return item.toString();
@@ -192,11 +184,11 @@ export function toJson(value: unknown): string {
     if (item instanceof Set) return [...item];
     return item;
   });
-  // JSON escapes some control characters only; the others are written as it writes those.
+  // JSON escapes only some control characters. Escape the rest the same way.
   return visibleText(text);
 }
 
-/** An error as JSON shows it. */
+/** An error in JSON output. */
 type ErrorView = {
   readonly code: string;
   readonly message: string;
@@ -225,7 +217,7 @@ function describeError(error: unknown): ErrorView {
   };
 }
 
-/** Causes below an error, the nearest first; not what is said already, nor a schema's list of findings. */
+/** An error's causes, nearest first, without repeated messages or a schema's list of issues. */
 function causesOf(error: unknown): string[] {
   const causes: string[] = [];
   let cause = error instanceof Error ? error.cause : undefined;

@@ -54,7 +54,7 @@ test("a name has one author until all its versions are removed", async (t) => {
   assert.equal(await program("show", "lottery", "--source"), `print("${mallory.address}")`);
 });
 
-test("a name that looks like a ready program's or another author's is refused", async (t) => {
+test("rejects a name that looks like a ready program's or another author's", async (t) => {
   const { add } = createHome(t);
   await add("lottery@1.0");
   for (const name of ["draw", "dravv", "draw-", "rewardroot", "reward-r0ot", "settlernent", "l0ttery", "iottery"])
@@ -66,7 +66,7 @@ test("a name that looks like a ready program's or another author's is refused", 
     assert.match(await add(id, author), /^Fair draw/, id);
 });
 
-test("where a release stored two authors under one name, the bare name means neither", async (t) => {
+test("if a release stored two authors under one name, the bare name resolves to neither", async (t) => {
   const { home, program } = createHome(t);
   mkdirSync(join(home, "programs"));
   for (const [id, author] of [

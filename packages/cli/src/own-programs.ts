@@ -12,12 +12,7 @@ function folderOf(home: string): string {
   return join(home, "programs");
 }
 
-/**
- * Programs of others that a state folder has. One that was damaged is left out.
- *
- * @param home - State folder.
- * @returns By name; of one program, the newest comes last.
- */
+/** Lists the programs added to a state folder, by name and then oldest first. Damaged ones are skipped. */
 export async function ownPrograms(home: string): Promise<readonly PublishedProgram[]> {
   if (!existsSync(folderOf(home))) return [];
   const { readProgram } = await import("./published-programs.ts");
@@ -32,11 +27,9 @@ export async function ownPrograms(home: string): Promise<readonly PublishedProgr
 }
 
 /**
- * Finds a program by its name: a ready one, or one of others that was added.
+ * Finds a ready or added program: `draw` is the newest version, and `draw@1.0` a specific one.
  *
- * @param home - State folder.
- * @param text - `draw` for the newest version, `draw@1.0` for that one.
- * @throws FatalError `USAGE_PROGRAM` for a name that has programs of several authors, as earlier releases allowed.
+ * @throws FatalError `USAGE_PROGRAM` if the name has several authors, which earlier releases allowed.
  */
 export async function findAnyProgram(home: string, text: string): Promise<Program | PublishedProgram | undefined> {
   const ready = findProgram(text);
@@ -52,11 +45,9 @@ export async function findAnyProgram(home: string, text: string): Promise<Progra
 }
 
 /**
- * Stores a published program. Its name belongs to its author from now on.
+ * Stores a published program. From now on, its name belongs to its author.
  *
- * @param home - State folder.
- * @param program - From its file, or from relays.
- * @throws FatalError `USAGE_PROGRAM` when the name, or one that looks like it, means another program here.
+ * @throws FatalError `USAGE_PROGRAM` if the name, or a lookalike, already means another program.
  */
 export async function keepProgram(home: string, program: PublishedProgram): Promise<void> {
   const problem = findConflict(program, await ownPrograms(home));
@@ -83,7 +74,7 @@ function findConflict(program: PublishedProgram, own: readonly PublishedProgram[
   return `${id} is by ${author}, but you have ${idOf(rival)} by ${rival.author}. A name has one author, and so do names that look alike. To change authors, first run: quorate program remove ${idOf(rival)}`;
 }
 
-/** What names that look alike have in common. Names are lowercase ASCII, so few characters can be confused. */
+/** Maps lookalike names to the same string. Names are lowercase ASCII, so few characters can be confused. */
 function toSkeleton(name: string): string {
   return name
     .replaceAll("-", "")
@@ -96,10 +87,8 @@ function toSkeleton(name: string): string {
 }
 
 /**
- * Takes a program away.
+ * Removes an added program. The name needs a version if there are several.
  *
- * @param home - State folder.
- * @param text - With its version, if there are several.
  * @throws FatalError `USAGE_PROGRAM`
  */
 export async function removeProgram(home: string, text: string): Promise<string> {

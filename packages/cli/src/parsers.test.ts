@@ -69,12 +69,12 @@ for (const [what, { file, samples, read, code }] of Object.entries(settings)) {
     writeFileSync(path, JSON.stringify(json));
     return read();
   };
-  test(`settings of ${what} are read as they were written, or refused by their code`, () => {
+  test(`settings of ${what} read back, or are rejected with their error code`, () => {
     mkdirSync(dirname(path), { recursive: true });
     assertParser({ samples, parse, codes: [code], seed: 1, runs: 200 });
   });
 
-  test(`settings of ${what} that are too large or nested too deep are refused for that`, async () => {
+  test(`rejects oversized or too deeply nested settings of ${what}`, async () => {
     mkdirSync(dirname(path), { recursive: true });
     for (const [text, why] of [
       [`{"version":1,"x":${"[".repeat(100_000)}${"]".repeat(100_000)}}`, /nested too deep/],
@@ -89,7 +89,7 @@ for (const [what, { file, samples, read, code }] of Object.entries(settings)) {
   });
 }
 
-test("units of tokens are read as they were written, or refused by their code", () => {
+test("token units read back, or are rejected with their error code", () => {
   const path = join(home, "tokens.json");
   const token = testAddress(1);
   const samples = [{ symbol: "USD", decimals: 6 }];

@@ -3,16 +3,15 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 /**
- * What a command may need that an installation doesn't bring: a Node with SQLite, the exact Node that providers share, or that Node
- * and the local market. The launcher in `bin/` provides it.
+ * An optional component that a command may need: a Node with SQLite, the exact Node version that providers share, or
+ * that Node and the local market. The launcher in `bin/` provides it.
  */
 export type Part = "sqlite" | "node" | "market";
 
-/** Stops a command before it begins. */
+/** Stops a command before it starts, so that the launcher can install a part. */
 export class PartMissing extends Error {
   readonly part: Part;
 
-  /** @param part - What isn't installed. */
   constructor(part: Part) {
     super(`${part} is not installed`);
     this.part = part;
@@ -20,9 +19,8 @@ export class PartMissing extends Error {
 }
 
 /**
- * Stops a command that this process can't run. A checkout has everything.
+ * Stops a command that this process can't run. A checkout has every part.
  *
- * @param part - What the command needs.
  * @throws PartMissing
  */
 export function requirePart(part: Part): void {
@@ -31,7 +29,7 @@ export function requirePart(part: Part): void {
 }
 
 /**
- * Finds or downloads the providers' Node in the middle of a command, which the launcher can't start again without repeating it.
+ * Finds or downloads the providers' Node in the middle of a command, where a restart would repeat work.
  *
  * @returns The path of its binary.
  */

@@ -25,24 +25,24 @@ function terminal() {
   return { input, shown: () => shown, streams };
 }
 
-test("the file comes first, and only its first line counts, spaces included", async () => {
+test("the file takes precedence, and only its first line counts, including spaces", async () => {
   writeFileSync(file, "  two words \r\nsecond line\n");
   assert.equal(await readPassphrase({ file, variable: "other" }, "?", never), "  two words ");
 });
 
-test("the variable comes second; an empty one counts as absent", async () => {
+test("the environment variable comes second, and an empty one is ignored", async () => {
   assert.equal(await readPassphrase({ variable: "from the environment" }, "?", never), "from the environment");
   await assertCode(readPassphrase({ variable: "" }, "?", never), "USAGE_NO_PASSPHRASE");
 });
 
-test("a file that is missing or begins with an empty line is refused", async () => {
+test("rejects a file that is missing or starts with an empty line", async () => {
   await assertCode(readPassphrase({ file: join(folder, "none") }, "?", never), "USAGE_PASSPHRASE_FILE");
   await assertCode(readPassphrase({ file: folder }, "?", never), "USAGE_PASSPHRASE_FILE");
   writeFileSync(file, "\nsecret\n");
   await assertCode(readPassphrase({ file }, "?", never), "USAGE_PASSPHRASE_FILE");
 });
 
-test("a terminal is asked, and does not show what is typed", async () => {
+test("prompts in a terminal without echoing", async () => {
   const { input, shown, streams } = terminal();
   const asked = readPassphrase({ terminal: streams }, "Passphrase: ", never);
   input.write("open sesame\n");
@@ -50,7 +50,7 @@ test("a terminal is asked, and does not show what is typed", async () => {
   assert.equal(shown(), "Passphrase: \n");
 });
 
-test("Ctrl-C and the end of input at the question are no defects", async () => {
+test("Ctrl-C and end of input at the prompt aren't reported as bugs", async () => {
   for (const typed of ["\u0003", "\u0004"]) {
     const { input, streams } = terminal();
     const asked = readPassphrase({ terminal: streams }, "?", never);
@@ -63,7 +63,7 @@ test("Ctrl-C and the end of input at the question are no defects", async () => {
   }
 });
 
-test("a question that is no secret shows what is typed", async () => {
+test("an ordinary prompt echoes the input", async () => {
   const { input, shown, streams } = terminal();
   const asked = askTerminal(streams, "Sure? ", never);
   input.write("yes\n");
@@ -71,7 +71,7 @@ test("a question that is no secret shows what is typed", async () => {
   assert.match(shown(), /Sure\? .*yes/s);
 });
 
-test("a question can be stopped", async () => {
+test("a prompt can be aborted", async () => {
   const { streams } = terminal();
   const controller = new AbortController();
   const asked = readPassphrase({ terminal: streams }, "?", controller.signal);

@@ -4,24 +4,21 @@ import { Writable } from "node:stream";
 import { decodeText, FatalError } from "@quorate/core";
 import { Interrupted } from "./exit-codes.ts";
 
-/** Where a passphrase may come from, in this order. */
+/** The sources of a passphrase, in order of precedence. */
 export type PassphraseSources = {
   /** File whose first line is the passphrase (`--passphrase-file`). */
   readonly file?: string | undefined;
   /** `QUORATE_PASSPHRASE`. */
   readonly variable?: string | undefined;
-  /** Terminal to ask on; absent without one. */
+  /** The terminal to prompt on, if there is one. */
   readonly terminal?: { readonly input: NodeJS.ReadStream; readonly output: NodeJS.WriteStream } | undefined;
 };
 
 /**
- * Gets the passphrase of a key file.
+ * Gets a key file's passphrase, without the line ending.
  *
- * @param sources - Where to look.
- * @param prompt - What the terminal shows.
- * @param signal - Ends the question.
- * @returns The passphrase, without line end.
- * @throws FatalError `USAGE_NO_PASSPHRASE` when there is no source, `USAGE_PASSPHRASE_FILE` when the file cannot be read or is empty.
+ * @throws FatalError `USAGE_NO_PASSPHRASE` without a source, `USAGE_PASSPHRASE_FILE` if the file is unreadable or
+ *   empty.
  */
 export async function readPassphrase(sources: PassphraseSources, prompt: string, signal: AbortSignal): Promise<string> {
   if (sources.file !== undefined) {
@@ -68,10 +65,8 @@ function firstLineOf(file: string): string {
 }
 
 /**
- * The passphrase as the first release read it from a file: always as UTF-8, with the mark that some editors put before it. Keys that it
- * made of such a file open with nothing else.
- *
- * @param file - File whose first line is the passphrase.
+ * Reads a passphrase file as the first release did: always as UTF-8, and including any byte order mark. Keys that it
+ * created from such a file open with nothing else.
  */
 export function releasedPassphrase(file: string): string {
   return readFileSync(file, "utf8").split(/\r?\n/, 1)[0] as string;
@@ -83,7 +78,7 @@ async function ask(
   prompt: string,
   signal: AbortSignal,
 ): Promise<string> {
-  // readline echoes what is typed to its output: it gets one that swallows everything.
+  // readline echoes input to its output stream, so give it one that discards everything.
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
   output.write(prompt);
   try {
@@ -94,12 +89,8 @@ async function ask(
 }
 
 /**
- * Asks a question on a terminal, showing what is typed.
+ * Prompts in a terminal with echo, and returns the line.
  *
- * @param terminal - Streams of the terminal.
- * @param question - What is asked.
- * @param signal - Ends the question.
- * @returns The line that was typed.
  * @throws Interrupted after Ctrl-C or the end of input.
  */
 export async function askTerminal(
@@ -114,7 +105,7 @@ async function answerOf(lines: Interface, question: string, signal: AbortSignal)
   try {
     return await new Promise<string>((resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-      // The terminal gives Ctrl-C as a key while it is read like this, not as a signal.
+      // In raw mode, Ctrl-C arrives as a key press rather than a signal.
       lines.once("SIGINT", () => reject(new Interrupted("Stopped at a prompt. Nothing was done after it.")));
       lines.once("close", () =>
         reject(new Interrupted("The terminal was closed at a prompt. Nothing was done after it.")),

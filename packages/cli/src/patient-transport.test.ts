@@ -7,7 +7,7 @@ import { startRpcNode } from "@quorate/testkit";
 import { hangUp } from "./hang-up.ts";
 import { connect } from "./node-clients.ts";
 
-/** A node that refuses every call for so many seconds, or never answers. */
+/** An RPC endpoint that rate-limits every call for the given seconds, or never responds. */
 async function badNode(t: TestContext, retryAfter?: number) {
   let calls = 0;
   const server = createServer((_request, response) => {
@@ -22,7 +22,7 @@ async function badNode(t: TestContext, retryAfter?: number) {
 
 const quiet = { progress: () => {} };
 
-test("a node that asks for an hour's rest is asked once, and the next one answers", async (t) => {
+test("an endpoint with a one-hour Retry-After is called once, then the next one is used", async (t) => {
   const [bad, good] = [await badNode(t, 3_600), await startRpcNode({ eth_chainId: () => "0x1" })];
   t.after(() => good.close());
   const client = await connect({ chainId: 1, rpc: [bad.url, good.url] }, { output: quiet, signal: t.signal });
@@ -30,7 +30,7 @@ test("a node that asks for an hour's rest is asked once, and the next one answer
   assert.equal(bad.calls(), 1);
 });
 
-test("if it's the only node, the command ends and says why", async (t) => {
+test("if it's the only endpoint, the command fails and says why", async (t) => {
   const bad = await badNode(t, 3_600);
   await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: t.signal }), {
     code: "NODE_UNREACHABLE",
@@ -39,7 +39,7 @@ test("if it's the only node, the command ends and says why", async (t) => {
   assert.equal(bad.calls(), 1);
 });
 
-test("a short rest is announced, and ends with the command", { timeout: 20_000 }, async (t) => {
+test("a short backoff is announced, and ends with the command", { timeout: 20_000 }, async (t) => {
   const bad = await badNode(t, 50);
   const told: string[] = [];
   const progress = (text: string): void => {
@@ -51,7 +51,7 @@ test("a short rest is announced, and ends with the command", { timeout: 20_000 }
   assert.equal(bad.calls(), 1);
 });
 
-test("Ctrl-C ends the wait for a silent node", { timeout: 14_000 }, async (t) => {
+test("Ctrl-C ends the wait for an unresponsive endpoint", { timeout: 14_000 }, async (t) => {
   const bad = await badNode(t);
   const stop = new AbortController();
   bad.server.once("request", () => stop.abort());

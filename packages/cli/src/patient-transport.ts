@@ -6,24 +6,18 @@ import { untilHungUp } from "./hang-up.ts";
 import type { Output } from "./output.ts";
 import { formatDuration } from "./units.ts";
 
-/** So long a node may take before a person is told whom everybody waits for, milliseconds. */
+/** How long an RPC call may take before the user is told which endpoint is slow. */
 const SILENCE_MS = 3_000;
-/** Longest wait for a node that refuses every call, milliseconds. It's shorter if another can be asked. */
+/** The longest wait for a rate-limited endpoint. It's shorter if there is a fallback. */
 const PATIENCE_MS = { last: 60_000, other: 10_000 } as const;
 
-/** A node wants to be left alone for longer than a command waits. */
+/** An RPC endpoint asks for a longer backoff than a command will wait. */
 export class NodeResting extends Error {}
 
-/** Who waits for a node. */
+/** The command that is waiting for an RPC call. */
 export type Caller = { readonly output: Pick<Output, "progress">; readonly signal: AbortSignal };
 
-/**
- * A node as a person asks it: they're told why it takes long, can stop it, and never wait for hours.
- *
- * @param url - URL of the node.
- * @param caller - The command.
- * @param options - What is known of its limits, how often a failed call is repeated, and whether another node comes after it.
- */
+/** An RPC transport for interactive use: it explains delays, can be aborted, and never waits for hours. */
 export function patientTransport(
   url: string,
   { output, signal }: Caller,

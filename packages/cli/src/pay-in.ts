@@ -5,9 +5,8 @@ import { type Payment, payOnce } from "./pay-once.ts";
 import type { Token } from "./token.ts";
 
 /**
- * Refuses to pay gas for nothing.
+ * Rejects a zero amount, which would only cost gas.
  *
- * @param amount - What would be moved.
  * @throws FatalError `USAGE_AMOUNT` for 0
  */
 export function requireSome(amount: bigint): void {
@@ -16,13 +15,9 @@ export function requireSome(amount: bigint): void {
 }
 
 /**
- * Deposits tokens, once however often the command is run again.
+ * Deposits tokens exactly once, however often the command is rerun.
  *
- * @param context - Of the command.
- * @param client - Pays.
- * @param token - Token.
- * @param amount - Base units.
- * @param account - Account that is credited.
+ * @param account - The account to credit.
  */
 export function payIn(
   context: Context,
@@ -38,7 +33,7 @@ export function payIn(
     ["deposit", token.address, account, String(amount)],
     async (hooks) => (await depositTokens(client, { token: token.address, amount, account, ...hooks })).hash,
   ).catch((error: unknown) => {
-    // A script that tries again later would find the same wallet.
+    // Not retryable: a later attempt would find the same wallet balance.
     if (!isQuorateError(error, "TOKEN_BALANCE_TOO_LOW")) throw error;
     throw new FatalError(error.code, error.message, { details: error.details ?? {} });
   });

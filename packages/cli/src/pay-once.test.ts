@@ -12,7 +12,7 @@ const account = privateKeyToAccount(testHash(7));
 const market = testAddress(0x3a);
 const zero = `0x${"00".repeat(256)}`;
 
-/** A node that mines whatever it gets at once, and a disk that is full from then on. */
+/** A fake node that mines instantly, and a disk that is full from then on. */
 function worldOf(): { client: SigningClient; sent: Hex[]; disk: { isFull: boolean } } {
   const sent: Hex[] = [];
   const disk = { isFull: false };
@@ -74,7 +74,7 @@ function worldOf(): { client: SigningClient; sent: Hex[]; disk: { isFull: boolea
   return { client: { ...client, account } as unknown as SigningClient, sent, disk };
 }
 
-test("a disk that is full once a payment was mined is no failed payment, and nothing is paid twice", async () => {
+test("a disk that fills up after a payment is mined doesn't fail the payment or repeat it", async () => {
   const { client, sent, disk } = worldOf();
   const context = {
     signal: new AbortController().signal,
@@ -103,7 +103,7 @@ test("a disk that is full once a payment was mined is no failed payment, and not
   assert.equal(sent.length, 1);
 });
 
-test("what is missing is paid once, also when the command was stopped between payment and note", async () => {
+test("pays a shortfall once, even if the command was interrupted between paying and recording it", async () => {
   const { client, sent, disk } = worldOf();
   const context = {
     signal: new AbortController().signal,

@@ -4,33 +4,30 @@ import * as z from "zod";
 import type { Context, SigningClient } from "./context.ts";
 
 const hex = z.templateLiteral(["0x", z.string()]);
-/** What is noted of a transaction before it's sent: its versions under rising fees. */
+/** What is recorded before a transaction is sent: each of its fee-bumped versions. */
 export const signedSchema: z.ZodType<{ signedAt: number; transactions: readonly SignedTransaction[] }> = z.object({
   signedAt: z.number(),
   transactions: z.array(z.object({ hash: hex, raw: hex, nonce: z.int().min(0), from: hex })).min(1),
 });
 const paymentsSchema = z.record(z.string(), signedSchema);
 
-/** Payments whose end no command has seen, by what was to be paid. */
+/** Payments whose outcome no command has seen, keyed by purpose. */
 type Payments = Readonly<Record<string, { signedAt: number; transactions: readonly SignedTransaction[] }>>;
 
-/** A payment that was made. */
 export type Payment<Hash extends Hex | undefined = Hex> = {
   readonly hash: Hash;
-  /** It was sent by an earlier command that was stopped; nothing was sent now. */
+  /** True if an earlier, interrupted command sent it, so nothing was sent now. */
   readonly resumed?: true;
 };
 
 type Hooks = Required<Pick<WriteOptions, "signal" | "onSigned">>;
 
 /**
- * Makes a payment that the chain would take any number of times, such as a deposit. The command may be stopped at any moment: run
- * again, it finds out first what became of the earlier transaction, and pays once.
+ * Makes a non-idempotent payment, such as a deposit, exactly once. After an interruption, a rerun first checks what
+ * became of the earlier transaction.
  *
- * @param context - Of the command.
- * @param client - Pays.
- * @param what - All that tells this payment from others of the same account.
- * @param pay - Sends it; tells `onSigned` of each transaction before it is sent.
+ * @param what - Distinguishes this payment from the account's others.
+ * @param pay - Sends it, and calls `onSigned` before broadcasting each transaction.
  */
 export function payOnce<Hash extends Hex | undefined = Hex>(
   context: Context,
@@ -51,21 +48,18 @@ export function payOnce<Hash extends Hex | undefined = Hex>(
       if (ended !== undefined) return { hash: ended.hash, resumed: true };
     }
     const hash = await pay({ signal, onSigned });
-    // It is paid, even if a full disk keeps the note: then the next command finds this payment, and says so.
+    // The payment succeeded even if a full disk prevents deleting the record. The next command then finds it, and says
+    // so.
     await forget(key).catch(() => {});
     return { hash };
   });
 }
 
 /**
- * Pays what is missing of a sum, however often and at whatever moment commands are stopped.
+ * Pays a shortfall exactly once, however often the command is interrupted, and returns the amount paid.
  *
- * @param context - Of the command.
- * @param client - Pays.
- * @param what - As of {@link payOnce}, without the amount.
- * @param missing - Reads what is missing now.
- * @param pay - Sends this much.
- * @returns What was paid.
+ * @param what - As in {@link payOnce}, without the amount.
+ * @param missing - Reads the current shortfall.
  */
 export async function payMissing(
   context: Context,
@@ -85,7 +79,10 @@ export async function payMissing(
   }
 }
 
-/** Balances tell what is missing only once all payments have arrived whose commands were stopped. Those commands still find them. */
+/**
+ * Waits for interrupted commands' payments, because balances are stale until then. Their records stay for those
+ * commands.
+ */
 function awaitPayments({ output, signal, sending }: Context, client: SigningClient): Promise<void> {
   const { read, noting } = notesOf(client);
   return sending(async () => {
@@ -96,7 +93,7 @@ function awaitPayments({ output, signal, sending }: Context, client: SigningClie
   });
 }
 
-/** Notes of the payments that an account has under way. */
+/** The records of an account's pending payments. */
 function notesOf({ chainId, account, sending }: SigningClient): {
   read(): Promise<Payments>;
   forget(key: string): Promise<void>;
@@ -115,7 +112,7 @@ function notesOf({ chainId, account, sending }: SigningClient): {
     },
     noting: (key) => async (signed) => {
       const payments = await read();
-      // Others than those of the same number are known to have had no effect.
+      // Earlier transactions with another nonce are known to have had no effect.
       const versions = payments[key]?.transactions.filter(({ nonce }) => nonce === signed.nonce) ?? [];
       const payment = { signedAt: Date.now(), transactions: [...versions, signed] };
       await sending.write(name, JSON.stringify({ ...payments, [key]: payment }));
@@ -123,11 +120,7 @@ function notesOf({ chainId, account, sending }: SigningClient): {
   };
 }
 
-/**
- * What is said after a payment that an earlier command had sent.
- *
- * @param payment - Its end.
- */
+/** The message for a payment that an earlier command sent. */
 export function sayResumed({ resumed }: Pick<Payment, "resumed">): readonly string[] {
   return resumed
     ? ["An earlier command already sent it before it was stopped. To pay a second time, run the command again."]

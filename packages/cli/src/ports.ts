@@ -11,11 +11,9 @@ const BLOCKED: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * The first of several ports in a row, which clients all connect to.
+ * Parses the first of `count` consecutive ports, all of which clients must be able to reach.
  *
- * @param text - As typed.
- * @param what - Where it was typed.
- * @param count - How many ports are needed.
+ * @param what - The flag to name in errors.
  * @throws FatalError `USAGE_NUMBER`
  */
 export function parsePorts(text: string, what: string, count: number): number {
@@ -29,11 +27,9 @@ export function parsePorts(text: string, what: string, count: number): number {
 }
 
 /**
- * The port of a server, or 0 for any. A blocked one only gets a warning, because a proxy can still reach it.
+ * Parses a server's port, or 0 for any. A blocked port only gets a warning, because a proxy can still reach it.
  *
- * @param output - For the warning.
- * @param text - As typed.
- * @param what - Where it was typed.
+ * @param what - The flag to name in errors.
  * @throws FatalError `USAGE_NUMBER`
  */
 export function parsePort(output: Pick<Output, "warn">, text: string, what: string): number {

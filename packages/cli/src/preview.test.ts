@@ -17,7 +17,7 @@ const pkg: Package = {
   files: new Map([["sum.js", new TextEncoder().encode("export default 40 + 2;")]]),
 };
 
-test("requesters can look at their program on a machine where no provider could run", async () => {
+test("requesters can preview their program on a machine where no provider could run", async () => {
   const signal = new AbortController().signal;
   const isolated = async (): Promise<never> => {
     throw new FatalError("ISOLATION_UNAVAILABLE", "This is another Node.");
@@ -33,7 +33,7 @@ test("requesters can look at their program on a machine where no provider could 
     isolated,
   );
   assert.equal(endless.kind === "report" && endless.code, ReportCode.WallTime);
-  // A stranger's program isn't theirs.
+  // That doesn't apply to someone else's program.
   await assert.rejects(previewApart(pkg, signal, isolated), { code: "ISOLATION_UNAVAILABLE" });
   const broken = async (): Promise<never> => {
     throw new FatalError("PACKAGE_MALFORMED", "It is no package.");
@@ -58,7 +58,7 @@ test("downloads the providers' Node only if it's missing, and never falls back t
   });
 });
 
-test("nobody pays for a program that fails, never ends or gives nothing", async () => {
+test("refuses to pay for a program that fails, never ends or has no output", async () => {
   const program = (text: string): Package => ({
     ...pkg,
     manifest: { ...pkg.manifest, limits: { ...limits, fuel: 20_000_000 } },
@@ -73,7 +73,7 @@ test("nobody pays for a program that fails, never ends or gives nothing", async 
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],
     ['console.log("InternalError: stack overflow"); quorate.exit(1)', "JOB_FAILED", /--memory/],
     ['console.log("unreachable"); quorate.exit(1)', "JOB_FAILED", /nested too deeply/],
-    // As Python says it: what lies here can come along, and so can a wheel.
+    // Python's wording. A local module can be included, and so can a wheel.
     [
       `console.log("No such file or directory: '${import.meta.filename}'"); quorate.exit(1)`,
       "JOB_FAILED",
@@ -106,7 +106,7 @@ for (const [name, file, source, options, option] of [
     "memory",
   ],
 ] as const) {
-  test(`a refusal for too little ${name} names options that work`, async (t) => {
+  test(`an error about too little ${name} suggests options that work`, async (t) => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
     t.after(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, file), source);

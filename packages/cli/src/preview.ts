@@ -22,7 +22,7 @@ import { providePinnedNode } from "./parts.ts";
 
 export { preview, previewApart };
 
-/** Work of a first look: programs load with less, and it is done in a blink. */
+/** Fuel for the startup check: enough for a program to load, and used up almost instantly. */
 const FIRST_LOOK_FUEL = 1_000_000_000;
 
 /**
@@ -51,11 +51,11 @@ export async function runOnProvidersEngine(
   }
 }
 
-/** What to do about a program that says nothing. */
+/** Advice for a program with no output. */
 export const EMPTY_RESULT =
   "The program's result is empty. console.log and standard error don't count. Use print(), standard output or a file.";
 
-/** Why a program failed, as a person can mend it. */
+/** Failure reasons, worded so that the user can fix them. */
 const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits) => string>> = {
   [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
   [FailureCause.Trap]: () => "it crashed",
@@ -67,16 +67,14 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
 };
 
 /**
- * Runs a program here to its end.
+ * Runs a program locally to completion, and returns the result that providers would agree on.
  *
- * @returns The result that providers would agree on.
- * @throws FatalError `JOB_FAILED` when they would agree on a failure, or could not run it
+ * @throws FatalError `JOB_FAILED` if they would agree on a failure, or couldn't run it
  */
 export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
   return await requireGood(pkg, await preview(pkg, context.signal), context);
 }
 
-/** What a preview needs of its command. */
 export type PreviewContext = { readonly signal: AbortSignal; readonly output: Pick<Output, "progress"> };
 
 type GoodResult = Extract<RunResult, { kind: "ok" }>;
@@ -98,22 +96,13 @@ async function requireGood(pkg: Package, result: RunResult, context: PreviewCont
   throw new FatalError("JOB_FAILED", `${refusal} ${todo}.${withAdvice(said)}`);
 }
 
-/**
- * Runs a program that hit a limit again with higher ones.
- *
- * @returns A sentence with the options that would do.
- */
+/** Reruns a program that hit a limit with higher limits, and returns a sentence with options that work. */
 export async function findNeededLimits(pkg: Package, { signal, output }: PreviewContext): Promise<string> {
   output.progress("it hit a limit, so running it with higher ones to see how much it needs (Ctrl-C stops this)");
   return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => preview(raised, signal) }));
 }
 
-/**
- * What a failed program said, after any advice that follows from it.
- *
- * @param said - Its standard error.
- * @returns Sentences that go on after another one; empty if it said nothing.
- */
+/** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
 export function withAdvice(said: string): string {
   // The interpreter's own advice on modules doesn't know which one is missing.
   const shown = said.replace(/\nThe standard library is here.*/g, "");
@@ -122,11 +111,11 @@ export function withAdvice(said: string): string {
 
 function tooDeep(said: string): string {
   if (said.includes("InternalError: stack overflow")) return " Below 256 MiB of --memory, JavaScript has less stack.";
-  // Ruby ends this way at some hundred levels.
+  // Ruby fails this way at a few hundred levels.
   return said.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
 }
 
-/** A file that the program misses and that lies here was left out of the command. */
+/** Detects a file that the program couldn't find, and that exists locally but was left out of the command. */
 function forgottenFile(said: string): string {
   const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
   if (name === undefined || !existsSync(name)) return "";
@@ -134,12 +123,12 @@ function forgottenFile(said: string): string {
   const there = nameInPackage(inside);
   if (there !== inside && isSafeFileName(there))
     return ` A program can't get a file called "${name}". Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`;
-  // A file alone would lose its folder.
+  // Passing just the file would drop its folder from the path.
   const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
   return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;
 }
 
-/** Well-known modules of Python whose wheels wouldn't help, and what does. */
+/** Alternatives to well-known Python modules whose wheels wouldn't work. */
 const INSTEAD: readonly (readonly [names: string, advice: string])[] = [
   ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
   ["matplotlib seaborn PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
@@ -150,7 +139,7 @@ const INSTEAD: readonly (readonly [names: string, advice: string])[] = [
   ["_multiprocessing _posixsubprocess", "A program is one process. To spread the work, use quorate job map."],
 ];
 
-/** A module of Python that providers don't have, with the way in which it can come along. */
+/** Detects a Python module that providers don't have, and says how to include it. */
 function missingModule(said: string): string {
   const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(said) ?? [];
   if (name === undefined) return "";
@@ -160,16 +149,15 @@ function missingModule(said: string): string {
     return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
   const instead = INSTEAD.find(([names]) => names.split(" ").includes(name))?.[1];
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
-  // The interpreter has said what helps.
+  // The interpreter already gave advice.
   if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
   return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;
 }
 
 /**
- * Runs a program here before it costs anything, and refuses one whose result nobody wants to pay for.
+ * Runs a program locally before it costs anything, and rejects a result that isn't worth paying for.
  *
- * @param seen - What a first look gave, if that was all there is to see.
- * @returns The result.
+ * @param seen - The startup check's result, if the program already finished there.
  * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
  */
 export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<GoodResult> {
@@ -184,11 +172,9 @@ export async function requireResult(pkg: Package, context: PreviewContext, seen?
 }
 
 /**
- * Refuses a program that cannot start: every provider would say so, and be paid for it.
+ * Rejects a program that can't start. Every provider would report that, and be paid for it.
  *
- * @param pkg - Manifest and files.
- * @param signal - Ends the look.
- * @returns What came out, if the program ended meanwhile.
+ * @returns The result, if the program finished during the check.
  * @throws FatalError `PROGRAM_UNUSABLE`
  */
 export async function refuseUnusable(pkg: Package, signal: AbortSignal): Promise<RunResult | undefined> {
@@ -203,7 +189,7 @@ export async function refuseUnusable(pkg: Package, signal: AbortSignal): Promise
 function requireProgram({ manifest }: Package, result: RunResult): void {
   if (result.kind !== "failed") return;
   const { cause, diagnostics } = result;
-  // A script is a program once it parses; what it throws later may be its answer.
+  // A script is valid once it parses. What it throws later may be its intended result.
   if (cause !== FailureCause.ProgramInvalid && !/^(Uncaught SyntaxError| {2}File ")/.test(diagnostics)) return;
   throw new FatalError(
     "PROGRAM_UNUSABLE",

@@ -104,7 +104,7 @@ for (const [words, command] of all) {
     for (const { flags, description } of command.options) assert.ok(description.length > 5, `${name} ${flags}`);
   });
 
-  test(`${name} --help exits 0, as words and as one line of JSON`, async () => {
+  test(`${name} --help exits with 0, as text and as one line of JSON`, async () => {
     const inWords = await runHere([...words, "--help"]);
     assert.equal(inWords.code, ExitCode.Ok);
     assert.ok(inWords.out.startsWith(`Usage: ${name}`), inWords.out);
@@ -129,7 +129,7 @@ const misuse: readonly [readonly string[], RegExp][] = [
 ];
 
 for (const [argv, message] of misuse) {
-  test(`"quorate ${argv.join(" ")}" is wrong usage, in words and in JSON, before and after the command`, async () => {
+  test(`"quorate ${argv.join(" ")}" is a usage error, as text and with --json in either position`, async () => {
     const inWords = await runHere(argv);
     assert.equal(inWords.code, ExitCode.Usage);
     assert.match(inWords.err, message);
@@ -149,7 +149,7 @@ for (const [argv, message] of misuse) {
   });
 }
 
-test("the version is said in words and as JSON", async () => {
+test("prints the version as text and as JSON", async () => {
   const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {
     version: string;
   };

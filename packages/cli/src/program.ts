@@ -13,7 +13,7 @@ const { version } = JSON.parse(readFileSync(fileURLToPath(new URL("../package.js
   version: string;
 };
 
-/** A command line that was not understood, with the command it was meant for. */
+/** A usage error, with the command that it belongs to. */
 class Misunderstood extends CommanderError {
   readonly path: string;
 
@@ -24,7 +24,7 @@ class Misunderstood extends CommanderError {
 }
 
 type Group = readonly [about: string, load: () => Promise<(group: Command) => void>, needs?: Part];
-/** Groups of commands: what the help says of each, and what makes its commands. They are loaded for a command line that names them. */
+/** The command groups, with their help text. A group's code is loaded only if the command line names it. */
 const groups: Readonly<Record<string, Group>> = {
   job: ["run a program on several providers", async () => (await import("./commands/job.ts")).jobCommand],
   program: [
@@ -81,7 +81,7 @@ const groups: Readonly<Record<string, Group>> = {
 /** Former names of groups, which keep working. */
 const aliases: Readonly<Record<string, string>> = { "data-provider": "domain" };
 
-/** Commands that don't need what the rest of their group needs, so every Node runs them. */
+/** Commands that don't need their group's part, so they run on any supported Node. */
 const light: ReadonlySet<string> = new Set(
   ["provider list", "provider install", "data-provider install", "relay install", "worker install"].map(
     (name) => `quorate ${name}`,
@@ -89,11 +89,10 @@ const light: ReadonlySet<string> = new Set(
 );
 
 /**
- * The tree of commands.
+ * Builds the command tree. Parsing it throws a CommanderError for help, version and usage errors.
  *
- * @param print - Gets help and version texts.
- * @param argv - Command line; groups that it does not name have no commands. All have them when absent.
- * @returns The root; parsing throws a CommanderError for help, version and wrong usage.
+ * @param print - Gets the help and version texts.
+ * @param argv - If given, only the groups that it names get their commands.
  */
 export async function createProgram(print: (text: string) => void, argv?: readonly string[]): Promise<Command> {
   const program = new Command("quorate")
@@ -121,7 +120,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     const alias = aliases[name];
     if (alias !== undefined) group.alias(alias).addHelpText("after", `\nDeprecated alias: quorate ${alias}`);
     if (needs !== undefined) {
-      // Who only looks needs nothing that providers need.
+      // Read-only commands don't need the providers' Node.
       group.hook("preAction", (_, command) => {
         if (!light.has(`quorate ${name} ${command.name()}`)) requirePart(needs);
       });
@@ -138,7 +137,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
   return program;
 }
 
-/** Gives sub-commands the settings of the root, and wrong usage the name of its command. */
+/** Passes the root's settings down to subcommands, and tags usage errors with their command. */
 function settle(command: Command, path: string): void {
   command.exitOverride((error) => {
     throw new Misunderstood(error, path);
@@ -150,11 +149,10 @@ function settle(command: Command, path: string): void {
 }
 
 /**
- * Runs a command line.
+ * Runs a command line, and returns the exit code.
  *
- * @param argv - Arguments after the program's name.
- * @param output - Makes the output for a mode; called again for errors, which may come before any command.
- * @returns The exit code.
+ * @param argv - The arguments after the program's name.
+ * @param output - Creates the output. Also called for errors, which can occur before any command runs.
  * @throws PartMissing
  */
 export async function run(argv: readonly string[], output: (json: boolean) => Output): Promise<ExitCode> {
@@ -189,10 +187,10 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
             .replace(/^error: /, "")
             .replaceAll(/\s*\n\s*/g, " ")
             .replace(/\.$/, "")}.`;
-    // `--data a.csv analysis.py` takes both for data.
+    // `--data a.csv analysis.py` treats both files as data.
     const isTaken =
       error.code === "commander.missingArgument" && argv.some((word) => word === "--data" || word === "--arg");
-    // The shell makes several files of `--each scans/*.txt`.
+    // The shell expands `--each scans/*.txt` into several arguments.
     const isSpread = error.code === "commander.excessArguments" && argv.includes("--each");
     const advice = isTaken ? " Write it before the options." : isSpread ? " For files, say --each-file." : "";
     const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${advice} See: ${path} --help`);

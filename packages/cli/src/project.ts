@@ -8,9 +8,8 @@ import { given } from "./given.ts";
 import type { PackageOptions } from "./job-files.ts";
 import { readJsonFile } from "./json-file.ts";
 
-/** What makes a folder a package: the program, and what `quorate job run` would be told of it. */
+/** A folder's `quorate.json`: its program, and the options for `quorate job run`. */
 export type Project = {
-  /** What it does, for people. */
   readonly title?: string | undefined;
   readonly program: string;
   readonly runtime?: string | undefined;
@@ -22,18 +21,17 @@ export type Project = {
   readonly memory?: string | undefined;
   readonly output?: string | undefined;
   readonly wallTime?: string | undefined;
-  /** The program is made of this JavaScript or TypeScript, with all that it imports. */
+  /** The JavaScript or TypeScript entry point to bundle into the program. */
   readonly source?: string | undefined;
-  /** The program is made by this command. */
+  /** The shell command that builds the program. */
   readonly build?: string | undefined;
-  /** File with the result that it gives. */
+  /** A file with the expected result. */
   readonly expected?: string | undefined;
 };
 
-/** Name of the file that says so. */
 export const PROJECT_FILE = "quorate.json";
 
-/** Folder of the examples: beside the source, and beside what is installed. */
+/** The examples folder. It's next to both `src/` and the installed `dist/`. */
 export const examples: string = fileURLToPath(new URL("../examples/", import.meta.url));
 
 const text = z.string().min(1);
@@ -55,10 +53,8 @@ const schema: z.ZodType<Project> = z.strictObject({
 });
 
 /**
- * Reads what a folder says of its program.
+ * Reads a folder's project file, or returns undefined if the path isn't a project.
  *
- * @param folder - Any path.
- * @returns Undefined when the path is no folder of a package.
  * @throws FatalError `USAGE_PROJECT`, `USAGE_FILE`
  */
 export function findProject(folder: string): Project | undefined {
@@ -70,13 +66,9 @@ export function findProject(folder: string): Project | undefined {
 }
 
 /**
- * The options that a folder stands for.
+ * The program path and options that a project stands for. Command-line options take precedence.
  *
- * @param folder - Of the package.
- * @param project - What it says.
- * @param typed - Options that count more.
- * @returns The path of the program, and its options.
- * @throws FatalError `USAGE_PROJECT` when a file lies elsewhere: whoever wrote the folder has no business there.
+ * @throws FatalError `USAGE_PROJECT` for a file outside the folder, which the project's author must not reach.
  */
 export function optionsOfProject<Options extends PackageOptions>(
   folder: string,
@@ -105,18 +97,12 @@ export function optionsOfProject<Options extends PackageOptions>(
   return { program: inside(project.program), options: { ...given(own), ...given(typed) } as object as Options };
 }
 
-/** Extensions of what programs are built from. */
+/** Extensions of source files. */
 const SOURCE = /\.([cm]?[jt]s|[ch](pp)?|rs|go|zig)$/;
-/** Files that were copied or checked out together are no further apart, milliseconds. */
+/** Files that were copied or checked out together have modification times at most this far apart. */
 const TOGETHER_MS = 2_000;
 
-/**
- * Says so if a folder's source was changed after its program was built.
- *
- * @param folder - Of the package.
- * @param project - What it says.
- * @returns One warning, or none.
- */
+/** Returns a warning if a project's source changed after its program was built. */
 export function staleBuild(folder: string, { program, source, build }: Project): readonly string[] {
   if (source === undefined && build === undefined) return [];
   const timeOf = (path: string): number => statSync(join(folder, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -131,12 +117,10 @@ export function staleBuild(folder: string, { program, source, build }: Project):
 }
 
 /**
- * Path of a file that a package names, by way of its folder.
+ * Resolves a path relative to a project's folder.
  *
- * @param folder - Of the package.
- * @param path - As the package names it.
- * @param mayBeMissing - Whether it's still to be written.
- * @throws FatalError `USAGE_PROJECT` when it lies elsewhere, also by a link, or is missing.
+ * @param mayBeMissing - True for a file that is still to be written.
+ * @throws FatalError `USAGE_PROJECT` if it's missing or outside the folder, including through a symlink.
  */
 export function insideOf(folder: string, path: string, mayBeMissing: boolean = false): string {
   const file = join(folder, path);

@@ -6,20 +6,11 @@ import * as z from "zod";
 import { parseFile } from "./json-file.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/**
- * Folder of everything that belongs to the provider of a state folder.
- *
- * @param home - State folder.
- */
 export function providerFolder(home: string): string {
   return join(home, "provider");
 }
 
-/**
- * Policy file: what is taken, and for how much.
- *
- * @param home - State folder.
- */
+/** The policy file: which jobs the provider takes, and at what price. */
 export function policyFile(home: string): string {
   return join(providerFolder(home), "policy.json");
 }
@@ -27,13 +18,13 @@ export function policyFile(home: string): string {
 /** Settings of the provider, written by `provider init`. */
 export type ProviderSettings = {
   readonly version: 1;
-  /** Account of bond and standing. */
+  /** The account that owns the bond and the track record. */
   readonly provider: Address;
   /** Name of the agent's key file. */
   readonly agentKey: string;
   readonly isolation: "process" | "bubblewrap";
   readonly health: { readonly host: string; readonly port: number };
-  /** Signed profile as relays take it; absent when none is shown. */
+  /** The signed profile for relays. Absent if the provider publishes none. */
   readonly profile?: unknown;
 };
 
@@ -50,11 +41,7 @@ function settingsFile(home: string): string {
   return join(providerFolder(home), "provider.json");
 }
 
-/**
- * Tells whether `provider init` wrote its settings.
- *
- * @param home - State folder.
- */
+/** Whether `provider init` has written its settings. */
 export function hasProvider(home: string): boolean {
   return existsSync(settingsFile(home));
 }
@@ -62,8 +49,7 @@ export function hasProvider(home: string): boolean {
 /**
  * Reads the provider's settings.
  *
- * @param home - State folder.
- * @throws FatalError `CONFIG_NO_PROVIDER` before `provider init`, `CONFIG_INVALID` naming the fields that are wrong.
+ * @throws FatalError `CONFIG_NO_PROVIDER` before `provider init`, or `CONFIG_INVALID`, naming the invalid fields.
  */
 export function readProvider(home: string): ProviderSettings {
   const file = settingsFile(home);
@@ -92,17 +78,11 @@ export function readProvider(home: string): ProviderSettings {
   }
 }
 
-/**
- * Writes the provider's settings, whole or not at all.
- *
- * @param home - State folder.
- * @param settings - What is written.
- */
 export function writeProvider(home: string, settings: ProviderSettings): void {
   writeWhole(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
 }
 
-/** A running agent, as `provider start` notes it for `stop` and `status`. */
+/** A running agent, as `provider start` records it for `stop` and `status`. */
 export type RunningAgent = { readonly pid: number; readonly healthUrl?: string | undefined };
 
 const runningSchema = z.object({
@@ -115,37 +95,24 @@ function runFile(home: string): string {
   return join(providerFolder(home), "run.json");
 }
 
-/**
- * Notes this process as the running agent.
- *
- * @param home - State folder.
- * @param healthUrl - Where its health server listens, once it does.
- */
+/** Records this process as the running agent, with its health URL once that is known. */
 export function noteRunning(home: string, healthUrl?: string): void {
   writeWhole(runFile(home), `${JSON.stringify({ pid: process.pid, startedAt: startOf(process.pid), healthUrl })}\n`);
 }
 
-/**
- * Forgets the running agent, if it is this process.
- *
- * @param home - State folder.
- */
+/** Deletes the record of the running agent, if it's this process. */
 export function forgetRunning(home: string): void {
   if (readRunning(home)?.pid === process.pid) rmSync(runFile(home), { force: true });
 }
 
-/**
- * The agent that runs on a state folder.
- *
- * @param home - State folder.
- * @returns Undefined when none runs; a note that a killed one left does not count, even when another process has its number now.
- */
+/** The agent running on a state folder, if any. A killed agent's record doesn't count, even if its PID was reused. */
 export function readRunning(home: string): RunningAgent | undefined {
   let noted: unknown;
   try {
     noted = parseFile(runFile(home));
   } catch {
-    // No note, or no note of ours: then there is no process to speak to. The agent's own lock still lets no second one start.
+    // No valid record, so there is no process to signal. The agent's own lock still prevents a second one from
+    // starting.
     return undefined;
   }
   const parsed = runningSchema.safeParse(noted);
@@ -159,15 +126,15 @@ export function readRunning(home: string): RunningAgent | undefined {
   return startOf(pid) === startedAt ? { pid, healthUrl } : undefined;
 }
 
-/** When a process started, in this system's words. Undefined if it doesn't say, and then the number has to do. */
+/** A process's start time in the system's own format. Undefined if unavailable, and then the PID has to do. */
 function startOf(pid: number): string | undefined {
   try {
     if (process.platform === "darwin") {
-      // Every process must get the same text, whatever its language and time zone.
+      // Every process must get the same text, whatever its locale and time zone.
       const env = { LC_ALL: "C", TZ: "UTC" };
       return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).trim();
     }
-    // The name in brackets may hold anything; the 20th word after it is the start time.
+    // The name in parentheses can contain anything. The 20th field after it is the start time.
     return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[19];
   } catch {
     return undefined;

@@ -49,7 +49,7 @@ for (const [options, words] of relations) {
     assert.equal(say({ attribute: "income", ...options }), words));
 }
 
-test("a scorecard comes from a file, by its name in the data set", () => {
+test("a scorecard statement comes from a file, by its name in the dataset", () => {
   const file = join(folder, "check.json");
   const clauses = [{ coefficients: { score: "1" }, atLeast: "700", weight: 1 }];
   writeFileSync(file, JSON.stringify({ kind: "scorecard", scorecard: "check", clauses, cutoff: 1 }));
@@ -73,19 +73,19 @@ const unclear: readonly [string, StatementOptions, string][] = [
   ["another unit", { attribute: "income", atLeast: "5 USD" }, "VALUE_INVALID"],
 ];
 for (const [what, options, code] of unclear) {
-  test(`${what} is refused with ${code}`, async () => {
+  test(`rejects ${what} with ${code}`, async () => {
     await assertCode(() => say(options), code);
   });
 }
 
-test("papers are three parts or none", async () => {
+test("an identity document needs all three fields or none", async () => {
   assert.equal(papersOf({}), undefined);
   const papers = { name: "Ada", birthDate: "1990-05-17", document: "X-1" };
   assert.deepEqual(papersOf(papers), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
   await assertCode(() => papersOf({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
 });
 
-test("verifiers under development keys are known on local chains only; others by what a person compared", async () => {
+test("accepts development verifiers only on local chains, and others only if configured", async () => {
   const hash = `0x${"AB".repeat(32)}`;
   const network = (chainId: number): ReturnType<typeof networkSchema.parse> =>
     networkSchema.parse({
@@ -101,7 +101,7 @@ test("verifiers under development keys are known on local chains only; others by
   assert.deepEqual(await verifiersOf(network(1)), { "sealed-answer": [], scorecard: [hash.toLowerCase()] });
 });
 
-test("without the packages under the GPL everything else works, and queries say what to install", () => {
+test("without the GPL packages, queries say what to install and everything else works", () => {
   const home = join(folder, "home");
   mkdirSync(join(home, "keys"), { recursive: true });
   writeFileSync(join(home, "keys", "someone.json"), JSON.stringify({ address: `0x${"77".repeat(20)}` }));

@@ -11,7 +11,7 @@ import { type Context, queryMarketOf } from "./context.ts";
 import { matchId } from "./ids.ts";
 
 /**
- * The packages of zero-knowledge queries, which are under the GPL and an installation of their own.
+ * Loads the zero-knowledge query packages, which are GPL-licensed and installed separately.
  *
  * @throws FatalError `QUERIES_NOT_INSTALLED`
  */
@@ -27,12 +27,7 @@ export async function loadQueries(): Promise<{
   }
 }
 
-/**
- * What is thrown when an optional package is missing; anything else passes.
- *
- * @param error - Of an import.
- * @param name - The package.
- */
+/** Turns a failed import of an optional package into a clear error. Other errors pass through. */
 export function notInstalled(error: unknown, name: string): unknown {
   if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") return error;
   return new FatalError(
@@ -42,12 +37,7 @@ export function notInstalled(error: unknown, name: string): unknown {
   );
 }
 
-/**
- * Code hashes of the verifiers that are taken: on local chains those under the development keys, besides those of the network's
- * settings.
- *
- * @param network - Network.
- */
+/** Code hashes of the accepted verifiers: the network's, plus the development ones on a local chain. */
 export async function verifiersOf(network: Pick<Network, "chainId" | "verifiers">): Promise<KnownVerifiers> {
   const given = network.verifiers ?? {};
   const development: Record<string, readonly Hex[]> = {};
@@ -60,20 +50,14 @@ export async function verifiersOf(network: Pick<Network, "chainId" | "verifiers"
   return { "sealed-answer": of("sealed-answer"), scorecard: of("scorecard") };
 }
 
-/**
- * Folder of the queries that the chosen key asked; its records open with that key.
- *
- * @param context - Of the command.
- */
+/** The folder of the selected key's queries. Its files are encrypted for that key. */
 export function queryFolder(context: Context): string {
   return join(context.home, "queries", context.address().toLowerCase());
 }
 
 /**
- * What files of the chosen key are encrypted under: a secret that follows from the key, so that they give nobody a second lock to guess
- * at. The passphrase opens those of earlier versions.
- *
- * @param context - Of the command.
+ * The secrets that encrypt the selected key's files. They're derived from the key, so that attackers get no second
+ * passphrase to guess. The passphrase opens files from earlier versions.
  */
 export async function fileSecrets(
   context: Context,
@@ -82,7 +66,7 @@ export async function fileSecrets(
   return { key: account.deriveSecret("query-files"), passphrase: await context.passphrase() };
 }
 
-/** The client of the chosen key's questions. */
+/** Creates the query client for the selected key. */
 export async function getQueryClient(context: Context, options: { readonly signs: boolean }): Promise<QueryClient> {
   return {
     client: options.signs ? await context.querySigner() : await context.queryReader(),
@@ -94,10 +78,8 @@ export async function getQueryClient(context: Context, options: { readonly signs
 }
 
 /**
- * The query of the chosen key that a person means.
+ * Resolves a full query ID or a prefix among the selected key's queries.
  *
- * @param context - Of the command.
- * @param text - A whole id or the beginning of one.
  * @throws FatalError `USAGE_QUERY`, `QUERY_UNKNOWN`, `QUERY_AMBIGUOUS`
  */
 export function findQueryId(context: Context, text: string): Hex {
@@ -131,11 +113,9 @@ function idsIn(folder: string): Hex[] {
 }
 
 /**
- * A dataset of a domain provider, whose definition hashes to its id.
+ * Fetches a data provider's dataset, whose definition must hash to its ID.
  *
- * @param context - Of the command.
- * @param url - Base URL of the provider's agent.
- * @param dataset - Id; the only one when undefined.
+ * @param dataset - The ID. Optional if the provider has only one dataset.
  * @throws What `fetchDataset` throws.
  */
 export async function datasetAt(context: Context, url: string, dataset: string | undefined): Promise<FetchedDataset> {

@@ -1,10 +1,10 @@
 import { pause } from "@quorate/core";
 import type { Context } from "./context.ts";
 
-/** What a running agent says of itself. */
+/** Reads a running agent's health report. */
 export async function readHealth(url: string): Promise<string> {
   try {
-    // Each of its checks may take 5 s, and does when a node is away.
+    // Each check may take 5 s, and does if an RPC endpoint is down.
     const response = await fetch(`${url}/ready`, { signal: AbortSignal.timeout(6_000) });
     if (response.ok) return "ready";
     const { checks } = (await response.json()) as { checks: Record<string, { ok: boolean; detail?: string }> };
@@ -15,14 +15,14 @@ export async function readHealth(url: string): Promise<string> {
   }
 }
 
-/** An agent that lacks gas, bond or a policy runs, and takes no work. */
+/** An agent without gas, a bond or a policy keeps running, but takes no work. */
 export async function warnUnlessReady(
   { output, signal }: Context,
   healthUrl: string,
   work: "jobs" | "questions",
 ): Promise<void> {
   if ((await readHealth(healthUrl)) === "ready") return;
-  // A block that is being read just now is no reason to warn.
+  // A block that is still being processed is no reason to warn.
   await pause(3_000, signal).catch(() => {});
   const health = await readHealth(healthUrl);
   if (health !== "ready" && !signal.aborted) output.warn(`The agent takes no ${work}: ${health}`);

@@ -21,7 +21,7 @@ after(() => {
 const limits = { fuel: "1000", memory: "64M", output: "1M", wallTime: "30s" };
 const set = ["seats=2", `seed=${"0".repeat(64)}`, "from=block 7 = the last one"];
 
-test("a ready program is packed by its name, with settings as arguments and a table of any name", async () => {
+test("packages a ready program by name, with settings as arguments and a table of any name", async () => {
   mkdirSync("draw", { recursive: true });
   writeFileSync("my liste.csv", "name\nAda\n");
   for (const [name, version] of Object.entries({ draw: "1.1", "draw@1.0": "1.0" })) {
@@ -57,7 +57,7 @@ test("a setting's alias builds the same package as its original name, and a conf
   }
 });
 
-test("a ready program gets any table as CSV in UTF-8, and one that is that already as it is", async () => {
+test("converts a ready program's table to UTF-8 CSV, unless it already is", async () => {
   const german = Buffer.from(
     "name;Stra\xdfe\r\nJ\xf6rg Sch\xe4fer;Gr\xfcner Weg\r\nK\xe4the B\xe4cker;M\xfchlstra\xdfe\r\n",
     "latin1",
@@ -70,7 +70,7 @@ test("a ready program gets any table as CSV in UTF-8, and one that is that alrea
     );
   assert.equal(
     await tableOf("Tombola Frühling.csv"),
-    // Nobody needs to know where they live.
+    // The unused address column is dropped.
     "name\nJörg Schäfer\nKäthe Bäcker\n",
   );
   assert.equal(await tableOf("plain.csv"), "name;x\r\nAda;1,5\r\n");
@@ -82,7 +82,7 @@ test("a ready program gets any table as CSV in UTF-8, and one that is that alrea
   assert.match(message, /^picture\.xlsx can't be read/);
 });
 
-test("a ready program finds its columns under other names, and asks where several can be meant", async () => {
+test("finds a ready program's columns under other names, and asks if several could match", async () => {
   writeFileSync("klasse.csv", "Schüler;Punkte\nMia;5\n");
   writeFileSync("klassen.csv", "Klasse;Schüler\n5a;Mia\n");
   const draw = async (file: string, column?: readonly string[]): Promise<readonly unknown[]> => {
@@ -96,7 +96,7 @@ test("a ready program finds its columns under other names, and asks where severa
   await assertCode(draw("klassen.csv", ["name=Kind"]), "USAGE_PROGRAM");
 });
 
-test("the example of each ready program goes as it is", async () => {
+test("each ready program's example is sent unchanged", async () => {
   for (const { name, example } of programs) {
     writeFileSync(example.file, example.text);
     const settings = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
@@ -105,7 +105,7 @@ test("the example of each ready program goes as it is", async () => {
   }
 });
 
-test("a script is packed beside its interpreter, which jobs share, with limits that suit it", async () => {
+test("packages a script with its shared interpreter and suitable limits", async () => {
   writeFileSync("analysis.py", "print(1)");
   const { manifest, files } = await packageOf("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
   assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["/python-start-2", "analysis.py", "x"]]);
@@ -119,7 +119,7 @@ test("a script is packed beside its interpreter, which jobs share, with limits t
   ]);
 });
 
-test("a draw without a seed is a rehearsal until its number is there, and a series takes no seed that is known before", async () => {
+test("a draw is a rehearsal until it has a seed, and a series rejects a fixed seed", async () => {
   writeFileSync("list.csv", "name\nAda\n");
   const options = { ...limits, data: ["list.csv"] };
   const rehearsal = await packageOf("draw", { ...options, set: ["seats=1"] }, folder, true);
@@ -133,7 +133,7 @@ test("a draw without a seed is a rehearsal until its number is there, and a seri
   await assertCode(() => refuseKnownNumber("draw", { ...options, set }, folder), "USAGE_SERIES");
 });
 
-test("settings that a ready program doesn't have, lacks or can't take are refused by name", async () => {
+test("names a ready program's unknown, missing and invalid settings", async () => {
   const refused = async (program: string, options: object): Promise<string> =>
     (await assertCode(() => packageOf(program, { ...limits, ...options }, folder), "USAGE_PROGRAM")).message;
   assert.match(await refused("draw", { set: ["seat=2"] }), /no option "seat".*winners/);
@@ -143,7 +143,7 @@ test("settings that a ready program doesn't have, lacks or can't take are refuse
   assert.match(await refused("drew", {}), /program list/);
 });
 
-test("a file with the name of a ready program is never taken for it, nor the other way round", async (t) => {
+test("never confuses a file with a ready program of the same name", async (t) => {
   writeFileSync("stv", "export default 1");
   t.after(() => rmSync("stv"));
   const { message } = await assertCode(() => packageOf("stv", limits, folder), "USAGE_PROGRAM");
@@ -159,7 +159,7 @@ test("a file with the name of a ready program is never taken for it, nor the oth
   await assertCode(() => packageOf("stv", { ...limits, runtime: "js", set }, folder), "USAGE_PROGRAM");
 });
 
-test("--sheet and --encoding say how a file is read, and without them an own program gets it as it is", async () => {
+test("--sheet and --encoding control parsing, and without them a custom program gets the file unchanged", async () => {
   // The column "name" has Ada in the sheet May, and Bela in June.
   const book = readFileSync(new URL("testing/two-sheets.xlsx", import.meta.url));
   writeFileSync("book.xlsx", book);

@@ -8,7 +8,7 @@ import { readingOf, type TableOptions } from "./table-options.ts";
 
 export { type LaterNumber, type LoadedProgram as ReadyPackage, laterSettingsOf, withNumber } from "@quorate/sdk/node";
 
-/** Options of a package whose program may be a ready one. */
+/** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &
   TableOptions & {
     readonly set?: readonly string[];
@@ -17,11 +17,8 @@ export type ProgramOptions = PackageOptions &
   };
 
 /**
- * Refuses a number that would be the same each time: from the second time on people know it before the table is fixed.
+ * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
  *
- * @param program - As `packageOf` takes it.
- * @param options - As typed.
- * @param home - State folder, which has programs of others.
  * @throws FatalError `USAGE_SERIES`
  */
 export async function refuseKnownNumber(program: string, { set = [] }: ProgramOptions, home: string): Promise<void> {
@@ -37,14 +34,11 @@ export async function refuseKnownNumber(program: string, { set = [] }: ProgramOp
 }
 
 /**
- * Makes a package of what was typed as the program: the path of a file, or of a folder that says what is in it, or the name of a ready
- * program.
+ * Builds a package from the program argument.
  *
- * @param program - `draw.js`, `sales/`, `draw` or `draw@1.0`.
- * @param options - Data, settings, limits.
- * @param home - State folder, which has programs of others.
- * @param mayRehearse - Whether a number that comes later may still be missing: a rehearsal is nothing to pay for.
- * @param ask - Settles what a table leaves open. Without it, that is refused.
+ * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
+ * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
+ * @param ask - Resolves ambiguities in a table. Without it, they're errors.
  * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
  */
 export async function packageOf(

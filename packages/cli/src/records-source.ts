@@ -5,12 +5,12 @@ import type { Command } from "commander";
 import { given } from "./given.ts";
 import { readingOf, type TableOptions, withTableOptions } from "./table-options.ts";
 
-/** Options that say where records come from, and how they're written. */
+/** Options for where records come from, and their format. */
 export type SourceOptions = TableOptions & {
   readonly [O in "list" | "timestamps" | "timeZone" | "format" | "query"]?: string;
 };
 
-/** What a file may leave open, and a mapping keeps once it was said. */
+/** Format choices that a file leaves ambiguous, and that a mapping saves. */
 export type Decided = {
   [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates" | "timestamps" | "timeZone"]?: string;
 } & {
@@ -19,11 +19,7 @@ export type Decided = {
 
 const FORMATS = ["csv", "json", "sqlite", "postgres"] as const;
 
-/**
- * Adds the options that say how to read a source.
- *
- * @param command - That takes one.
- */
+/** Adds the options for reading a source. */
 export function withSourceOptions(command: Command): Command {
   return withTableOptions(command)
     .option("--format <name>", "csv (also .xlsx and .ods), json, sqlite or postgres (default: detected)")
@@ -31,25 +27,16 @@ export function withSourceOptions(command: Command): Command {
     .option("--list <path>", "list to read from a JSON file that has several, such as data.employees");
 }
 
-/**
- * What options say of a file.
- *
- * @param options - Of the command.
- */
+/** The format choices given as options. */
 export function decidedOf({ list, timestamps, timeZone, ...table }: SourceOptions): Decided {
   if (timestamps !== undefined && !/^(days|days-exclusive|exact)$/.test(timestamps))
     throw new FatalError("USAGE_FORMAT", `--timestamps ${timestamps} isn't valid. Use days, days-exclusive or exact.`);
-  // Next month's file has other lines.
+  // Next month's file will have different rows.
   const { keepLines, skipLines, hiddenRows, ...lasting } = readingOf(table);
   return given({ ...lasting, list, timestamps, timeZone });
 }
 
-/**
- * Where records come from, by its name and its first bytes unless it was said.
- *
- * @param path - File or URL.
- * @param options - Of the command.
- */
+/** Resolves a file or URL to a records source. Without `--format`, its name and first bytes decide. */
 export function sourceOf(path: string, options: SourceOptions): ImportSource {
   const format = options.format ?? formatOf(path);
   const { decimal, dates, ...table } = readingOf(options);
@@ -74,7 +61,7 @@ function formatOf(path: string): (typeof FORMATS)[number] {
     readSync(file, start);
     closeSync(file);
   } catch {
-    // The reader says what is wrong with it.
+    // The reader will report what is wrong with it.
     return "csv";
   }
   const text = start.toString("latin1").replace(/\0/g, "");

@@ -3,9 +3,8 @@ import { createRelayClient, type RelayClient } from "@quorate/wire";
 import type { Context } from "./context.ts";
 
 /**
- * Relay client of the chosen network.
+ * Creates a relay client for the selected network.
  *
- * @param context - Of the command.
  * @throws FatalError `CONFIG_NO_RELAY`
  */
 export function relaysOf(context: Pick<Context, "network" | "logger">): RelayClient {

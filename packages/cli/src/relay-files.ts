@@ -3,20 +3,15 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { parseFile } from "./json-file.ts";
 
-/**
- * Where `relay setup` keeps a relay's settings.
- *
- * @param home - State folder.
- */
+/** Where `relay setup` saves a relay's settings. */
 export function relaySettingsFile(home: string): string {
   return join(home, "relay", "settings.json");
 }
 
 /**
- * A relay's settings as they were written. The relay checks them.
+ * Reads a relay's settings without validating them, which the relay does.
  *
- * @param home - State folder.
- * @param named - `--config`. Without it those of `relay setup` count, if there are some.
+ * @param named - `--config`. Defaults to the file that `relay setup` wrote, if there is one.
  * @throws FatalError `CONFIG_INVALID`
  */
 export function readRelaySettings(home: string, named: string | undefined): Record<string, unknown> {

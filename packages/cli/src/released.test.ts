@@ -1,4 +1,4 @@
-// What a released version left in a state folder: it opens, whole, and is encrypted on the way.
+// A released version's state folder must open completely, and gets encrypted along the way.
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ function stateFolder(t: TestContext): string {
   const home = mkdtempSync(join(tmpdir(), "quorate-released-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
   cpSync(released, home, { recursive: true });
-  // A checkout makes files that everybody can read.
+  // Files in a checkout are world-readable.
   chmodSync(keyFile(home, "user"), 0o600);
   return home;
 }
@@ -34,7 +34,7 @@ async function list(home: string): Promise<unknown> {
   return JSON.parse(out);
 }
 
-test("jobs of an earlier version are listed without a passphrase, before and after their files are encrypted", async (t) => {
+test("lists an earlier version's jobs without a passphrase, before and after they're encrypted", async (t) => {
   const home = stateFolder(t);
   const file = join(home, "jobs", `${testHash(1)}.json`);
   const before = await list(home);
@@ -71,7 +71,7 @@ test("jobs of an earlier version are listed without a passphrase, before and aft
   assert.deepEqual(new Set(opened), new Set(["user"]));
 });
 
-test("a job of an account whose key is not there is listed, and says which key opens it", async (t) => {
+test("lists a job whose key is missing, and says which key opens it", async (t) => {
   const home = stateFolder(t);
   const file = join(home, "jobs", `${testHash(1)}.json`);
   const store = jobStore({ home, account: async (name = "") => loadKeystore(keyFile(home, name), passphrase) });

@@ -12,14 +12,12 @@ import { relaysOf } from "./relay-client.ts";
 import { getRunStore } from "./run-store.ts";
 import { readTrust } from "./trust-file.ts";
 
-/** Purpose of the secret that job files are encrypted under, as `KeyAccount.deriveSecret` takes it. */
+/** The purpose passed to `KeyAccount.deriveSecret` for the secret that encrypts job files. */
 const JOB_FILES = "job-files";
 
 /**
- * Where the keys and the progress of requested jobs are kept, encrypted under a secret that follows from the requester's key. What
- * {@link keptJob} tells needs no passphrase.
- *
- * @param context - Of the command, which opens key files.
+ * The store for jobs' keys and progress, encrypted with a secret derived from the requester's key. {@link keptJob}
+ * needs no passphrase.
  */
 export function jobStore(context: Pick<Context, "home" | "account">): FileKeyStore {
   return fileKeyStore({
@@ -38,7 +36,7 @@ function keyNameOf(home: string, requester: Address): string {
   );
 }
 
-/** The key is open now: job files that an earlier version left in the plain are encrypted. */
+/** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
 async function sealOldJobs(context: Context): Promise<void> {
   try {
     await jobStore(context).seal(context.address(), unixSeconds(systemClock));
@@ -48,22 +46,22 @@ async function sealOldJobs(context: Context): Promise<void> {
   }
 }
 
-/** What a command needs of its client. */
+/** What a command needs from its client. */
 export type ClientNeeds = {
-  /** Whether the chosen key signs. */
+  /** Whether it signs with the selected key. */
   readonly signs: boolean;
-  /** Whether offers are judged, which may need the market's history. */
+  /** Whether it evaluates offers, which may need the market's history. */
   readonly judges?: boolean;
-  /** A job that's only watched. That takes none of its keys, so no passphrase. */
+  /** A job that is only watched, which needs neither its keys nor a passphrase. */
   readonly watches?: Hex;
 };
 
-/** The single steps of {@link getJobClient}. */
+/** The low-level requester behind {@link getJobClient}. */
 export async function requesterOf(context: Context, needs: ClientNeeds): Promise<Requester> {
   return (await getJobClient(context, needs)).requester;
 }
 
-/** The client that the SDK's workflows take, with the keys, runs and trust policy of the state folder. */
+/** Creates the client for the SDK's workflows, with the state folder's keys, runs and trust policy. */
 export async function getJobClient(
   context: Context,
   options: ClientNeeds = { signs: true, judges: true },
@@ -98,7 +96,7 @@ export async function getJobClient(
     sources,
     fromBlock: watched?.createdAtBlock ?? network.fromBlock,
     confirmations: network.confirmations,
-    // A job that the same key requested elsewhere, with keys that it can derive again, opens here too.
+    // A job that the same key requested on another machine opens here too, if its keys can be derived again.
     ...(options.signs ? { earlierSecrets: await deriveRequesterSecrets(client) } : {}),
     logger: context.logger,
     runStore: getRunStore(context.home),

@@ -1,4 +1,4 @@
 import { languages } from "@quorate/runtimes";
 
-/** What `--runtime` takes, for people. */
+/** The values of `--runtime`, for the help. */
 export const runtimeNames: string = [...languages.map(({ name }) => name), "js or wasi"].join(", ");

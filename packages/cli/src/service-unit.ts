@@ -1,32 +1,30 @@
 import { FatalError } from "@quorate/core";
 
-/** What a unit of systemd starts, and as whom. */
+/** What a systemd unit starts, and as which user. */
 export type ServiceUnit = {
-  /** What people see in lists of services. */
   readonly description: string;
   /** Program and arguments, without the passphrase. */
   readonly command: readonly [string, ...string[]];
-  /** File whose first line is the key's passphrase; absent where no key is needed. */
+  /** A file whose first line is the key's passphrase. Absent if no key is needed. */
   readonly passphraseFile?: string | undefined;
   /** Folders that it writes to. */
   readonly folders: readonly string[];
-  /** User that it runs as, for a unit of the system; absent for a unit of the user's own. */
+  /** The user to run as, for a system unit. Absent for a user unit. */
   readonly uid?: number | undefined;
 };
 
 /**
- * Text of a unit that keeps a server running.
+ * Renders the systemd unit that keeps a server running.
  *
- * @param service - What it starts.
- * @throws FatalError `USAGE_SERVICE` for a path that no unit can name.
+ * @throws FatalError `USAGE_SERVICE` for a path that a unit file can't express.
  */
 export function unitText({ description, command, passphraseFile, folders, uid }: ServiceUnit): string {
   const isSystem = uid !== undefined;
   const [program, ...parameters] = command;
-  // Variables are put into parameters alone.
+  // systemd expands variables only in arguments, not in the executable's path.
   const start = [word(program), ...parameters.map(commandWord)];
   if (passphraseFile !== undefined) {
-    // Root reads the file, and shows it to this service alone.
+    // Root reads the file, and exposes it only to this service.
     const readable = isSystem ? `"\${CREDENTIALS_DIRECTORY}/passphrase"` : commandWord(passphraseFile);
     start.push("--passphrase-file", readable);
   }
@@ -40,7 +38,7 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
           `RequiresMountsFor=${folders.map(word).join(" ")}`,
         ]
       : []),
-    // It is tried again however long a node or a disk is away.
+    // Keep restarting, however long an RPC endpoint or disk is down.
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
@@ -48,16 +46,16 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
     `ExecStart=${start.join(" ")}`,
     "Restart=on-failure",
     "RestartSec=10",
-    // Only the server is asked to end: it brings programs that run to theirs.
+    // Only the main process gets the signal. It stops the running programs itself.
     "KillMode=mixed",
     "TimeoutStopSec=60",
-    // A program that takes too much memory ends alone.
+    // A program that runs out of memory doesn't take the service down.
     "OOMPolicy=continue",
-    // The journal rotates the log, and deletes its oldest part when it takes too much of the disk.
+    // journald rotates the log, and deletes the oldest entries when it uses too much disk space.
     "StandardOutput=journal",
     "SyslogIdentifier=%N",
     "UMask=0077",
-    // What programs are kept apart by needs namespaces and mounts of its own, and their engine compiles code: those stay allowed.
+    // The sandbox needs its own namespaces and mounts, and its engine compiles code, so those stay allowed.
     "NoNewPrivileges=yes",
     "LockPersonality=yes",
     "RestrictRealtime=yes",
@@ -88,19 +86,19 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
   return `${lines.join("\n")}\n`;
 }
 
-/** A word of a setting, as systemd reads it back. */
+/** Quotes a setting's value for systemd. */
 function word(text: string): string {
   const plain = specifiers(text);
   return /^[\w./:@%=+-]+$/.test(plain) ? plain : `"${plain.replaceAll(/[\\"]/g, "\\$&")}"`;
 }
 
-/** A word of a command line, where systemd puts in variables too. */
+/** Quotes a command-line argument, in which systemd also expands variables. */
 function commandWord(text: string): string {
   return word(text).replaceAll("$", "$$$$");
 }
 
 function specifiers(text: string): string {
-  // A line end would begin another setting.
+  // A newline would start another setting.
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   if (/[\u0000-\u001f\u007f]/.test(text))
     throw new FatalError(

@@ -1,4 +1,4 @@
-// What every set-up looks at, whatever it sets up.
+// Checks that all guided setups share.
 
 import { viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
@@ -8,15 +8,13 @@ import { isLocal } from "./config.ts";
 import type { Context } from "./context.ts";
 import { relaysOf } from "./relay-client.ts";
 
-/** Longest wait for one node or relay, milliseconds. */
+/** The timeout for one RPC endpoint or relay. */
 const PATIENCE_MS = 15_000;
 
 /**
- * Stops before anything is signed for a market that isn't there.
+ * Fails before anything is signed if the market doesn't exist.
  *
- * @param context - Of the command.
- * @param market - As the network names it.
- * @param option - That corrects it.
+ * @param option - The flag that corrects it.
  * @throws FatalError `USAGE_NETWORK`; RetryableError `NODE_UNREACHABLE`
  */
 export async function requireMarket(context: Context, market: Address, option: string): Promise<void> {
@@ -29,11 +27,9 @@ export async function requireMarket(context: Context, market: Address, option: s
 }
 
 /**
- * Asks each node. One that is away is only a warning while enough others answer.
+ * Checks each RPC endpoint. An unreachable one is only a warning as long as `needed` others respond.
  *
- * @param context - Of the command.
- * @param needed - Nodes that have to answer.
- * @returns What keeps a server from working, in sentences without a full stop.
+ * @returns The problems, as sentences without a final period.
  */
 export async function nodeProblems(context: Context, needed = 1): Promise<readonly string[]> {
   const { rpc, rpcLimits: limits, chainId } = context.network().network;
@@ -61,7 +57,6 @@ export async function nodeProblems(context: Context, needed = 1): Promise<readon
 /**
  * Compares this machine's clock with those of the relays, or else with the newest block.
  *
- * @param context - Of the command.
  * @returns As {@link nodeProblems}.
  */
 export async function clockProblems(context: Context): Promise<readonly string[]> {
@@ -74,13 +69,13 @@ export async function clockProblems(context: Context): Promise<readonly string[]
     const behindS = relays.clockBehindS?.();
     if (behindS !== undefined) return [`Set the clock: it's ${off(behindS)}`];
   }
-  // A local chain has whatever time a test gave it.
+  // A local chain's clock may have been set by a test.
   if (isLocal(network)) return [];
   const { timestamp } = await (await context.publicClient()).getBlock();
   const behindS = Number(timestamp) - Date.now() / 1_000;
   if (Math.abs(behindS) <= MAX_CLOCK_SKEW_S) return [];
   if (behindS > 0) return [`Set the clock: it's ${off(behindS)}`];
-  // Some chains make a block only when somebody sends something.
+  // Some chains only produce a block when there is a transaction.
   context.output.warn(
     `Your clock is ${off(behindS)} of the newest block. Check the clock, and whether your node is up to date.`,
   );
@@ -88,10 +83,9 @@ export async function clockProblems(context: Context): Promise<readonly string[]
 }
 
 /**
- * Ends a set-up that has done what it can, if something is left for its operator.
+ * Ends a setup with the problems that are left for the operator, if there are any.
  *
- * @param what - What can't be done yet, as a sentence without a full stop.
- * @param problems - Why.
+ * @param what - What doesn't work yet, as a sentence without a final period.
  * @throws RetryableError `SETUP_INCOMPLETE`
  */
 export function requireNoProblem(what: string, problems: readonly string[]): void {

@@ -6,7 +6,6 @@ import { given } from "./given.ts";
 import { readJsonFile } from "./json-file.ts";
 import { parseDay } from "./units.ts";
 
-/** Options that name a statement. */
 export type StatementOptions = {
   readonly attribute?: string;
   readonly atLeast?: string;
@@ -21,11 +20,7 @@ export type StatementOptions = {
   readonly asOf?: string;
 };
 
-/**
- * Adds the options that name a statement.
- *
- * @param command - Command.
- */
+/** Adds the options that describe a statement. */
 export function withStatementOptions(command: Command): Command {
   return command
     .option("--attribute <name>", 'what the question is about, such as "yearly income"')
@@ -42,9 +37,9 @@ export function withStatementOptions(command: Command): Command {
 }
 
 /**
- * The statement that the options name.
+ * Builds the statement that the options describe.
  *
- * @param build - The SDK's `buildStatement`, for the dataset.
+ * @param build - The SDK's `buildStatement`, bound to the dataset.
  * @throws FatalError `USAGE_STATEMENT`, `STATEMENT_INVALID`, `VALUE_INVALID`
  */
 export function statementOf(options: StatementOptions, build: (input: StatementInput) => Statement): Statement {
@@ -69,18 +64,13 @@ function misstated(why: string): FatalError {
   return new FatalError("USAGE_STATEMENT", `The statement is not clear: ${why}.`);
 }
 
-/** Options that name a person's papers. */
 export type PapersOptions = {
   readonly name?: string;
   readonly birthDate?: string;
   readonly document?: string;
 };
 
-/**
- * Adds the options that name papers.
- *
- * @param command - Command.
- */
+/** Adds the options for an identity document. */
 export function withPapersOptions(command: Command): Command {
   return command
     .option("--name <text>", "name, as on the ID")
@@ -89,11 +79,9 @@ export function withPapersOptions(command: Command): Command {
 }
 
 /**
- * The papers that options name.
+ * Parses the identity document options, or returns undefined if none is given.
  *
- * @param options - As typed.
- * @returns Undefined when none is named.
- * @throws FatalError `USAGE_PAPERS` when a part is missing.
+ * @throws FatalError `USAGE_PAPERS` if a field is missing.
  */
 export function papersOf({ name, birthDate, document }: PapersOptions): Papers | undefined {
   if (name === undefined && birthDate === undefined && document === undefined) return undefined;

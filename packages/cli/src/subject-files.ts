@@ -9,7 +9,7 @@ import { parseFile } from "./json-file.ts";
 import { fileSecrets, loadQueries } from "./queries.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/** A domain provider that the subject of a state folder deals with. */
+/** A data provider that the subject has used. */
 export type KnownDomain = {
   readonly provider: Address;
   readonly url: string;
@@ -33,9 +33,8 @@ function subjectFolder(context: Context): string {
 }
 
 /**
- * The domain providers that the chosen key has dealt with as a subject.
+ * The data providers that the selected key has used as a subject.
  *
- * @param context - Of the command.
  * @throws FatalError `CONFIG_INVALID`
  */
 export function knownDomains(context: Context): readonly KnownDomain[] {
@@ -50,12 +49,7 @@ export function knownDomains(context: Context): readonly KnownDomain[] {
   }
 }
 
-/**
- * Remembers a domain provider.
- *
- * @param context - Of the command.
- * @param domain - Provider and URL, in place of an earlier entry of the same provider.
- */
+/** Saves a data provider, replacing any earlier entry for it. */
 export function rememberDomain(context: Context, domain: KnownDomain): void {
   const others = knownDomains(context).filter(
     ({ provider }) => provider.toLowerCase() !== domain.provider.toLowerCase(),
@@ -65,10 +59,8 @@ export function rememberDomain(context: Context, domain: KnownDomain): void {
 }
 
 /**
- * The domain provider that a person means.
+ * Selects a data provider by address, or the only known one.
  *
- * @param context - Of the command.
- * @param provider - Address; the only known one when undefined.
  * @throws FatalError `USAGE_DOMAIN`
  */
 export function chooseDomain(context: Context, provider: string | undefined): KnownDomain {
@@ -92,10 +84,8 @@ export function chooseDomain(context: Context, provider: string | undefined): Kn
 }
 
 /**
- * The client of the chosen key as a subject at a domain provider; its secret follows from a signature of the key.
- *
- * @param context - Of the command.
- * @param domain - Provider.
+ * Creates the subject client for the selected key and a data provider. Its secret is derived from a signature by that
+ * key.
  */
 export async function subjectOf(context: Context, domain: KnownDomain): Promise<SubjectClient> {
   const { network } = context.network();

@@ -11,7 +11,7 @@ import { makeToken } from "./token.ts";
 const provider = testAddress(5);
 const token = makeToken(testAddress(2), "QTD", 6);
 
-/** A market of a real chain on which everybody has nothing. */
+/** A market on a real chain where every balance is zero. */
 function marketOf(chainId: number): MarketClient {
   const answers: Record<string, unknown> = {
     eth_call: `0x${"0".repeat(192)}`,
@@ -23,7 +23,7 @@ function marketOf(chainId: number): MarketClient {
   return { public: createPublicClient({ transport }), chainId, market: testAddress(1) };
 }
 
-test("who has too little to set up a server hears how much, where to send it and what for, before a key is opened", async () => {
+test("an underfunded setup says how much to send, where and why, before unlocking a key", async () => {
   const needs = {
     agent: testAddress(7),
     token,
@@ -43,7 +43,7 @@ test("who has too little to set up a server hears how much, where to send it and
   );
 });
 
-test("an agent is authorized anew in time, within the limits that its organization set, and never after it was revoked", async () => {
+test("renews an agent's authorization in time and within its limits, but never after a revocation", async () => {
   const [agent, now, day] = [testAddress(7), 1_800_000_000, 86_400];
   const usual = { maxBondPerSeat: 100n, minCommitWindow: 300, lifetimeS: 90 * day };
   const next = (maxBondPerSeat: bigint, minCommitWindow: number, validUntil: number) =>

@@ -17,42 +17,34 @@ import { payMissing } from "./pay-once.ts";
 import { makeToken, type Token } from "./token.ts";
 import { roundUp } from "./units.ts";
 
-/** Gas of all that an organization sends while it is set up, with room for rising fees. */
+/** Gas for all of an organization's setup transactions, with room for rising fees. */
 const OWN_GAS = 500_000n;
 
-/** Time that an authorization has left when it is renewed, seconds. */
+/** An authorization is renewed once it has this much time left. */
 const RENEWED_S = 28 * 86_400;
 
-/** So much, and when to bring it back to that. */
+/** A target balance, and the threshold for topping it up. */
 export type Level = {
   readonly least: bigint;
   readonly full: bigint;
 };
 
-/** Pieces of work that a server's gas money is for, and how few are worth sending it more. */
+/** How many jobs or queries a server's gas should cover, and the threshold for a top-up. */
 const WORK = { least: 3n, full: 10n };
 
 /**
- * Gas money of a server.
+ * A server's target gas balance.
  *
- * @param chainId - Names the coin.
  * @param text - `--gas`.
- * @param wei - Gas money of a piece of work.
- * @param reserve - Wei that stay besides.
+ * @param wei - The gas cost of one job or query.
+ * @param reserve - Wei to keep on top of that.
  */
 export function gasLevelOf(chainId: number, text: string | undefined, wei: bigint, reserve = 0n): Level {
   const coin = makeToken(zeroAddress, chainOf(chainId)?.coin ?? "ETH", 18);
   return levelOf(text, "--gas", coin, [reserve + wei * WORK.least, reserve + wei * WORK.full]);
 }
 
-/**
- * The level that somebody named, else the usual one.
- *
- * @param text - Amount as typed.
- * @param option - Shown in errors.
- * @param token - That the amount is in.
- * @param usual - Least, and full.
- */
+/** The level given with an option, or else the default. */
 export function levelOf(
   text: string | undefined,
   option: string,
@@ -64,18 +56,18 @@ export function levelOf(
   return { least: named ?? least, full: named ?? full };
 }
 
-/** What an organization's server needs on chain before it can work. */
+/** What a server needs on chain before it can work. */
 export type Needs = {
-  /** Key of the server. */
+  /** The server's signing address. */
   readonly agent: Address;
   readonly token: Token;
-  /** Balance in the market, free or locked in bonds, base units. */
+  /** The balance in the market, free or locked in bonds, in base units. */
   readonly bond: Level;
-  /** Gas money of the server, wei. */
+  /** The server's gas balance, in wei. */
   readonly gas: Level;
-  /** What the server may sign; absent where that was seen to. */
+  /** What the server may sign. Absent if the caller handles authorization. */
   readonly limits?: Limits;
-  /** What the caller sends afterwards, in words. The organization agrees to that too, and needs gas for it. */
+  /** Descriptions of the transactions that the caller sends afterward. They also need confirmation and gas. */
   readonly also?: readonly string[];
 };
 
@@ -88,13 +80,12 @@ export type Limits = {
 };
 
 /**
- * What an agent is authorized for next. Limits that its organization set stay, and so does a revocation.
+ * The limits for an agent's next authorization. Existing limits and revocations are respected.
  *
- * @param agent - Address.
- * @param found - What the chain has.
- * @param now - Unix s.
- * @param limits - Of an agent that is new.
- * @returns Undefined while what is there is good for some weeks.
+ * @param found - The authorization on chain.
+ * @param now - Unix seconds.
+ * @param limits - The defaults for a new agent.
+ * @returns Undefined while the current authorization has weeks left.
  * @throws FatalError `AGENT_REVOKED`
  */
 export function nextLimits(
@@ -114,32 +105,21 @@ export function nextLimits(
   return validUntil < now + RENEWED_S ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS } : undefined;
 }
 
-/**
- * Tells whether an authorization was taken back, rather than never given or run out.
- *
- * @param found - What the chain has.
- * @param now - Unix s.
- */
+/** Whether an authorization was revoked, rather than never granted or expired. `now` is in Unix seconds. */
 export function isRevoked({ maxBondPerSeat, validUntil }: GetAuthorizationReturnType, now: number): boolean {
   return maxBondPerSeat === 0n && validUntil > 0 && validUntil <= now;
 }
 
-/** What is missing on chain; zero or absent where there is enough. */
+/** What is missing on chain. Zero or absent where there is enough. */
 type Lacks = {
   readonly bond: bigint;
   readonly gas: bigint;
   readonly authorization: Limits | undefined;
-  /** What the organization's own account has too little of to pay for the rest. */
+  /** What the organization's own account lacks to pay for the rest. */
   readonly own: { readonly tokens: bigint; readonly ether: bigint };
 };
 
-/**
- * Finds out what an organization's server lacks on chain.
- *
- * @param client - Of the market that it works for.
- * @param provider - Account of the organization, which pays.
- * @param needs - What it needs.
- */
+/** Works out what a server lacks on chain. */
 async function lacksOf(client: MarketClient, provider: Address, needs: Needs): Promise<Lacks> {
   const { agent, token, limits, also = [] } = needs;
   const [bond, gas, found, { timestamp }, { wallet }, ether, price] = await Promise.all([
@@ -172,15 +152,11 @@ function above(needed: bigint, has: bigint): bigint {
 }
 
 /**
- * Gives an organization's server what it lacks: bonds, the right to sign, gas money. Local chains give the organization the money for
- * it. It may be stopped and run again at any moment, and pays nothing twice.
+ * Gives a server the bond, authorization and gas that it lacks. On a local chain, the faucet funds the organization.
+ * Safe to interrupt and rerun: nothing is paid twice.
  *
- * @param context - Of the command.
- * @param market - Reads the market that the server works for, and signs for the organization. Its key is opened only to pay.
- * @param provider - Account of the organization.
- * @param needs - What the server needs.
- * @param options - Whether nobody has to be asked before money moves.
- * @throws RetryableError `MONEY_MISSING` when the organization's account has too little; FatalError `USAGE_CONFIRM`
+ * @param market - Clients for the server's market. The organization's key is unlocked only to pay.
+ * @throws RetryableError `MONEY_MISSING` if the organization's balance is too low; FatalError `USAGE_CONFIRM`
  */
 export async function supply(
   context: Context,

@@ -5,9 +5,8 @@ import type { Output } from "./output.ts";
 import { askTerminal } from "./passphrase.ts";
 
 /**
- * The way to ask the person at the terminal.
- *
- * @returns Undefined for a script, and with `--yes` or `--json`: then a doubt is refused.
+ * Creates the prompt for ambiguities in a table. Undefined in a script or with `--yes` or `--json`, where they're
+ * errors.
  */
 export function createAsk({ output, signal }: Pick<Context, "output" | "signal">, options: object): Ask | undefined {
   if (process.stdin.isTTY !== true || output.json || ("yes" in options && options.yes === true)) return undefined;
@@ -24,7 +23,7 @@ export function createAsk({ output, signal }: Pick<Context, "output" | "signal">
   };
 }
 
-/** Says what was read of each table, and adds the same to the result of `--json`. */
+/** Reports what was read from each table, also in the `--json` result. */
 export function tellTables(output: Output, tables: readonly FileReport[] = []): void {
   for (const table of tables) {
     output.step(`${table.file}: ${describeReport(table)}`);

@@ -4,14 +4,14 @@ import type { Command } from "commander";
 import { given } from "./given.ts";
 import { parseWhole } from "./units.ts";
 
-/** What a file leaves open, as typed. */
+/** Options that resolve ambiguities in a table. */
 export type TableOptions = {
   readonly [O in "encoding" | "delimiter" | "sheet" | "header" | "decimal" | "dates" | "hiddenRows"]?:
     | string
     | undefined;
 } & { readonly [O in "keepLines" | "skipLines"]?: readonly string[] | undefined };
 
-/** A workbook has no more rows. */
+/** The maximum number of rows in a workbook. */
 const MAX_RANGE = 1_048_576;
 
 /** Adds the options that say how a table is read. */
@@ -30,7 +30,7 @@ export function withTableOptions(command: Command): Command {
 }
 
 /**
- * What was typed, as the reader of tables takes it.
+ * Parses the options into the table reader's answers.
  *
  * @throws FatalError `USAGE_FORMAT`, `USAGE_NUMBER`
  */
@@ -73,7 +73,7 @@ function parseLines(texts: readonly string[], flag: string): readonly number[] {
     });
 }
 
-/** The options that answer a doubt, each with its meaning. */
+/** The options that resolve an ambiguity, each with its meaning. */
 export function answersTo(doubt: AnyDoubt): string {
   return doubt.readings.map(({ value, meaning }) => `${toFlag(doubt, value)}: ${meaning}`).join("; ");
 }

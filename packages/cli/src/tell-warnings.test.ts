@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { RetryableError } from "@quorate/core";
 import { tellWarnings } from "./tell-warnings.ts";
 
-test("a person reads once that a node doesn't answer, however often it is asked", () => {
+test("warns only once about an unresponsive RPC endpoint", () => {
   const told: string[] = [];
   const logger = tellWarnings({ warn: (text) => told.push(text) });
   const error = new RetryableError("SOURCE_UNAVAILABLE", "node:8545 did not answer latest block.");

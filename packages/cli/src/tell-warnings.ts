@@ -2,7 +2,7 @@ import { isQuorateError, type LogFields, type Logger, silentLogger } from "@quor
 import { redact } from "@quorate/service";
 import type { Output } from "./output.ts";
 
-/** What a person reads of an event, where its error does not say it in their words. */
+/** Messages for events whose error isn't worded for users. */
 const sentences: Readonly<Record<string, string>> = {
   "follower.poll-failed": "The node doesn't answer. Trying again.",
   "watch.relays-failed": "No relay answers. Trying again.",
@@ -11,14 +11,10 @@ const sentences: Readonly<Record<string, string>> = {
   relay_write_failed: "A relay didn't take a message.",
 };
 
-/** Events that another one tells as well. */
+/** Events that another event already covers. */
 const silent: ReadonlySet<string> = new Set(["source.unavailable", "result.by-one-node"]);
 
-/**
- * A logger that tells a person what goes wrong while a command goes on, in a sentence each, and none twice in a row.
- *
- * @param output - Of the command.
- */
+/** A logger that prints each warning as a sentence, and never twice in a row. */
 export function tellWarnings(output: Pick<Output, "warn">): Logger {
   let last = "";
   const tell = (event: string, fields: LogFields): void => {
@@ -37,11 +33,7 @@ export function tellWarnings(output: Pick<Output, "warn">): Logger {
   return loggerWith({});
 }
 
-/**
- * The logger of `--json`. Most commands have no warning, so it's loaded with the first one.
- *
- * @param load - Gets the logger that writes.
- */
+/** The logger for `--json`. Most commands log nothing, so it's loaded with the first warning. */
 export function logWarnings(load = async (): Promise<Logger> => (await import("./json-logger.ts")).jsonLogger): Logger {
   const write =
     (level: "warn" | "error") =>

@@ -5,7 +5,7 @@ import { withCode } from "./exit-codes.ts";
 import { parseFile } from "./json-file.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/** How amounts of a token are written. */
+/** A token's symbol and decimals. */
 export type TokenUnit = { readonly symbol: string; readonly decimals: number };
 
 const schema: z.ZodType<Readonly<Record<string, TokenUnit>>, unknown> = z.record(
@@ -14,10 +14,7 @@ const schema: z.ZodType<Readonly<Record<string, TokenUnit>>, unknown> = z.record
 );
 
 /**
- * Units of tokens as this state folder first read them: a node that names other decimals later changes no amount.
- *
- * @param home - State folder.
- * @param chainId - Chain of the token.
+ * Caches token units as first read, so that an RPC endpoint can't change an amount by reporting other decimals later.
  */
 export function tokenFile(
   home: string,
@@ -48,7 +45,7 @@ export function tokenFile(
       try {
         writeWhole(file, `${text}\n`);
       } catch {
-        // On a full or closed disk the next command reads it from the chain again, with the same checks.
+        // If the disk is full or read-only, the next command reads it from the chain again, with the same checks.
       }
     },
   };

@@ -14,7 +14,7 @@ const selector = toFunctionSelector(
   erc20Abi.find((item) => item.type === "function" && item.name === "decimals") as never,
 );
 
-test("a node that names other decimals changes no amount that a person writes", async (t) => {
+test("an RPC endpoint that reports other decimals can't change a typed amount", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-token-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
   let told = 6;
@@ -51,14 +51,14 @@ test("a node that names other decimals changes no amount that a person writes", 
   assert.equal(warnings.length, 1, "what is known is not asked again");
   assert.deepEqual(steps, ["It: 1 USD", "It: 1 USD"], "what was typed is said back");
 
-  // A token that is new to the folder: two nodes have to say the same.
+  // For a token that isn't cached yet, two endpoints have to agree.
   await assertCode(readToken(contextOn([liar, honest]), testAddress(3)), "NODES_DISAGREE");
   told = 6;
   assert.equal((await readToken(contextOn([liar, honest]), testAddress(3))).decimals, 6);
   assert.equal(warnings.length, 1);
 });
 
-test("a balance that is too low is named in the token's own digits", async () => {
+test("formats an insufficient balance with the token's decimals", async () => {
   const unit = { symbol: "USD", decimals: 6 };
   const home = mkdtempSync(join(tmpdir(), "quorate-token-"));
   tokenFile(home, 1).keep(testAddress(2), unit);
@@ -68,7 +68,7 @@ test("a balance that is too low is named in the token's own digits", async () =>
     (await inTokens(context, new QuorateError(code, "in base units", { details }), undefined)).message;
   const free = { token: testAddress(2), account: testAddress(3), free: "12500000", required: "999999000000" };
   assert.match(await said("INSUFFICIENT_FREE_BALANCE", free), /in the market is 12\.5 USD, and 999999 USD is needed/);
-  // A token's own error doesn't name it.
+  // A token contract's own error doesn't say which token it is.
   const held = { sender: testAddress(3), balance: "5000000", needed: "6000000" };
   assert.match(await said("TOKEN_BALANCE_TOO_LOW", held), /wallet holds 5 USD, and 6 USD is needed/);
   assert.equal(await said("TOKEN_BALANCE_SHRANK", held), "in base units");

@@ -15,23 +15,22 @@ import type { Context } from "./context.ts";
 import { type TokenUnit, tokenFile } from "./token-file.ts";
 import { parseAddress } from "./units.ts";
 
-/** A token as people speak of it. */
+/** A token, with functions to parse and format its amounts. */
 export type Token = {
   readonly address: Address;
   readonly symbol: string;
   readonly decimals: number;
-  /** Base units of an amount that a person wrote, for example `12.5`. */
+  /** Parses an amount such as `12.5` into base units. */
   parse(text: string, what: string): bigint;
-  /** An amount with its symbol, in digits that {@link Token.parse} reads back. */
+  /** Formats an amount with its symbol, in a form that {@link Token.parse} accepts. */
   format(amount: bigint): string;
 };
 
 /**
  * The token that a command's amounts are in.
  *
- * @param context - Of the command.
- * @param option - `--token`, a symbol or an address; the network's token when absent.
- * @throws FatalError `CONFIG_NO_TOKEN` when neither is there, `USAGE_ADDRESS`, `USAGE_TOKEN` when the address is no ERC-20 token.
+ * @param option - `--token`, a symbol or an address. Defaults to the network's token.
+ * @throws FatalError `CONFIG_NO_TOKEN`, `USAGE_ADDRESS`, or `USAGE_TOKEN` if the address isn't an ERC-20 token.
  */
 export async function chooseToken(context: Context, option: string | undefined): Promise<Token> {
   const { name, network } = context.network();
@@ -45,11 +44,7 @@ export async function chooseToken(context: Context, option: string | undefined):
   return readToken(context, address);
 }
 
-/**
- * All tokens that a network names, its default first.
- *
- * @param network - Settings.
- */
+/** All of a network's tokens, the default first. */
 export function tokensOfNetwork({ token, tokens = [] }: Pick<Network, "token" | "tokens">): readonly Address[] {
   return [...new Set([...(token === undefined ? [] : [token]), ...tokens].map((address) => getAddress(address)))];
 }
@@ -59,11 +54,9 @@ const isCalled = (text: string) => (token: Pick<Token, "symbol">) =>
 const isAddressLike = (text: string): boolean => /^\s*0x/i.test(text);
 
 /**
- * The token that a person named.
+ * Resolves a token's address or symbol. The chain's well-known tokens win, because anyone can call a token USDC.
  *
- * @param text - An address, or a symbol.
- * @param chainId - Its well-known tokens come first: anybody can call a token USDC.
- * @param others - Further tokens that a symbol may mean.
+ * @param others - More tokens that a symbol may refer to.
  * @throws FatalError `USAGE_ADDRESS`
  */
 export function parseToken(text: string, chainId: number, others: readonly Token[] = []): Address {
@@ -89,20 +82,18 @@ async function findToken(context: Context, text: string): Promise<Address> {
 }
 
 /**
- * How amounts of a token are written: as this version or this state folder knows it, else as the chain says.
+ * Gets a token's symbol and decimals from the built-in list, the cache or the chain.
  *
- * @param context - Of the command.
- * @param address - Token contract.
- * @throws FatalError `USAGE_TOKEN` when the address is no ERC-20 token; RetryableError `NODES_DISAGREE`.
+ * @throws FatalError `USAGE_TOKEN` if the address isn't an ERC-20 token; RetryableError `NODES_DISAGREE`.
  */
 export async function readToken(context: Context, address: Address): Promise<Token> {
   const { network } = context.network();
-  // Local chains begin anew under the same number, with other tokens at the same places.
+  // Local chains restart with the same chain ID, and different tokens at the same addresses.
   const file = isLocal(network) ? undefined : tokenFile(context.home, network.chainId);
   const famous = tokensOf(network.chainId);
   const itself = famous.find((token) => isAddressEqual(token.address, address));
   const tokenOf = ({ symbol: told, decimals }: TokenUnit): Token => {
-    // A token's own text adds no lines, and hides no difference.
+    // A token's symbol is untrusted: it must not add lines or hide characters.
     const symbol = told
       .replace(/[\s\p{C}]+/gu, " ")
       .trim()
@@ -133,14 +124,14 @@ export async function readToken(context: Context, address: Address): Promise<Tok
   }
 }
 
-/** Whether the node failed, and not the token. */
+/** Whether the RPC endpoint failed, rather than the token contract. */
 function isSilence(error: unknown): boolean {
   return (
     error instanceof Error && (["HttpRequestError", "TimeoutError"].includes(error.name) || isSilence(error.cause))
   );
 }
 
-/** What is said of balances that are too low, by code. */
+/** Messages for insufficient balances, by error code. */
 const tooLow: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
   INSUFFICIENT_FREE_BALANCE: (found, required, command) =>
     `The available balance in the market is ${found}, and ${required} is needed. ${command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."}`,
@@ -149,13 +140,10 @@ const tooLow: Readonly<Record<string, (found: string, required: string, command?
 };
 
 /**
- * Says in the token's own digits that a balance is too low: contracts and the SDK count in base units.
+ * Rewrites an insufficient-balance error with formatted amounts. Contracts and the SDK use base units.
  *
- * @param context - Of the command.
- * @param error - Of the command.
- * @param option - `--token`, for errors that name no token.
- * @param command - Its last word.
- * @returns The error to show.
+ * @param option - `--token`, for errors that don't name a token.
+ * @param command - The subcommand's name.
  */
 export async function inTokens(
   context: Context,
@@ -170,16 +158,16 @@ export async function inTokens(
     const { format } = await chooseToken(context, token === undefined ? undefined : String(token));
     const isFree = error.code === "TOKEN_BALANCE_TOO_LOW" && isLocal(context.network().network);
     const message = `${say(format(BigInt(found)), format(BigInt(required)), command)}${isFree ? " Test money is free: quorate devnet fund" : ""}`;
-    // What the node said adds nothing but the same in hex.
+    // The RPC error only repeats this in hex.
     const { details = {} } = error;
     return new (error instanceof RetryableError ? RetryableError : FatalError)(error.code, message, { details });
   } catch {
-    // The chain can't be asked now: base units have to do.
+    // The chain is unreachable, so base units have to do.
     return error;
   }
 }
 
-/** Whoever types an amount sees what it was taken for before anything is signed. */
+/** Echoes how each typed amount was interpreted, before anything is signed. */
 function sayingBack({ output }: Context, token: Token): Token {
   return {
     ...token,
@@ -191,13 +179,6 @@ function sayingBack({ output }: Context, token: Token): Token {
   };
 }
 
-/**
- * A token whose symbol and decimals are known.
- *
- * @param address - Token contract.
- * @param symbol - For people.
- * @param decimals - Digits after the point.
- */
 export function makeToken(address: Address, symbol: string, decimals: number): Token {
   return {
     address,
@@ -213,11 +194,7 @@ export function makeToken(address: Address, symbol: string, decimals: number): T
   };
 }
 
-/**
- * What a provider begins with unless it says otherwise, as a person would write it.
- *
- * @param token - Counts as worth about a dollar, unless it's ether.
- */
+/** A provider's default amounts, as text. A token is assumed to be worth about a dollar, unless it's ether. */
 export function usualAmounts({ symbol }: Pick<Token, "symbol">): { readonly price: string; readonly maxBond: string } {
   return symbol === "WETH" ? { price: "0.0003", maxBond: "0.03" } : { price: "1", maxBond: "100" };
 }

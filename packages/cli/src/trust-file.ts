@@ -5,16 +5,14 @@ import { withCode } from "./exit-codes.ts";
 import { parseFile } from "./json-file.ts";
 import { writeWhole } from "./write-whole.ts";
 
-/** Where the trust policy of a state folder is. */
 export function trustFile(home: string): string {
   return join(home, "trust.json");
 }
 
 /**
- * Reads the trust policy; an absent file is the default, which trusts nobody who is not named.
+ * Reads the trust policy. Without a file, the default trusts no one who isn't listed.
  *
- * @param home - State folder.
- * @throws FatalError `TRUST_POLICY_INVALID` naming the fields that are wrong.
+ * @throws FatalError `TRUST_POLICY_INVALID`, naming the invalid fields.
  */
 export function readTrust(home: string): TrustPolicy {
   const file = trustFile(home);
@@ -33,12 +31,6 @@ export function readTrust(home: string): TrustPolicy {
   return parseTrustPolicy(value);
 }
 
-/**
- * Writes the trust policy, whole or not at all.
- *
- * @param home - State folder.
- * @param policy - What is written.
- */
 export function writeTrust(home: string, policy: TrustPolicy): void {
   const text = JSON.stringify(
     policy,
@@ -48,7 +40,7 @@ export function writeTrust(home: string, policy: TrustPolicy): void {
   writeWhole(trustFile(home), `${text}\n`);
 }
 
-/** A policy that has a provider on neither list. */
+/** Removes a provider from both the allow list and the deny list. */
 export function without(policy: TrustPolicy, address: Address): TrustPolicy {
   return {
     ...policy,

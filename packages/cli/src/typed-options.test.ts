@@ -16,7 +16,7 @@ const home = mkdtempSync(join(tmpdir(), "quorate-numbers-"));
 after(() => rmSync(home, { recursive: true, force: true }));
 const token = makeToken(testAddress(1), "tUSD", 6);
 
-/** What a command with an amount and some options gets to see. */
+/** Returns what a command with an amount and some options receives. */
 async function parse(...argv: readonly string[]): Promise<Record<string, string>> {
   let seen = {};
   await new Command("pay")
@@ -53,17 +53,17 @@ test("with --json, a point is a decimal point", async () => {
   assert.deepEqual(seen.between, ["-1.1250", "2.2500"]);
 });
 
-test("with --json, texts stay as they are and an ambiguous comma is still refused", async () => {
+test("with --json, text is unchanged and an ambiguous comma is still rejected", async () => {
   const { label, document } = await parse("1", "--json", "--label", "1.125", "--document", "123.456");
   assert.deepEqual([label, document], ["1.125", "123.456"]);
   for (const text of ["1,125", "10,50"]) await assert.rejects(parse(text, "--json"), { code: "USAGE_AMOUNT" });
 });
 
-test("without --json, three decimals are refused with both readings", async () => {
+test("without --json, three decimals are rejected with both interpretations", async () => {
   await assert.rejects(parse("1.125"), { code: "USAGE_AMOUNT", message: /can mean 1\.1250 or 1125\./ });
 });
 
-test("every option and argument of every command is known to be either a number or a text", async () => {
+test("every option and argument is classified as a number or as text", async () => {
   const texts = new Set<string>();
   const visit = (command: Command): void => {
     const options = command.options.filter(({ required, optional }) => required || optional);

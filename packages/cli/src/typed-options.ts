@@ -5,9 +5,8 @@ import type { Command } from "commander";
 const NUMERIC = /<(amount|values?|number|n|q|gwei|percent|duration|size|units|ms|calls|blocks|port|line)(\.\.\.)?>/;
 
 /**
- * Makes the point of a plain decimal a decimal point, as it is for a program: `1.125` becomes `1.1250`, which has one reading.
- *
- * @param command - After parsing. Its numeric arguments and options are changed.
+ * Makes the point in a command's numeric arguments and options unambiguous, as scripts expect: `1.125` becomes
+ * `1.1250`.
  */
 export function useDecimalPoint(command: Command): void {
   const rewrite = (value: unknown): unknown => {
@@ -18,7 +17,7 @@ export function useDecimalPoint(command: Command): void {
     if (NUMERIC.test(`<${argument.name()}>`)) command.processedArgs[n] = rewrite(command.processedArgs[n]);
   for (const option of command.options) {
     const name = option.attributeName();
-    // A document's number is text, and a chain's ID is a number.
+    // A document number is text, and a chain ID is a number.
     const isNumeric = name === "chainId" || (name !== "document" && NUMERIC.test(option.flags));
     const value: unknown = command.getOptionValue(name);
     if (isNumeric && value !== undefined)
@@ -27,10 +26,9 @@ export function useDecimalPoint(command: Command): void {
 }
 
 /**
- * Refuses amounts and values that can mean two numbers, or none, before a command asks a node or a person. Which ones they are
- * says their placeholder in the help: `<amount>`, `<value>`, `<values...>`.
+ * Rejects ambiguous or invalid numbers before a command makes an RPC call or prompts. It checks the placeholders
+ * `<amount>`, `<value>` and `<values...>`.
  *
- * @param command - After parsing.
  * @throws FatalError `USAGE_AMOUNT`, `VALUE_INVALID`
  */
 export function checkTypedNumbers(command: Command): void {

@@ -13,7 +13,7 @@ import {
   typedSize,
 } from "./units.ts";
 
-test("durations are read in s, m, h and d", () => {
+test("parses durations in s, m, h and d", () => {
   assert.deepEqual(
     ["90s", "15m", "2h", "1d", "0s", "1.5h", "5 m"].map((text) => parseDuration(text, "--wait")),
     [90, 900, 7_200, 86_400, 0, 5_400, 300],
@@ -21,19 +21,19 @@ test("durations are read in s, m, h and d", () => {
 });
 
 for (const text of ["", "5", "m", "-5m", "1.5s", "1.500h", "5w", "5M", "99999999999d", `${"9".repeat(400)}s`]) {
-  test(`"${text.slice(0, 12)}" is no duration`, async () => {
+  test(`rejects "${text.slice(0, 12)}" as a duration`, async () => {
     await assertCode(() => parseDuration(text, "--wait"), "USAGE_DURATION");
   });
 }
 
-test("days are days of the calendar", async () => {
+test("accepts only real calendar dates", async () => {
   assert.equal(parseDay("2026-01-31", "--since"), "2026-01-31");
   assert.equal(parseDay("31.01.2026", "--since"), "2026-01-31");
   for (const text of ["2026-02-30", "2026-13-01", "26-01-01", "01/02/2026", "today", ""])
     await assertCode(() => parseDay(text, "--since"), "USAGE_DATE");
 });
 
-test("sizes are read in bytes, k, M and G", () => {
+test("parses sizes in bytes, k, M and G", () => {
   assert.deepEqual(
     ["1", "2k", "3M", "1G", "1.5M"].map((text) => parseSize(text, "--memory", 2 ** 32)),
     [1, 2_048, 3_145_728, 1_073_741_824, 1_572_864],
@@ -41,19 +41,19 @@ test("sizes are read in bytes, k, M and G", () => {
 });
 
 for (const text of ["", "0", "1.5", "-1", "1m", "1T", "1.024M", "999999999G", "4097M"]) {
-  test(`"${text}" is no size`, async () => {
+  test(`rejects "${text}" as a size`, async () => {
     await assertCode(() => parseSize(text, "--memory", 2 ** 32), "USAGE_SIZE");
   });
 }
 
-test("whole numbers are digits within their bounds", async () => {
+test("parses integers within their bounds", async () => {
   assert.equal(parseWhole("16", "--seats", 2, 16), 16);
   assert.equal(parseWhole("10 000 000", "--fuel", 1, 1e9), 10_000_000);
   for (const text of ["1", "17", "0x3", "3.5", "", "3 %", "1e1", "1.000"])
     await assertCode(() => parseWhole(text, "--seats", 2, 16), "USAGE_NUMBER");
 });
 
-test("percentages become ten thousandths without losing a hundredth", async () => {
+test("converts percentages to basis points exactly", async () => {
   assert.deepEqual(
     ["0", "10", "12.5", "0.01", "33.33", "50 %"].map((text) => parsePercent(text, "--no-result-fee", 50)),
     [0, 1_000, 1_250, 1, 3_333, 5_000],
@@ -62,7 +62,7 @@ test("percentages become ten thousandths without losing a hundredth", async () =
     await assertCode(() => parsePercent(text, "--no-result-fee", 50), "USAGE_PERCENT");
 });
 
-test("addresses are taken in one case or with the right checksum, and get their checksum", async () => {
+test("accepts single-case or checksummed addresses, and returns them checksummed", async () => {
   const address = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
   assert.equal(parseAddress(address, "The account"), address);
   assert.equal(parseAddress(address.toLowerCase(), "The account"), address);
@@ -71,7 +71,7 @@ test("addresses are taken in one case or with the right checksum, and get their 
     await assertCode(() => parseAddress(text, "The account"), "USAGE_ADDRESS");
 });
 
-test("suggested times and sizes are read back as they were meant", () => {
+test("suggested durations and sizes parse back to the same value", () => {
   for (const seconds of [1, 90, 600, 5_400, 7_200])
     assert.equal(parseDuration(typedDuration(seconds), "--wait"), seconds);
   assert.deepEqual([600, 5_400, 7_200].map(typedDuration), ["10m", "90m", "2h"]);
@@ -79,7 +79,7 @@ test("suggested times and sizes are read back as they were meant", () => {
     assert.equal(parseSize(typedSize(size), "--memory", 2 ** 32), size);
 });
 
-test("time spans are told in the unit that fits", () => {
+test("formats durations in a suitable unit", () => {
   assert.deepEqual([-5, 0, 119, 120, 7_199, 7_200, 172_800].map(formatDuration), [
     "0 s",
     "0 s",

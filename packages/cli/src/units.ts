@@ -1,14 +1,12 @@
 import { type Address, FatalError, numberReadings, readDay, readNumber, withoutSpaces } from "@quorate/core";
 import { getAddress, isAddress } from "viem";
 
-/** Nothing in the market lasts longer; keeps sums of times far from where numbers lose digits. */
+/** Nothing in the market lasts longer, and sums of such durations can't lose precision. */
 const LONGEST_S = 10 * 365 * 86_400;
 
 /**
- * Seconds of a duration that a person wrote: `90s`, `15m`, `1.5h`, `1d`.
+ * Parses a duration such as `90s`, `15m`, `1.5h` or `1d` into seconds. `what` names the value in errors.
  *
- * @param text - Number and unit.
- * @param what - Shown in the error.
  * @throws FatalError `USAGE_DURATION`
  */
 export function parseDuration(text: string, what: string): number {
@@ -21,11 +19,8 @@ export function parseDuration(text: string, what: string): number {
 }
 
 /**
- * Bytes of a size that a person wrote: `512k`, `64M`, `1.5G`.
+ * Parses a size such as `512k`, `64M` or `1.5G` into bytes. No unit means bytes.
  *
- * @param text - Number and unit; no unit means bytes.
- * @param what - Shown in the error.
- * @param most - Largest size, bytes.
  * @throws FatalError `USAGE_SIZE`
  */
 export function parseSize(text: string, what: string, most: number): number {
@@ -38,7 +33,7 @@ export function parseSize(text: string, what: string, most: number): number {
   return refuse(`is not between 1 byte and ${most / 1024 ** 2}M. Choose a size in that range.`);
 }
 
-/** A whole number of the smallest unit; undefined if the unit is none of these, or a part of the smallest is left. */
+/** Parses a number with a unit into the smallest unit. Undefined for an unknown unit or a fractional result. */
 function parseMeasure(
   text: string,
   units: Readonly<Record<string, number>>,
@@ -53,33 +48,21 @@ function parseMeasure(
   return measure >= 0 && (measure > Number.MAX_SAFE_INTEGER || Number.isInteger(measure)) ? measure : undefined;
 }
 
-/**
- * A time span as {@link parseDuration} reads it.
- *
- * @param seconds - Whole seconds.
- */
+/** Formats whole seconds in a form that {@link parseDuration} accepts. */
 export function typedDuration(seconds: number): string {
   if (seconds % 3_600 === 0) return `${seconds / 3_600}h`;
   return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
 }
 
-/**
- * A size as {@link parseSize} reads it.
- *
- * @param bytes - Rounded down to a whole number of MiB, if it has one.
- */
+/** Formats bytes in a form that {@link parseSize} accepts, rounded down to whole MiB from 1 MiB up. */
 export function typedSize(bytes: number): string {
   if (bytes % 1024 ** 3 === 0) return `${bytes / 1024 ** 3}G`;
   return bytes < 1024 ** 2 ? String(bytes) : `${Math.floor(bytes / 1024 ** 2)}M`;
 }
 
 /**
- * A whole number that a person wrote.
+ * Parses an integer within inclusive bounds. Its digits may be grouped.
  *
- * @param text - Digits, grouped or not.
- * @param what - Shown in the error.
- * @param least - Smallest allowed.
- * @param most - Largest allowed.
  * @throws FatalError `USAGE_NUMBER`
  */
 export function parseWhole(text: string, what: string, least: number, most: number): number {
@@ -92,12 +75,8 @@ export function parseWhole(text: string, what: string, least: number, most: numb
 }
 
 /**
- * A share that a person wrote in percent.
+ * Parses a percentage with up to two decimals into basis points. The maximum is in percent.
  *
- * @param text - Number with at most two decimals.
- * @param what - Shown in the error.
- * @param most - Largest allowed, percent.
- * @returns Ten thousandths.
  * @throws FatalError `USAGE_PERCENT`
  */
 export function parsePercent(text: string, what: string, most: number): number {
@@ -112,11 +91,8 @@ export function parsePercent(text: string, what: string, most: number): number {
 }
 
 /**
- * An address that a person wrote.
+ * Parses an address, and returns it checksummed. Spaces are ignored, and mixed case must have a valid checksum.
  *
- * @param text - `0x` and 40 hex digits, with spaces or without; mixed case must have the right checksum.
- * @param what - Shown in the error.
- * @returns The address with checksum.
  * @throws FatalError `USAGE_ADDRESS`
  */
 export function parseAddress(text: string, what: string): Address {
@@ -135,11 +111,8 @@ export function parseAddress(text: string, what: string): Address {
 }
 
 /**
- * A day that a person wrote.
+ * Parses `YYYY-MM-DD` or another unambiguous date, and returns it as `YYYY-MM-DD`.
  *
- * @param text - `YYYY-MM-DD`, or another date that can mean one day only.
- * @param what - Shown in the error.
- * @returns As `YYYY-MM-DD`.
  * @throws FatalError `USAGE_DATE`
  */
 export function parseDay(text: string, what: string): string {
@@ -149,11 +122,7 @@ export function parseDay(text: string, what: string): string {
   return value;
 }
 
-/**
- * A time span in words.
- *
- * @param seconds - Length; negative counts as zero.
- */
+/** Describes a duration in words. A negative one counts as zero. */
 export function formatDuration(seconds: number): string {
   const left = Math.max(0, Math.round(seconds));
   if (left < 120) return `${left} s`;
@@ -161,11 +130,7 @@ export function formatDuration(seconds: number): string {
   return left < 172_800 ? `${Math.round(left / 3_600)} h` : `${Math.round(left / 86_400)} d`;
 }
 
-/**
- * An estimate as a person would send it: the next amount with two leading digits.
- *
- * @param amount - Base units.
- */
+/** Rounds an estimate up to two significant digits. */
 export function roundUp(amount: bigint): bigint {
   const unit = 10n ** BigInt(Math.max(0, String(amount).length - 2));
   return ((amount + unit - 1n) / unit) * unit;

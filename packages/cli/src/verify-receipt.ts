@@ -10,7 +10,7 @@ import { loadQueries } from "./queries.ts";
 import { type PapersOptions, papersOf } from "./statement-options.ts";
 import { parseAddress, parseDuration } from "./units.ts";
 
-/** A network as far as a receipt needs it. */
+/** The parts of a network that verifying a receipt needs. */
 type Site = Pick<Network, "chainId" | "rpc" | "agreement" | "verifiers" | "verificationKeys">;
 
 type VerifyOptions = PapersOptions & {
@@ -25,7 +25,7 @@ type VerifyOptions = PapersOptions & {
   readonly offline?: boolean;
 };
 
-/** Verifies a receipt that somebody shows, by what the reader trusts. */
+/** Verifies someone else's receipt against the market that the user trusts. */
 export async function verify(context: Context, file: string, options: VerifyOptions): Promise<void> {
   const { output } = context;
   const { proofs, sdk } = await loadQueries();
@@ -64,7 +64,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },
         );
-  // Whoever lies for one endpoint may also keep the others from answering.
+  // An attacker who controls one endpoint may also be able to block the others.
   if (verified.anchored && !sure && new Set(network.rpc).size >= agreement) {
     throw new RetryableError(
       "NODES_SILENT",
@@ -107,7 +107,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   );
 }
 
-/** The market that the reader trusts and how to reach it: of the network, or as the options say where none is configured. */
+/** The trusted market and its RPC endpoints, from the network or, if none is configured, from the options. */
 function siteOf(
   context: Context,
   { chainId, market: named }: Receipt,
@@ -117,7 +117,7 @@ function siteOf(
   if (market === undefined && rpc.length === 0 && (isConfigured || context.options.network !== undefined))
     return { network: context.network().network, market: queryMarketOf(context) };
   const trusted = market === undefined ? undefined : parseAddress(market, "--market");
-  // Without the chain only the proof counts, whichever market it was for.
+  // Offline, only the proof is checked, whichever market it was for.
   if (offline === true) return { network: { chainId, rpc }, market: trusted ?? named };
   if (trusted !== undefined && rpc.length > 0) return { network: { chainId, rpc }, market: trusted };
   throw new FatalError(
@@ -126,7 +126,7 @@ function siteOf(
   );
 }
 
-/** A statement, or a request or receipt that has one. Its day does not matter, so that the file needs none. */
+/** Reads a statement, or a request or receipt that contains one. Its date is ignored, so the file doesn't need one. */
 function expectedStatement(
   file: string,
   shown: Receipt,

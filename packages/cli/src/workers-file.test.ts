@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { warnOfSharedDatabase } from "./workers-file.ts";
 
-test("workers in the database of the data get a warning, without a password", async () => {
+test("warns if workers share a server's database, without printing the password", async () => {
   const said: string[] = [];
   const output = { warn: (text: string) => void said.push(text) };
   const queue = "postgres://work:secret@db.example/work";

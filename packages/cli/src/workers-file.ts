@@ -7,11 +7,7 @@ import { writeWhole } from "./write-whole.ts";
 
 const fileOf = (home: string): string => join(home, "workers.json");
 
-/**
- * The database through which this folder's servers and their workers meet, if there is one.
- *
- * @param home - State folder.
- */
+/** The database that queues work between this folder's servers and their workers, if there is one. */
 export function readWorkers(home: string): string | undefined {
   const file = fileOf(home);
   if (!existsSync(file)) return undefined;
@@ -19,28 +15,18 @@ export function readWorkers(home: string): string | undefined {
     const { database } = parseFile(file) as { readonly database?: unknown };
     if (typeof database === "string") return database;
   } catch {
-    // Said below, without a word of the file: it may have a password.
+    // Reported below without quoting the file, which may contain a password.
   }
   throw new FatalError("CONFIG_INVALID", `${file} doesn't name a database. Write it again with quorate worker use.`);
 }
 
-/**
- * Keeps the workers' database where only the folder's owner can read it.
- *
- * @param home - State folder.
- * @param database - Undefined forgets it.
- */
+/** Saves the workers' database URL in a private file. Undefined removes it. */
 export function writeWorkers(home: string, database: string | undefined): void {
   if (database === undefined) rmSync(fileOf(home), { force: true });
   else writeWhole(fileOf(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
 }
 
-/**
- * Checks a database's URL. The error doesn't repeat it.
- *
- * @param text - As typed.
- * @param what - Where it was typed.
- */
+/** Validates a database URL, without repeating it in the error. */
 export async function parseDatabase(text: string, what: string): Promise<string> {
   const { postgresSetting } = await import("@quorate/cluster");
   const [issue] = postgresSetting.safeParse(text).error?.issues ?? [];
@@ -51,13 +37,7 @@ export async function parseDatabase(text: string, what: string): Promise<string>
   );
 }
 
-/**
- * Warns if the workers' database is also one with a server's data.
- *
- * @param output - For the warning.
- * @param queue - URL of the workers' database, if any.
- * @param data - URLs of the databases with data.
- */
+/** Warns if the workers' database also holds a server's data. */
 export async function warnOfSharedDatabase(
   output: Pick<Output, "warn">,
   queue: string | undefined,

@@ -18,7 +18,7 @@ import { SHARED, writeWhole } from "./write-whole.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate-write-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("a file is its owner's alone unless it is to be shared, and nothing is left beside it", () => {
+test("a file is private unless it's marked shared, and no temporary file is left", () => {
   writeWhole(join(folder, "new", "private"), "1");
   writeWhole(join(folder, "new", "shared"), "2", SHARED);
   assert.equal(statSync(join(folder, "new", "private")).mode & 0o777, 0o600);
@@ -26,7 +26,7 @@ test("a file is its owner's alone unless it is to be shared, and nothing is left
   assert.deepEqual(readdirSync(join(folder, "new")).sort(), ["private", "shared"]);
 });
 
-test("a link stays a link, and the file that it names gets the content", () => {
+test("writes through a symlink without replacing it", () => {
   const [file, link] = [join(folder, "file"), join(folder, "link")];
   writeFileSync(file, "old");
   symlinkSync(file, link);
@@ -35,7 +35,7 @@ test("a link stays a link, and the file that it names gets the content", () => {
   assert.equal(readFileSync(file, "utf8"), "new");
 });
 
-test("a pipe stays a pipe, and whoever reads it gets the content", async () => {
+test("writes to a pipe without replacing it", async () => {
   const pipe = join(folder, "pipe");
   execFileSync("mkfifo", [pipe]);
   const reader = spawn("cat", [pipe], { stdio: ["ignore", "pipe", "inherit"] });
@@ -45,7 +45,7 @@ test("a pipe stays a pipe, and whoever reads it gets the content", async () => {
   assert.ok(statSync(pipe).isFIFO());
 });
 
-test("a folder is refused, and stays", () => {
+test("refuses to replace a folder", () => {
   assert.throws(() => writeWhole(folder, "x"), { code: "EISDIR" });
   assert.ok(statSync(folder).isDirectory());
 });

@@ -2,17 +2,14 @@ import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import { replaceFileSync } from "@quorate/core/node";
 
-/** Only its owner reads it. */
+/** Readable only by the owner. */
 const PRIVATE = 0o600;
-/** Whoever the account's settings let. */
+/** Readable by whoever the umask allows. */
 export const SHARED = 0o666;
 
 /**
- * Writes a file, whole or not at all: half of one would look like one. A link stays a link, and a device or pipe gets the content.
- *
- * @param file - Path; missing folders are made.
- * @param content - What it holds.
- * @param mode - Who may read it; only its owner unless told.
+ * Writes a file atomically, private by default, and creates missing folders. Symlinks are followed, and devices and
+ * pipes are written to directly.
  */
 export function writeWhole(file: string, content: string | Uint8Array, mode: number = PRIVATE): void {
   makeFolder(dirname(file));
@@ -22,7 +19,7 @@ export function writeWhole(file: string, content: string | Uint8Array, mode: num
     return;
   }
   const target = there === undefined ? file : realpathSync(file);
-  // Not named after the file, whose name may be as long as a name can be.
+  // Not derived from the file's name, which may already have the maximum length.
   const temporary = join(dirname(target), `.quorate.${process.pid}.tmp`);
   try {
     writeFileSync(temporary, content, { mode });
@@ -33,7 +30,7 @@ export function writeWhole(file: string, content: string | Uint8Array, mode: num
   }
 }
 
-/** Node's own way never ends where a folder can't be made though the one above it is there, as in `/proc`. */
+/** Node's recursive mkdir loops forever if a folder can't be created although its parent exists, as in `/proc`. */
 function makeFolder(path: string): void {
   if (existsSync(path)) return;
   makeFolder(dirname(path));

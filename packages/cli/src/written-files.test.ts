@@ -23,7 +23,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const never = new AbortController().signal;
 
 const attribute = { name: "Löhne", unit: "EUR", scale: 2, signed: false, description: "" };
-/** What people write, how it is read, and in which file it stands. */
+/** Each kind of user-edited file, with its reader and path. */
 const kinds: Readonly<Record<string, readonly [file: string, json: object, read: (path: string) => unknown]>> = {
   definition: [
     "definition.json",
@@ -74,7 +74,7 @@ const kinds: Readonly<Record<string, readonly [file: string, json: object, read:
   ],
 };
 
-/** Ways in which editors and people save the same text. */
+/** Different ways to save the same text. */
 const saved: Readonly<Record<string, (text: string) => string | Uint8Array>> = {
   "with a mark": (text) => `\ufeff${text}`,
   "as UTF-16 with a mark": (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
@@ -85,7 +85,7 @@ const saved: Readonly<Record<string, (text: string) => string | Uint8Array>> = {
 };
 
 for (const [kind, [name, json, read]] of Object.entries(kinds)) {
-  test(`a ${kind} reads the same however it was saved, and a mistake in it is named by its line`, async () => {
+  test(`a ${kind} parses the same however it was saved, and errors have a line number`, async () => {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });
     const text = JSON.stringify(json, null, 2);
@@ -114,7 +114,7 @@ for (const [kind, [name, json, read]] of Object.entries(kinds)) {
   });
 }
 
-test("a member that can't be used is named by file and line, comments counted", async () => {
+test("reports an invalid field by file and line, counting comment lines", async () => {
   const { definition: [, json] = [] } = kinds;
   const path = join(folder, "wrong.json");
   writeFileSync(path, `// ours\n${JSON.stringify(json, null, 2).replace('"scale": 2', '"scale": 200')}`);

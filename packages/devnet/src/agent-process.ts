@@ -1,7 +1,6 @@
 /**
- * An organization's agent as a process of its own: the shipped agent on a configuration file. Arguments: that file, how
- * many runs the wrapper around the sandbox spoils (0 for an honest organization: then there is no wrapper), and `tried` where the
- * market has shown that programs run on this machine.
+ * Runs a provider's agent as a separate process. Arguments: its config file, the number of runs to corrupt (0 for an
+ * honest provider), and `tried` if the market has already checked that the sandbox works on this machine.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -4,7 +4,7 @@ import { testAddress } from "@quorate/testkit";
 import { type PublicClient, zeroAddress } from "viem";
 import { sumOfBalances, unaccountedMoney } from "./balances.ts";
 
-test("sums the balances of everyone who ever received the token, and compares that with what was minted", async () => {
+test("sums the balances of everyone who ever received the token, and compares that with the minted supply", async () => {
   const [token, ada, bob] = [testAddress(1), testAddress(2), testAddress(3)];
   const balances = { [ada]: 60n, [bob]: 45n };
   const client = {

@@ -3,24 +3,19 @@ import type { Address } from "@quorate/core";
 import { erc20Abi, type PublicClient, zeroAddress } from "viem";
 
 /**
- * Sums what every holder of a token has, the market and burnt money inside it included. Holders are all accounts that ever received it.
+ * Sums a token's balances in base units, over every account that ever received it. That includes the market, which also
+ * holds burned funds.
  *
- * @param client - Node.
- * @param token - Token.
- * @param fromBlock - Block of its deployment.
- * @returns Base units.
+ * @param fromBlock - The token's deployment block.
  */
 export async function sumOfBalances(client: PublicClient, token: Address, fromBlock: number): Promise<bigint> {
   return (await readSupply(client, token, fromBlock)).held;
 }
 
 /**
- * Tells how much of a token appeared or vanished: the {@link sumOfBalances}, less what was minted.
+ * How much of a token appeared or vanished: the {@link sumOfBalances} minus the minted supply, in base units.
  *
- * @param client - Node.
- * @param token - Token.
- * @param fromBlock - Block of its deployment.
- * @returns Base units; zero where every unit is accounted for.
+ * @param fromBlock - The token's deployment block.
  */
 export async function unaccountedMoney(client: PublicClient, token: Address, fromBlock: number): Promise<bigint> {
   const { held, minted } = await readSupply(client, token, fromBlock);
@@ -32,7 +27,7 @@ async function readSupply(
   token: Address,
   fromBlock: number,
 ): Promise<{ held: bigint; minted: bigint }> {
-  // Others go on paying meanwhile: everything is read as of one block.
+  // Payments continue meanwhile, so everything is read at one block.
   const blockNumber = await client.getBlockNumber({ cacheTime: 0 });
   const transfers = await client.getContractEvents({
     address: token,

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { testBeacon } from "@quorate/sdk";
 import { serveTestBeacon } from "./beacon.ts";
 
-test("a round is out once the real clock or the chain's has reached it", async (t) => {
+test("a round is published once the real clock or the chain's clock reaches it", async (t) => {
   const now = Math.floor(Date.now() / 1_000);
   let chainTime = now - 3_600;
   const listener = serveTestBeacon(
@@ -17,7 +17,7 @@ test("a round is out once the real clock or the chain's has reached it", async (
   await once(server, "listening");
   t.after(() => void server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
-  // Round n of the test beacon comes out at unix time n.
+  // Round n of the test beacon is published at Unix time n.
   const getStatus = async (round: number): Promise<number> =>
     (await fetch(`http://127.0.0.1:${port}/${testBeacon.hash}/public/${round}`)).status;
 

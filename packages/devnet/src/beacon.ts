@@ -14,11 +14,11 @@ export function signTestRound(round: number): string {
 }
 
 /**
- * Serves the test beacon's rounds as a drand relay does, each once its time has come: on the real clock, which doesn't wait for the
- * next block, or on the chain's.
+ * Serves the test beacon's rounds like a drand relay. A round is published once the real clock or the chain's clock
+ * reaches it.
  *
- * @param getTime Unix seconds on the local chain, whose clock may be ahead of the real one.
- * @param next Gets all other requests.
+ * @param getTime - Unix seconds on the local chain, whose clock may be ahead of the real one.
+ * @param next - Handles all other requests.
  */
 export function serveTestBeacon(getTime: () => Promise<number>, next: RequestListener): RequestListener {
   return (request, response) => {

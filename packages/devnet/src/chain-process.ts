@@ -1,6 +1,6 @@
 /**
- * The local chain as a process of its own: Hardhat's simulated network behind JSON-RPC on loopback, mining by interval.
- * Arguments: port, mining interval in milliseconds. Prints one line `listening <url>` when it accepts requests.
+ * Runs the local chain as a separate process: Hardhat's simulated network, with JSON-RPC on loopback and interval
+ * mining. Arguments: the port, and the block time in milliseconds. Prints `listening <url>` once it accepts requests.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
@@ -11,7 +11,7 @@ import { createHardhatRuntimeEnvironment } from "hardhat/hre";
 const [port = "8545", intervalMs = "1000"] = process.argv.slice(2);
 
 const config: Parameters<typeof createHardhatRuntimeEnvironment>[0] = {
-  // Nothing is compiled here, and what lies about from compilations, of a broken one too, must not keep the chain from starting.
+  // Nothing is compiled here, and leftover artifacts, even broken ones, must not keep the chain from starting.
   paths: { artifacts: fileURLToPath(new URL("no-artifacts", import.meta.url)) },
   networks: {
     devnet: {
@@ -23,11 +23,10 @@ const config: Parameters<typeof createHardhatRuntimeEnvironment>[0] = {
     },
   },
 };
-// Hardhat looks for a project, and people start this in any folder.
+// Hardhat looks for a project, but users start this in any folder.
 const hre = await createHardhatRuntimeEnvironment(config, {}, import.meta.dirname);
 
-// Every page that is open in a browser reaches this port, and browsers say which page it is. None of them may set the clock,
-// balances or blocks.
+// Any web page can reach this port, and browsers send its origin. No page may set the clock, balances or blocks.
 const asker = new AsyncLocalStorage<"page" | "program">();
 subscribe("http.server.request.start", (message) => {
   const { headers } = (message as { readonly request: IncomingMessage }).request;

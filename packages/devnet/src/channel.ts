@@ -1,13 +1,8 @@
 import { isQuorateError, untilAborted } from "@quorate/core";
 
-/** What a process tells when a command failed. */
+/** The event that a process sends when a command fails. */
 export type FailedEvent = { readonly type: "failed"; readonly code: string; readonly message: string };
 
-/**
- * The event for an error.
- *
- * @param error - Whatever was thrown.
- */
 export function failureOf(error: unknown): FailedEvent {
   return {
     type: "failed",
@@ -17,13 +12,8 @@ export function failureOf(error: unknown): FailedEvent {
 }
 
 /**
- * Serves the process channel that this process was started with (messages are structured clones, so that large numbers
- * pass): tells that it is ready, then answers each command with one event, in order, until the signal aborts.
- *
- * @param owner - The process itself.
- * @param ready - The first event.
- * @param run - Carries out a command.
- * @param signal - Ends it.
+ * Serves this process's IPC channel: sends `ready`, then answers each command in order with one event until the signal
+ * aborts. Messages are structured clones, so they can contain bigints.
  */
 export async function serveCommands<Command, Event extends { readonly type: string }>(
   owner: NodeJS.Process,
@@ -48,11 +38,7 @@ export async function serveCommands<Command, Event extends { readonly type: stri
   owner.channel?.unref();
 }
 
-/**
- * Writes settings for a process to read from a file.
- *
- * @param settings - Plain values; large numbers become `{"$bigint": "…"}`.
- */
+/** Serializes a process's settings, with bigints as `{"$bigint": "…"}`. */
 export function writeSettings(settings: object): string {
   const text = JSON.stringify(
     settings,
@@ -62,11 +48,7 @@ export function writeSettings(settings: object): string {
   return `${text}\n`;
 }
 
-/**
- * Reads what {@link writeSettings} wrote.
- *
- * @param text - Content of the file.
- */
+/** Parses what {@link writeSettings} produced. */
 export function parseSettings<T>(text: string): T {
   return JSON.parse(text, (_key, value) =>
     typeof value === "object" && value !== null && typeof value.$bigint === "string" ? BigInt(value.$bigint) : value,

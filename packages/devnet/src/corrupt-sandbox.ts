@@ -2,12 +2,11 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import type { SandboxPort } from "@quorate/agent";
 
 /**
- * A sandbox whose first answers are wrong, as a broken or bribed machine would give them: the run is real, its output is not.
- * Stands around a real sandbox from outside; the agent behind it is the shipped one.
+ * Wraps a real sandbox so that its first results are wrong, like a broken or bribed machine. The agent itself is
+ * unmodified.
  *
- * @param sandbox - The real sandbox.
- * @param runs - Runs that are spoilt.
- * @param counterFile - Where spoilt runs are counted, so that a restart begins no new count.
+ * @param runs - How many runs to corrupt.
+ * @param counterFile - Persists the count across restarts.
  */
 export function corruptSandbox(sandbox: SandboxPort, runs: number, counterFile: string): SandboxPort {
   return {

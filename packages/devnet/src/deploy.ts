@@ -23,19 +23,19 @@ import queryMarketModule from "./ignition/modules/query-market.ts";
 import testTokenModule from "./ignition/modules/test-token.ts";
 import { DECIMALS, TEST_TOKENS } from "./organizations.ts";
 
-/** Where the contracts of a local market are. */
+/** The addresses of a local market's contracts. */
 export type Deployment = {
   readonly chainId: number;
   readonly market: Address;
-  /** The one that the stories pay in. */
+  /** The token that the demo scenarios pay in. */
   readonly token: Address;
-  /** All that the providers take, by symbol. */
+  /** Every token that the providers accept, by symbol. */
   readonly tokens: Readonly<Record<string, Address>>;
-  /** Block from which a follower has to read. */
+  /** The block to start reading events from. */
   readonly fromBlock: number;
 };
 
-/** Shortest and longest window that the local market accepts, in seconds. */
+/** The minimum and maximum window that the local market accepts, in seconds. */
 export const localWindows: { readonly min: number; readonly max: number } = { min: 5, max: 604_800 };
 
 const artifacts: Readonly<Record<string, Artifact>> = {
@@ -47,7 +47,6 @@ const artifacts: Readonly<Record<string, Artifact>> = {
   TestToken: testTokenArtifact,
 };
 
-/** A JSON-RPC endpoint as EIP-1193 provider. */
 type RpcProvider = {
   request(args: { readonly method: string; readonly params?: readonly unknown[] | object }): Promise<unknown>;
 };
@@ -69,11 +68,10 @@ function rpcProvider(url: string): RpcProvider {
 }
 
 /**
- * Deploys the market and test tokens through Hardhat Ignition, and the draw registry, on a local chain, from the chain's own unlocked account.
+ * Deploys the job market, the test tokens and the draw registry to a local chain, from its unlocked account.
  *
- * @param rpcUrl - JSON-RPC endpoint of the local chain.
- * @param deploymentDir - Folder for Ignition's journal: a deployment that was interrupted goes on there.
- * @returns Addresses and the block before the first deployment transaction.
+ * @param deploymentDir - The folder for Hardhat Ignition's journal, from which an interrupted deployment resumes.
+ * @returns The addresses, and the block before the first deployment transaction.
  * @throws FatalError `DEPLOYMENT_FAILED` with Ignition's reasons.
  */
 export async function deployMarket(rpcUrl: string, deploymentDir: string): Promise<Deployment> {
@@ -94,20 +92,16 @@ export async function deployMarket(rpcUrl: string, deploymentDir: string): Promi
   return { chainId, market: jobMarket as Address, token: tokens[TEST_TOKENS[0].symbol] as Address, tokens, fromBlock };
 }
 
-/** Where the contracts of queries are. */
 export type QueryDeployment = {
-  /** Query market. */
+  /** The query market. */
   readonly market: Address;
-  /** Verifiers by circuit, under the keys for development. */
+  /** The verifiers for the development keys, by circuit. */
   readonly verifiers: Readonly<Record<"sealed-answer" | "scorecard", Address>>;
 };
 
 /**
- * Deploys the query market and the verifiers on a local chain.
+ * Deploys the query market and the verifiers to a local chain.
  *
- * @param rpcUrl - JSON-RPC endpoint of the local chain.
- * @param deploymentDir - Folder for Ignition's journal.
- * @returns Addresses.
  * @throws FatalError `DEPLOYMENT_FAILED`
  */
 export async function deployQueryMarket(rpcUrl: string, deploymentDir: string): Promise<QueryDeployment> {
@@ -120,7 +114,7 @@ export async function deployQueryMarket(rpcUrl: string, deploymentDir: string): 
   };
 }
 
-/** What a contract that acts on incomes asks for; fields of `MortgageDesk.Policy`. */
+/** The fields of `MortgageDesk.Policy`. */
 export type DeskPolicy = {
   readonly market: Address;
   readonly lender: Address;
@@ -133,11 +127,8 @@ export type DeskPolicy = {
 };
 
 /**
- * Deploys the example of a contract that acts on an answer.
+ * Deploys the example contract that acts on an answer.
  *
- * @param rpcUrl - JSON-RPC endpoint of the local chain.
- * @param deploymentDir - Folder for Ignition's journal.
- * @param policy - Whose word it takes, and on what.
  * @throws FatalError `DEPLOYMENT_FAILED`
  */
 export async function deployDesk(rpcUrl: string, deploymentDir: string, policy: DeskPolicy): Promise<Address> {
@@ -152,7 +143,9 @@ type Deployer = {
   readonly chainId: number;
   readonly fromBlock: number;
   readonly account: Address;
-  /** Addresses by the names that the module returns; a module that is deployed more than once has a folder for each. */
+  /**
+   * Returns addresses by the module's result names. A module that is deployed several times needs a folder for each.
+   */
   deployModule(
     ignitionModule: IgnitionModule<string, string, IgnitionModuleResult<string>>,
     parameters: Parameters,
@@ -160,7 +153,7 @@ type Deployer = {
   ): Promise<Readonly<Record<string, Address | undefined>>>;
 };
 
-/** Where the market takes a chain for a real one, it refuses windows below five minutes. */
+/** On a chain that the market considers real, it rejects windows under five minutes. */
 const windowsOn = (chainId: number): { readonly minWindow: number; readonly maxWindow: number } => ({
   minWindow: chainId === 31_337 ? localWindows.min : 300,
   maxWindow: localWindows.max,

@@ -36,7 +36,7 @@ function temporaryFolder(context: { after(clean: () => void): void }): string {
   return folder;
 }
 
-test("the wrapper spoils as many answers as it is told, also across a restart, and no more", async (context) => {
+test("the wrapper corrupts exactly the given number of results, even across a restart", async (context) => {
   const counter = join(temporaryFolder(context), "spoilt");
   const first = corruptSandbox(honestSandbox("42\n"), 2, counter);
   assert.notEqual(await outputOf(first), "42\n");
@@ -45,7 +45,7 @@ test("the wrapper spoils as many answers as it is told, also across a restart, a
   assert.equal(await outputOf(restarted), "42\n");
 });
 
-test("a spoilt answer is as long as the right one: wrong, not absent", async (context) => {
+test("a corrupted result has the same length as the correct one", async (context) => {
   const counter = join(temporaryFolder(context), "spoilt");
   const spoilt = await outputOf(corruptSandbox(honestSandbox("42\n"), 1, counter));
   assert.equal(spoilt.length, 3);
@@ -90,7 +90,7 @@ function observedJob(): ObservedJob {
   };
 }
 
-test("the money of a job adds up: escrow and late bonds go to providers, carrier, requester, fire", () => {
+test("a job's money adds up: escrow and forfeited bonds equal payouts, settlement fee, refund and burn", () => {
   const { facts } = observedJob();
   assert.ok(facts.settled);
   const flow = moneyOf({ ...facts, settled: facts.settled });
@@ -106,7 +106,7 @@ test("the money of a job adds up: escrow and late bonds go to providers, carrier
   assert.equal(flow.escrow + flow.lateBonds, flow.paid + flow.carrierFee + flow.refunded + flow.burnt);
 });
 
-test("the summary of a job names statuses and counts transactions, gas and blocks", () => {
+test("a job's summary names statuses and counts transactions, gas and blocks", () => {
   const summary = summarizeJob("try", observedJob());
   assert.equal(summary.status, "Inconclusive");
   assert.equal(summary.outcome, "None");
@@ -117,7 +117,7 @@ test("the summary of a job names statuses and counts transactions, gas and block
   assert.deepEqual([summary.transactions, summary.gas, summary.blocks], [2, 150, 3]);
 });
 
-test("money is told with cents, and with every digit that it has", () => {
+test("formats money with cents, and never drops digits", () => {
   assert.equal(formatMoney(5_000_000n), "$5.00");
   assert.equal(formatMoney(1_234_560n), "$1.23456");
   assert.equal(formatMoney(0n), "$0.00");
@@ -133,7 +133,7 @@ test("the narrative names who was paid what, and what became of bonds", () => {
   assert.match(text, /Two +seat +Late .*bond of .* lost/);
 });
 
-test("every story says who must come out how, and its places fit its offers", () => {
+test("every scenario has expected verdicts, and enough offers for its panel", () => {
   for (const { name, wishes, verdicts, offers } of stories) {
     const places = (wishes.seats ?? 0) + (wishes.spares ?? 0) + (wishes.shadows ?? 0);
     assert.equal(Object.keys(verdicts).length, places, name);
@@ -142,7 +142,7 @@ test("every story says who must come out how, and its places fit its offers", ()
   assert.equal(new Set(stories.map(({ name }) => name)).size, stories.length);
 });
 
-test("an actor ends with everything it started, and what it printed stays in its log", async (context) => {
+test("stopping an actor stops its children, and keeps its log", async (context) => {
   const folder = temporaryFolder(context);
   const main = join(folder, "main.mjs");
   writeFileSync(
@@ -180,7 +180,7 @@ test("an actor's preloaded module may have a path that isn't a valid URL", async
   }
 });
 
-test("an actor that ends before it is ready is named with the end of its log", async (context) => {
+test("an actor that exits before it's ready is reported with the end of its log", async (context) => {
   const folder = temporaryFolder(context);
   const main = join(folder, "main.mjs");
   writeFileSync(main, "console.log('no luck today'); process.exit(3);");
@@ -189,7 +189,7 @@ test("an actor that ends before it is ready is named with the end of its log", a
   assert.match(error.message, /short-lived.*no luck today/s);
 });
 
-test("the local chain starts in a folder that is no project, and obeys no page in a browser", async (context) => {
+test("the local chain starts outside a project, and refuses admin calls from web pages", async (context) => {
   const folder = temporaryFolder(context);
   const here = process.cwd();
   process.chdir(folder);
@@ -214,14 +214,14 @@ test("the local chain starts in a folder that is no project, and obeys no page i
   }
 });
 
-test("a folder that no local market made is not touched", async (context) => {
+test("never touches a folder that a local market didn't create", async (context) => {
   const folder = temporaryFolder(context);
   writeFileSync(join(folder, "precious"), "");
   await assertCode(() => startLocalMarket({ folder, port: 1, blockTimeMs: 1_000, onStep: () => {} }), "DEVNET_FOLDER");
   assert.ok(existsSync(join(folder, "precious")));
 });
 
-test("a folder in which another market runs is refused", async (context) => {
+test("refuses a folder in which another market is running", async (context) => {
   const folder = temporaryFolder(context);
   writeFileSync(join(folder, "pid"), String(process.ppid));
   await assertCode(() => startLocalMarket({ folder, port: 1, blockTimeMs: 1_000, onStep: () => {} }), "DEVNET_RUNNING");

@@ -2,26 +2,25 @@ import { testTokenAbi } from "@quorate/abi";
 import { type Address, FatalError } from "@quorate/core";
 import { encodeFunctionData, type Hex, type PublicClient, parseEther, toHex } from "viem";
 
-/** Hands out gas money and test tokens on a local chain. */
+/** Hands out ether and test tokens on a local chain. */
 export type Faucet = {
-  /** Sends ether and mints tokens, and waits until both arrived. */
+  /** Sends ether and mints tokens, and waits until both are mined. */
   fund(accounts: readonly Funding[]): Promise<void>;
 };
 
 /** What one account gets. */
 export type Funding = {
   readonly account: Address;
-  /** Ether, for gas; none when absent. */
+  /** Ether for gas. Defaults to none. */
   readonly ether?: string;
-  /** Of each test token, base units; none when absent. */
+  /** The amount of each test token, in base units. Defaults to none. */
   readonly tokens?: bigint;
 };
 
 /**
- * A faucet that pays from the local chain's own unlocked account. No actor has that account's key.
+ * Creates a faucet that pays from the local chain's unlocked account, which no actor uses.
  *
- * @param client - Node of the local chain.
- * @param tokens - Test tokens that anybody can mint.
+ * @param tokens - Test tokens that anyone can mint.
  */
 export function createFaucet(client: PublicClient, ...tokens: readonly Address[]): Faucet {
   return {

@@ -1,12 +1,6 @@
-/** Where lines go; a terminal says so. */
 export type Out = NodeJS.WritableStream & { readonly isTTY?: boolean };
 
-/**
- * Keeps what is written until it may be read, so that two can tell their stories at the same time.
- *
- * @param out - Where it goes in the end.
- * @returns Where to write meanwhile, and what lets everything through, now and from then on.
- */
+/** Buffers output until `release` is called, so that two sets of scenarios can run at once without interleaving. */
 export function holdBack(out: Out): { readonly out: Pick<Out, "write" | "isTTY">; release(): void } {
   let held: string[] | undefined = [];
   return {

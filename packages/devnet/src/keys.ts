@@ -7,12 +7,7 @@ import { createKeystore, type KeyAccount, keyAccountFrom } from "@quorate/servic
 import { createWalletClient, defineChain, http, type PublicClient, type WalletClient } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 
-/**
- * Makes a key in the layout of the command line: `keys/<name>.json` under a passphrase that lies beside it.
- *
- * @param home - Folder of whoever owns it.
- * @param name - Of the key.
- */
+/** Creates a key in the CLI's layout: `keys/<name>.json`, with a passphrase file in the same state folder. */
 export async function makeKey(home: string, name: string): Promise<KeyAccount> {
   mkdirSync(join(home, "keys"), { recursive: true, mode: 0o700 });
   const passphraseFile = join(home, "passphrase");
@@ -22,17 +17,13 @@ export async function makeKey(home: string, name: string): Promise<KeyAccount> {
   }
   const passphrase = readFileSync(passphraseFile, "utf8").trim();
   const privateKey = generatePrivateKey();
-  // Weak scrypt: these keys hold play money, and a dozen of them are made at every start.
+  // Weak scrypt: these keys hold test money, and every start creates a dozen of them.
   const file = { name: `${name}.json`, passphrase, privateKey, scrypt: { N: 4_096 } };
   await createKeystore(join(home, "keys"), file);
   return keyAccountFrom(privateKey);
 }
 
-/**
- * A client of a market on the local chain that signs with a key.
- *
- * @param of - Chain, market, account.
- */
+/** Creates a signing client for a market on the local chain. */
 export function marketClient({
   rpc,
   client,

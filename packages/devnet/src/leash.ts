@@ -1,10 +1,7 @@
-/**
- * Preloaded into every actor: ends the actor when the process that started it is gone, however that one ended.
- * The channel is Node's own; an actor needs no code for it.
- */
+/** Preloaded into every actor. Stops it when its parent process dies, which Node's IPC channel reveals. */
 import { enableCompileCache } from "node:module";
 
-// A dozen actors run the same modules: what the first has compiled, the others load.
+// A dozen actors run the same modules, so they share compiled code.
 enableCompileCache();
 
 if (process.channel) {

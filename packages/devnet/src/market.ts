@@ -25,40 +25,39 @@ import {
 } from "./processes.ts";
 import type { RequesterConfig } from "./requester-events.ts";
 
-/** What takes the place of parts of a local market, for fault injection. */
+/** Replacements for parts of a local market, for fault injection. */
 export type MarketRig = {
-  /** Module that serves the chain; arguments and first line as those of `chain-process`. */
+  /** The module that serves the chain, with the same arguments and ready line as `chain-process`. */
   readonly chain?: string;
-  /** Module that is loaded into each agent's process before the agent. */
+  /** A module to preload into each agent's process. */
   readonly agentPreload?: string;
-  /** Changes the settings of an organization's agent before it starts. */
+  /** Changes a provider's agent settings before it starts. */
   settingsOf(slug: string, settings: LocalAgentConfig): Promise<LocalAgentConfig>;
 };
 
-/** How a local market is started. */
 export type LocalMarketOptions = {
-  /** Folder of everything: keys, journals, logs. What an earlier market left there is removed. */
+  /** The folder for keys, journals and logs. An earlier market's files there are deleted. */
   readonly folder: string;
-  /** Port of the chain; the relays take the next ones. */
+  /** The chain's port. The relays take the next ones. */
   readonly port: number;
   /** Milliseconds between blocks. */
   readonly blockTimeMs: number;
-  /** Puts no wrapper around any sandbox: for fault injection of other kinds. Default false. */
+  /** Corrupts no provider's results. Defaults to false. */
   readonly isEverybodyHonest?: boolean;
-  /** How many answers to spoil, by an organization's slug, instead of its default. Spoiled answers match each other. */
+  /** Overrides how many results to corrupt, by provider slug. Corrupted results match each other. */
   readonly corruptRuns?: Readonly<Record<string, number>>;
-  /** Other parts instead of the shipped ones. Default: none. */
+  /** Replacement parts, for fault injection. */
   readonly rig?: MarketRig;
-  /** Ends the start between its steps; what was started is stopped. */
+  /** Aborts the startup between steps, and stops whatever has started. */
   readonly signal?: AbortSignal;
-  /** Told what is being done, in words. */
+  /** Receives progress messages. */
   readonly onStep: (text: string) => void;
 };
 
-/** A process with a name for people that can be killed and started again. */
+/** A named process that can be killed and restarted. */
 export type NamedRestartable = Restartable & { readonly name: string };
 
-/** An organization that runs. */
+/** A running provider. */
 export type Provider = Organization &
   NamedRestartable & {
     readonly provider: Address;
@@ -66,10 +65,10 @@ export type Provider = Organization &
     readonly dataDir: string;
   };
 
-/** A relay that runs. */
+/** A running relay. */
 export type LocalRelay = NamedRestartable & { readonly url: string };
 
-/** A market that runs on this machine. */
+/** A market running on this machine. */
 export type LocalMarket = {
   readonly folder: string;
   readonly rpc: string;
@@ -78,36 +77,31 @@ export type LocalMarket = {
   readonly relays: readonly LocalRelay[];
   readonly chain: Actor;
   readonly providers: readonly Provider[];
-  /** The honest ones, as the network file names them. */
+  /** The honest providers, as listed in the network file. */
   readonly foundingProviders?: readonly { readonly provider: Address; readonly name: string }[];
   readonly requester: { readonly address: Address; readonly home: string; readonly process: Actor };
-  /** Name of an account, or its short form. */
+  /** An account's name, or its shortened address. */
   nameOf(account: Address): string;
-  /** Every process that should be alive and is not, with the end of its log. */
+  /** The processes that exited unexpectedly, each with the end of its log. */
   casualties(): readonly Casualty[];
-  /** Ends every process. */
+  /** Stops every process. */
   stop(): Promise<void>;
 };
 
 const START_TIMEOUT_MS = 60_000;
 
-/** Gas money for every key of the market. */
+/** Ether for each key's gas. */
 const ETHER = "10";
 
-/** Validity of an agent's authorization, seconds. */
 const AUTHORIZATION_S = 365 * 86_400;
 
-/** How long a profile is shown, seconds. */
 const PROFILE_S = 30 * 86_400;
 
 /**
- * Starts a market: chain, contracts, two relays, five organizations, a requester. Every one is a process with its own key and
- * folder; they share the chain's RPC and the relays.
+ * Starts a local market: the chain, contracts, two relays, five providers and a requester. Each actor is a separate
+ * process with its own key and folder.
  *
- * @param options - Folder, port, block time.
- * @returns The running market.
- * @throws FatalError `DEVNET_RUNNING` when another market uses the folder, `PORT_IN_USE` when a port is taken,
- * `ACTOR_NOT_READY` when a process does not come up.
+ * @throws FatalError `DEVNET_RUNNING` if another market uses the folder, `PORT_IN_USE`, `ACTOR_NOT_READY`
  */
 export async function startLocalMarket(options: LocalMarketOptions): Promise<LocalMarket> {
   const { folder, port, rig, signal } = options;
@@ -225,7 +219,8 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
         return rig === undefined ? settings : rig.settingsOf(organization.slug, settings);
       }),
     );
-    // They share this machine: one trial is enough for all. Where it fails, each of them tries, and says why it offers nothing.
+    // The agents share this machine, so one sandbox check is enough. If it fails, each runs its own and reports why it
+    // makes no offers.
     const { limits } = policySchema.parse(configs[0]?.policy);
     const { memoryBytes, outputBytes, wallTimeMs } = limits;
     const trial = await checkHost({ isolation, limits: { memoryBytes, outputBytes, wallTimeMs } }).then(
@@ -270,7 +265,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     const { chainId, market, token, fromBlock } = deployment;
     const network = { chainId, rpc: [rpc], market, token, fromBlock, relays: config.relays, foundingProviders };
     writeJson(join(folder, "network.json"), { version: 1, ...network });
-    // The layout of the command line: `quorate --home <this folder>` goes on where the stories end.
+    // Uses the CLI's layout, so that `quorate --home <this folder>` continues where the scenarios end.
     writeJson(join(requesterHome, "config.json"), {
       version: 1,
       network: "local",
@@ -307,7 +302,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
   }
 }
 
-/** Takes the folder for this process; removes what an ended market left, refuses while one runs. */
+/** Claims the folder for this process. It deletes a stopped market's files, and fails if one is still running. */
 function claimFolder(folder: string, onStep: (text: string) => void): void {
   const pidFile = join(folder, "pid");
   if (existsSync(pidFile)) {
@@ -342,7 +337,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Settings of an organization's agent, as its operator would write them. */
+/** A provider's agent settings, as its operator would write them. */
 export type LocalAgentConfig = Record<string, unknown> & { readonly dataDir: string; readonly isolation: Isolation };
 
 async function agentConfig(input: {
@@ -404,7 +399,7 @@ async function agentConfig(input: {
       panel: { known: input.known, unknown: "no-veto" },
       carrying: { mode: "rotate", patienceSeconds: 8 },
       confirmations: 1,
-      // One endpoint is all that a local chain has.
+      // A local chain has only one RPC endpoint.
       finality: { mode: "depth", depth: 2, endpoints: 1 },
     },
   };

@@ -8,32 +8,26 @@ import { DECIMALS } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
 import type { Story } from "./stories.ts";
 
-/** Tells people what happens on the local market. */
+/** Prints what happens on the local market. */
 export type Narrator = {
-  /** A step of starting or stopping. */
+  /** A startup or shutdown step. */
   step(text: string): void;
-  /** A free line. */
+  /** A line of free text. */
   say(text: string): void;
-  /** A line under a label. */
+  /** A labeled line. */
   item(label: string, text: string): void;
-  /** The beginning of a story that is no job. */
+  /** The heading of a scenario that isn't a job. */
   chapter(title: string, explanation: string): void;
-  /** The beginning of a story. */
+  /** The heading of a job scenario. */
   begin(story: Story, number: number, of: number): void;
   /** What the requester did or saw. */
   tell(event: RequesterEvent): void;
-  /** Something the wrappers did on purpose. */
+  /** A fault that was injected on purpose. */
   mishap(text: string): void;
-  /** How a job ended: verdicts, and where every unit of money went. */
+  /** How a job ended: the verdicts, and where the money went. */
   end(job: ObservedJob, jobName: string): void;
 };
 
-/**
- * Makes a narrator.
- *
- * @param out - Where lines go.
- * @param nameOfAccount - Names for addresses.
- */
 export function createNarrator(
   out: Pick<Out, "write" | "isTTY">,
   nameOfAccount: (account: Address) => string,
@@ -171,11 +165,7 @@ const words: Readonly<Record<string, string>> = {
   released: "hadn't locked in an answer when the others revealed theirs",
 };
 
-/**
- * Test dollars with their sign, without needless zeros.
- *
- * @param amount - Base units.
- */
+/** Formats base units as test dollars, with the symbol and without needless zeros. */
 export function formatMoney(amount: bigint): string {
   const [whole = "0", fraction = ""] = formatUnits(amount, DECIMALS).split(".");
   return `$${whole}.${fraction.padEnd(2, "0")}`;

@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { networkLine } from "./network-line.ts";
 
-it("the line for one's own keys names chain, both markets, token, founding providers and relays", () => {
+it("the suggested network command has the chain, both markets, the token, founding providers and relays", () => {
   const [market, token, queries] = [testAddress(1), testAddress(2), testAddress(3)];
   const relays = [{ url: "http://127.0.0.1:8546" }, { url: "http://127.0.0.1:8547" }];
   const foundingProviders = [{ provider: testAddress(4), name: "Ember Grid" }];

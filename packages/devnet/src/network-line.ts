@@ -2,12 +2,7 @@ import { shellWord } from "@quorate/core";
 import type { Address } from "viem";
 import type { LocalMarket } from "./market.ts";
 
-/**
- * The command that makes a local market the network of somebody's own keys, to be pasted.
- *
- * @param market - Market.
- * @param queryMarket - Address of its query market, if questions are there.
- */
+/** The `quorate network add` command that connects a user's own state folder to the local market. */
 export function networkLine(
   {
     rpc,

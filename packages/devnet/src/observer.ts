@@ -20,23 +20,20 @@ export type JobTransaction = {
   readonly from: Address;
   readonly block: number;
   readonly gasUsed: bigint;
-  /** Names of the market's events that it emitted for the job. */
+  /** The names of the market events that it emitted for the job. */
   readonly events: readonly string[];
 };
 
-/** Everything that the chain shows of one job. */
+/** Everything that the chain shows about one job. */
 export type ObservedJob = {
   readonly facts: JobFacts;
   readonly transactions: readonly JobTransaction[];
 };
 
 /**
- * Reads what the chain shows of every job, as a stranger with a node would: from events alone.
+ * Reads every job from the market's events alone, as an outside observer would, in the order they were opened.
  *
- * @param client - Any node.
- * @param market - The market.
- * @param fromBlock - Block of the deployment.
- * @returns Jobs in the order of their opening.
+ * @param fromBlock - The market's deployment block.
  */
 export async function observeJobs(client: PublicClient, market: Address, fromBlock: number): Promise<ObservedJob[]> {
   const logs = await client.getLogs({ address: market, fromBlock: BigInt(fromBlock), toBlock: "latest" });
@@ -100,10 +97,9 @@ export type JobSummary = {
 const outcomeNames = ["None", "Ok", "Failed", "Report"] as const;
 
 /**
- * The summary of a job as the chain shows it.
+ * Summarizes a job as the chain shows it.
  *
- * @param name - Name of the story.
- * @param job - The job.
+ * @param name - The scenario's name.
  */
 export function summarizeJob(name: string, { facts, transactions }: ObservedJob): JobSummary {
   const blocks = transactions.map(({ block }) => block);
@@ -128,7 +124,9 @@ export function summarizeJob(name: string, { facts, transactions }: ObservedJob)
   };
 }
 
-/** Where the money of a settled job went, in base units; `escrow + lateBonds == paid + carrierFee + refunded + burnt`. */
+/**
+ * Where the money of a settled job went, in base units; `escrow + lateBonds == paid + carrierFee + refunded + burnt`.
+ */
 export type MoneyFlow = {
   readonly escrow: bigint;
   readonly lateBonds: bigint;
@@ -139,12 +137,7 @@ export type MoneyFlow = {
   readonly burnt: bigint;
 };
 
-/**
- * Follows every unit of a settled job.
- *
- * @param facts - A settled job.
- * @returns Where the escrow and the forfeited bonds came from and went.
- */
+/** Accounts for a settled job's escrow and forfeited bonds. */
 export function moneyOf(facts: JobFacts & { readonly settled: NonNullable<JobFacts["settled"]> }): MoneyFlow {
   const { terms, settled, openings } = facts;
   const sumBonds = (fate: BondFate): bigint =>

@@ -13,37 +13,36 @@ export type Actor = {
   readonly pid: number;
   /** File that receives everything the actor prints. */
   readonly logFile: string;
-  /** Settles when the process has ended. */
+  /** Resolves when the process exits. */
   readonly exited: Promise<Exit>;
-  /** True until the process has ended. */
+  /** True until the process exits. */
   alive(): boolean;
-  /** Asks the process to end and kills its whole group when it has not after `graceMs`. */
+  /** Asks the process to stop, and kills its process group after `graceMs`. */
   stop(graceMs?: number): Promise<Exit>;
-  /** Sends a signal to the process and everything it started, without waiting. */
+  /** Signals the process group, without waiting. */
   signal(signal: NodeJS.Signals): void;
-  /** Sends a message over the process channel. */
+  /** Sends an IPC message. */
   send(message: object): void;
-  /** Hears what the process sends over the channel. */
+  /** Listens for IPC messages. */
   onMessage(listener: (message: unknown) => void): void;
 };
 
-/** What starts an actor. */
 export type ActorSpec = {
   readonly name: string;
-  /** Program of Node, a path. */
+  /** Path of the Node script. */
   readonly main: string;
   readonly args: readonly string[];
   readonly logFile: string;
-  /** Module that is loaded before the program. */
+  /** A module to preload. */
   readonly preload?: string | undefined;
-  /** Whole environment of the process; it inherits only PATH, HOME, the language, Node's options and where modules are kept. */
+  /** Its environment. It inherits only PATH, HOME, the locale, Node's options and the module locations. */
   readonly env?: Readonly<Record<string, string>>;
 };
 
 /**
- * The path of a module beside this one, with the extension that this package runs under (`.ts` in a checkout, `.js` when installed).
+ * The path of a module relative to this one, with the current extension: `.ts` in a checkout, `.js` when installed.
  *
- * @param name - Of the module, without extension.
+ * @param name - Without the extension.
  */
 export function siblingModule(name: string): string {
   const here = fileURLToPath(import.meta.url);
@@ -51,11 +50,9 @@ export function siblingModule(name: string): string {
 }
 
 /**
- * Starts a process of its own group with its own log file, tied to this one: it ends when this process is gone.
+ * Starts a process with its own process group and log file. It stops when this process dies.
  *
- * @param spec - What to start.
- * @returns The running actor.
- * @throws FatalError `ACTOR_NOT_STARTED` when the process cannot be started.
+ * @throws FatalError `ACTOR_NOT_STARTED`
  */
 export function startActor(spec: ActorSpec): Actor {
   mkdirSync(dirname(spec.logFile), { recursive: true });
@@ -90,7 +87,7 @@ export function startActor(spec: ActorSpec): Actor {
     try {
       process.kill(-pid, signal);
     } catch {
-      // The group is gone already, or the system has none.
+      // The group is already gone, or the platform has no process groups.
       child.kill(signal);
     }
   };
@@ -110,30 +107,29 @@ export function startActor(spec: ActorSpec): Actor {
         await exited;
         clearTimeout(timer);
       }
-      // What the actor itself started must not outlive it.
+      // The actor's children must not outlive it.
       signalGroup("SIGKILL");
       return exited;
     },
   };
 }
 
-/** A process that can be killed and started again on the same data. */
+/** A process that can be killed and restarted with the same data. */
 export type Restartable = {
-  /** The running, or last, process. */
+  /** The current or most recent process. */
   process(): Actor;
   /** Kills the process without a chance to clean up. */
   kill(): Promise<void>;
-  /** Starts the process again and waits until it is ready. */
+  /** Restarts the process, and waits until it's ready. */
   restart(): Promise<void>;
 };
 
 /**
- * Starts an actor so that it can be started again.
+ * Starts an actor that can be restarted.
  *
- * @param actors - Everything that runs; holds the latest process.
+ * @param actors - All running actors. It holds the latest process.
  * @param launch - Starts the process, and adds it to `actors`.
- * @param readyLine - Beginning of the line by which it says that it is ready.
- * @param timeoutMs - Longest wait for that line.
+ * @param readyLine - The prefix of the log line that means it's ready.
  */
 export function startRestartable(
   actors: Actor[],
@@ -157,18 +153,14 @@ export function startRestartable(
   };
 }
 
-/** A process that ended by itself. */
+/** A process that exited unexpectedly. */
 export type Casualty = {
   readonly name: string;
-  /** End of its log. */
+  /** The end of its log. */
   readonly log: string;
 };
 
-/**
- * Every process that should be alive and is not.
- *
- * @param actors - Everything that was started.
- */
+/** Finds the actors that exited unexpectedly. */
 export function casualtiesOf(actors: readonly Actor[]): readonly Casualty[] {
   return actors
     .filter((actor) => !actor.alive())
@@ -176,13 +168,9 @@ export function casualtiesOf(actors: readonly Actor[]): readonly Casualty[] {
 }
 
 /**
- * Waits for a line that starts with `prefix` in an actor's log.
+ * Waits for a line that starts with `prefix` in an actor's log, and returns the rest of it.
  *
- * @param actor - The actor whose log is read.
- * @param prefix - Beginning of the line, for example `listening `.
- * @param timeoutMs - Longest wait.
- * @returns The rest of that line.
- * @throws FatalError `ACTOR_NOT_READY` when the actor ends first or the time is over; the message has the end of the log.
+ * @throws FatalError `ACTOR_NOT_READY` with the end of the log, if the actor exits first or the wait times out.
  */
 export async function waitForLine(actor: Actor, prefix: string, timeoutMs: number): Promise<string> {
   const deadline = performance.now() + timeoutMs;
@@ -203,14 +191,9 @@ export async function waitForLine(actor: Actor, prefix: string, timeoutMs: numbe
 }
 
 /**
- * Waits for the line by which an actor says that it serves a port.
+ * Like {@link waitForLine}, for an actor that listens on a port.
  *
- * @param actor - The actor.
- * @param prefix - Beginning of the line.
- * @param port - That it was told to take.
- * @param timeoutMs - Longest wait.
- * @returns The rest of the line.
- * @throws FatalError `PORT_IN_USE` when another program has the port; as {@link waitForLine}.
+ * @throws FatalError `PORT_IN_USE`, `ACTOR_NOT_READY`
  */
 export async function waitForServer(actor: Actor, prefix: string, port: number, timeoutMs: number): Promise<string> {
   try {
@@ -229,7 +212,7 @@ export async function waitForServer(actor: Actor, prefix: string, port: number, 
 
 function inheritedEnvironment(): Record<string, string> {
   const kept: Record<string, string> = {};
-  // With the last two, an installed command line tells its processes where Hardhat is.
+  // An installed CLI uses the last two to tell its processes where Hardhat is.
   for (const name of ["PATH", "HOME", "LANG", "TZ", "NODE_COMPILE_CACHE", "NODE_OPTIONS", "QUORATE_MARKET_FOLDER"]) {
     const value = process.env[name];
     if (value !== undefined) kept[name] = value;

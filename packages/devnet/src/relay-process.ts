@@ -1,4 +1,4 @@
-/** A relay of the local market as a process of its own. It also serves the test beacon. Arguments: file with its settings as JSON, and the chain's URL. */
+/** Runs a relay and the test beacon as a separate process. Arguments: its JSON settings file, and the chain's URL. */
 import { readFileSync } from "node:fs";
 import { untilAborted } from "@quorate/core";
 import { parseRelayConfig, startRelay } from "@quorate/relay";

@@ -10,17 +10,12 @@ import { createPublicClient, http, type PublicClient } from "viem";
 import { marketClient } from "./keys.ts";
 import type { RequesterConfig } from "./requester-events.ts";
 
-/**
- * The client of the local market's requester, with the key and the trust policy in its state folder.
- *
- * @param config - Its settings.
- * @param keyStore - Where its jobs are kept.
- */
+/** Creates the local requester's client, with the key and trust policy from its state folder. */
 export async function connectRequester(config: RequesterConfig, keyStore: RequesterKeyStore): Promise<Requester> {
   return (await connectJobClient(config, keyStore)).requester;
 }
 
-/** {@link connectRequester}, for the SDK's workflows. Runs are saved where the command line finds them. */
+/** {@link connectRequester} for the SDK's workflows. Runs are saved where the CLI finds them. */
 export async function connectJobClient(config: RequesterConfig, keyStore: RequesterKeyStore): Promise<JobClient> {
   const passphrase = readFileSync(config.passphraseFile, "utf8").trim();
   const account = await loadKeystore(join(config.home, "keys", "requester.json"), passphrase);

@@ -2,7 +2,7 @@ import type { Address, Hex } from "@quorate/core";
 import type { FailedEvent } from "./channel.ts";
 import type { Story } from "./stories.ts";
 
-/** What the requester's process tells the one that started it, as it happens. Amounts are decimal strings in base units. */
+/** An event from the requester's process. Amounts are decimal strings in base units. */
 export type RequesterEvent =
   | { readonly type: "ready" }
   | {
@@ -42,7 +42,7 @@ export type RequesterEvent =
     }
   | FailedEvent;
 
-/** What the requester's process is told to do. */
+/** A command for the requester's process. */
 export type RequesterCommand = { readonly type: "run"; readonly story: Story };
 
 /** Settings of the requester's process. */
@@ -53,9 +53,9 @@ export type RequesterConfig = {
   readonly token: Address;
   readonly fromBlock: number;
   readonly relays: readonly string[];
-  /** State folder in the layout of the command line: keys, trust policy, jobs. */
+  /** A state folder in the CLI's layout: keys, trust policy and jobs. */
   readonly home: string;
   readonly passphraseFile: string;
-  /** Address by slug of the organization. */
+  /** Provider addresses by slug. */
   readonly organizations: Readonly<Record<string, Address>>;
 };

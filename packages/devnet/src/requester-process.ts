@@ -1,6 +1,6 @@
 /**
- * The requester of the local market as a process of its own. Argument: file with its settings as JSON. It is told over the
- * process channel which story to run, and tells over it what happens.
+ * Runs the requester as a separate process. Argument: its JSON settings file. It receives scenarios and sends events
+ * over IPC.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -76,7 +76,7 @@ async function run(base: JobClient, story: Story, signal: AbortSignal): Promise<
   tell({ type: "result", jobId, from, bytes: bytes.length, ...(await program.check(bytes)) });
 }
 
-/** Passes an event of the SDK on as JSON. */
+/** Forwards an SDK event as JSON. */
 function tellEvent(event: RunEvent): void {
   if (event.type === "requested") tell({ type: "requested", jobId: event.jobId });
   else if (event.type === "offer" && event.offer.kind === "offer") {
@@ -98,8 +98,8 @@ function tellEvent(event: RunEvent): void {
 }
 
 /**
- * Stores a panel whose key wraps are in order but for one organization, which gets a key that opens nothing. The shipped
- * client has no such option: it finds the panel in its store as if an earlier call had fixed it.
+ * Stores a panel in which one provider's wrapped key is garbage. The real client has no such option: it finds this
+ * panel in its store, as if an earlier call had chosen it.
  */
 async function sealGarbage(keyStore: RequesterKeyStore, jobId: Hex, selection: Selection, victim: Hex): Promise<void> {
   const record = (await keyStore.get(jobId)) as JobRecord;

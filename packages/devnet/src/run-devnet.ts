@@ -11,20 +11,19 @@ import type { QueriesSummary } from "./queries/run-query-stories.ts";
 import { runStories, type StoriesSummary } from "./run-stories.ts";
 import { startWebSide, type WebSide } from "./web-side.ts";
 
-/** What the stories of jobs and questions came to. */
+/** The outcome of the job and query scenarios. */
 export type DevnetSummary = StoriesSummary & Partial<QueriesSummary>;
 
-/** How the local market is run. */
 export type RunDevnetOptions = {
-  /** Folder of everything it makes. */
+  /** The folder for all its files. */
   readonly folder: string;
-  /** Port of the chain; relays, domain providers and the web app take the next five. */
+  /** The chain's port. Relays, data providers and the web app take the next five. */
   readonly port: number;
   /** Milliseconds between blocks. */
   readonly blockTimeMs: number;
-  /** Ends when the stories are told. */
+  /** Stops after the demo scenarios. */
   readonly once: boolean;
-  /** Whether the stories are told at all. */
+  /** Whether to run the demo scenarios. */
   readonly withStories: boolean;
   /** Where the narrative goes. */
   readonly out: Out;
@@ -33,13 +32,12 @@ export type RunDevnetOptions = {
 };
 
 /**
- * Starts a local market, tells the stories on it, and keeps it up until the signal aborts, or ends with the stories when
- * `once`. Every process is ended in every case.
+ * Starts a local market and runs the demo scenarios. It stays up until the signal aborts, unless `once` is set. All
+ * processes are always stopped.
  *
- * @param options - Folder, port, block time, what to do.
- * @param signal - Ctrl-C.
- * @returns The summary of the stories; undefined without stories.
- * @throws What {@link startLocalMarket} and {@link runStories} throw; what went wrong in a story comes last where the market stays up.
+ * @returns The scenarios' summary, or undefined without scenarios.
+ * @throws What {@link startLocalMarket} and {@link runStories} throw. If the market stays up, a scenario's failure is
+ *   thrown at the end.
  */
 export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal): Promise<DevnetSummary | undefined> {
   const { out } = options;
@@ -47,7 +45,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   const nameOfAccount = (account: Address): string => nameOf(account);
   const narrator = createNarrator(out, nameOfAccount);
   const began = performance.now();
-  // The spoilt answers belong to the stories: who runs jobs of its own meets honest organizations.
+  // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
   const market = await startLocalMarket({
     ...options,
     isEverybodyHonest: !options.withStories,
@@ -62,7 +60,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} providers and one customer, each in its own process`,
     );
     let failure: unknown;
-    // Somebody may work on the market already: a story that goes wrong doesn't take it away.
+    // Someone may already be using the market, so a failed scenario doesn't stop it.
     const told = async <T>(stories: Promise<T>): Promise<T | undefined> => {
       try {
         return await stories;
@@ -92,7 +90,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     };
     let summary: DevnetSummary | undefined;
     if (options.withStories) {
-      // Jobs wait for blocks most of the time: questions are asked meanwhile, and told afterwards.
+      // Jobs mostly wait for blocks, so the queries run meanwhile and are printed afterward.
       const later = holdBack(out);
       const [jobs, questions] = await together(signal, (end) => [
         told(runStories(market, narrator, end)).finally(later.release),
@@ -149,7 +147,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   }
 }
 
-/** Runs both until they end; where one fails, the other is ended before the failure goes on. */
+/** Runs both to completion. If one fails, the other is stopped before the error is rethrown. */
 async function together<A, B>(
   signal: AbortSignal,
   start: (end: AbortSignal) => readonly [Promise<A>, Promise<B>],
@@ -162,10 +160,10 @@ async function together<A, B>(
   return Promise.all(both);
 }
 
-/** A checkout has its command line below node_modules; elsewhere `npx` might fetch a stranger's package of that name. */
+/** A checkout has the CLI in node_modules. Elsewhere, `npx` might download an unrelated package with that name. */
 const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx quorate";
 
-/** Names the query market in the network file and in the requester's settings. */
+/** Adds the query market to the network file and the requester's settings. */
 function addQueryMarket({ folder, requester }: LocalMarket, queryMarket: Address): void {
   for (const file of [join(folder, "network.json"), join(requester.home, "config.json")]) {
     const json = JSON.parse(readFileSync(file, "utf8"));
@@ -174,14 +172,14 @@ function addQueryMarket({ folder, requester }: LocalMarket, queryMarket: Address
   }
 }
 
-/** On the payroll: whoever guesses in the stories has many to guess among. */
+/** The payroll's size, large enough that the guessing attack has many candidates. */
 const PEOPLE = 1_000;
-/** The chain has the first port, two relays the next ones. */
+/** The chain takes the first port, and the two relays the next ones. */
 const FIRST_DOMAIN_PORT = 3;
-/** After the domain providers. */
+/** After the data providers. */
 const WEB_PORT = 5;
 
-/** The side of questions, whose packages are under the GPL and need not be installed. */
+/** Loads the query services, whose GPL-licensed packages may not be installed. */
 async function loadQueries(): Promise<typeof import("./queries/index.ts") | undefined> {
   try {
     return await import("./queries/index.ts");
@@ -193,7 +191,7 @@ async function loadQueries(): Promise<typeof import("./queries/index.ts") | unde
 
 const LOOK_MS = 2_000;
 
-/** Waits for the signal, and says when a process ends by itself meanwhile. */
+/** Waits for the signal, and reports any process that exits meanwhile. */
 async function stayUp(
   casualties: () => readonly Casualty[],
   signal: AbortSignal,

@@ -9,10 +9,10 @@ import type { RequesterEvent } from "./requester-events.ts";
 import { type Story, stories } from "./stories.ts";
 import { listenToRequester, type RequesterTells } from "./tells.ts";
 
-/** What the stories came to. */
+/** The outcome of the job scenarios. */
 export type StoriesSummary = {
   readonly jobs: readonly JobSummary[];
-  /** Money that appeared or vanished, base units; "0" unless something is wrong. */
+  /** Money that appeared or vanished, in base units. It's "0" unless something is wrong. */
   readonly conservation: string;
 };
 
@@ -20,13 +20,10 @@ const STORY_TIMEOUT_MS = 240_000;
 const CLAIM_TIMEOUT_MS = 180_000;
 
 /**
- * Runs every story on a market and holds what the chain shows against what had to happen.
+ * Runs every job scenario on a market, and checks the chain against the expected outcome.
  *
- * @param market - The running market.
- * @param narrator - Told what happens.
- * @param signal - Ends the run.
- * @returns The summary, read from the chain by an observer that knows none of the actors' state.
- * @throws FatalError `EXPECTATION_FAILED` naming the story and what differs; `STORY_TIMEOUT`; `ACTOR_ENDED` when a process died by itself.
+ * @returns A summary that an independent observer read from the chain.
+ * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
 export async function runStories(
   market: LocalMarket,
@@ -62,7 +59,7 @@ async function runStory(
   const silent = story.mishap?.kind === "goes-silent" ? providerOf(market, story.mishap.organization) : undefined;
   let mishap: Promise<void> | undefined;
   const stopListening = requester.listen((event) => {
-    // The result is told after the settlement that it is held against.
+    // The result is printed after the settlement that it's checked against.
     if (event.type !== "result") narrator.tell(event);
     if (event.type === "opened" && silent !== undefined) {
       narrator.mishap(`${silent.name} is shut down`);
@@ -126,7 +123,7 @@ function checkStory(market: LocalMarket, story: Story, { facts, transactions }: 
   );
 }
 
-/** After its three alignments the corrupt organization is off probation and its agent has claimed the bond back. */
+/** After three aligned results, the corrupt provider is off probation and its agent has reclaimed the bond. */
 async function expectReinstated(market: LocalMarket, narrator: Narrator, signal: AbortSignal): Promise<void> {
   const provider = market.providers.find(({ corruptRuns }) => corruptRuns > 0) as Provider;
   const { client, deployment } = market;

@@ -2,33 +2,33 @@ import type { Verdict } from "@quorate/core";
 import type { JobWishes } from "@quorate/sdk";
 import { dollars } from "./organizations.ts";
 
-/** What happens to a job from outside, by the wrappers of the local market. */
+/** A fault that the local market injects into a job. */
 export type Mishap =
-  /** The organization's process is killed right after the award, and started again after the job. */
+  /** The provider's process is killed right after the award, and restarted after the job. */
   | { readonly kind: "goes-silent"; readonly organization: string }
-  /** The requester's client seals garbage instead of the package key to this organization. */
+  /** The requester's client seals garbage to this provider instead of the package key. */
   | { readonly kind: "garbage-key"; readonly organization: string };
 
-/** Time limit of every program here, milliseconds: agents take no run that may last longer than half of the commit window. */
+/** Every scenario's time limit. Agents reject a run that could take more than half the commit window. */
 export const WALL_TIME_MS = 20_000;
 
-/** A job of the local market: what is asked, what goes wrong, what has to come out. */
+/** A job scenario: what is requested, what goes wrong, and the expected outcome. */
 export type Story = {
   /** Name in the summary. */
   readonly name: string;
-  /** One line for people. */
+  /** A one-line title. */
   readonly title: string;
-  /** What a newcomer should know before it begins. */
+  /** Background for a newcomer. */
   readonly explanation: string;
   /** Name of the demo program. */
   readonly program: string;
   readonly wishes: Omit<JobWishes, "token">;
-  /** Organizations that offer: the panel is chosen when all of them have. */
+  /** The providers that make offers. The panel is chosen once all of them have. */
   readonly offers: number;
   readonly mishap?: Mishap;
-  /** Transactions that the chain must show for the job, where their number is certain. */
+  /** The number of transactions that the job must take, if it's deterministic. */
   readonly transactions?: number;
-  /** Verdict by organization; whoever is missing must have no place. */
+  /** The expected verdict by provider. Providers that aren't listed must not be on the panel. */
   readonly verdicts: Readonly<Record<string, keyof typeof Verdict>>;
 };
 
@@ -41,7 +41,7 @@ const common = {
   commitWindow: 60,
   revealWindow: 40,
   offerWindow: 600,
-  // Each provider sends its own vote, so that a silent one can be seen apart from the others.
+  // Each provider sends its own vote, so that a silent one stands out.
   setVotes: false,
 } as const;
 
@@ -53,7 +53,7 @@ const reinstatement = {
   verdicts: { ember: "Aligned", aurora: "Aligned", dune: "Aligned" },
 } as const;
 
-/** The stories of the local market, in their order. `programs` maps to the demo programs by name. */
+/** The job scenarios, in order. */
 export const stories: readonly Story[] = [
   {
     name: "caught",
@@ -63,7 +63,7 @@ export const stories: readonly Story[] = [
       "its bond is put on hold and it's on probation. They sign their answers together, so the whole job takes two transactions.",
     program: "stock-volatility",
     offers: 5,
-    // Nobody waits for the end of this window: half of it is the time to agree on the set, on the slowest machine.
+    // The job ends before this window does. Half of it is the time to agree on a set, even on the slowest machine.
     wishes: { ...common, seats: 3, quorum: 2, spares: 0, setVotes: true, commitWindow: 180 },
     transactions: 2,
     verdicts: { dune: "Fault", ember: "Aligned", aurora: "Aligned" },

@@ -3,7 +3,7 @@ import type { LocalMarket } from "./market.ts";
 import type { Actor } from "./processes.ts";
 import type { RequesterCommand, RequesterEvent } from "./requester-events.ts";
 
-/** What a process tells, kept until it is asked for. */
+/** A process's events, queued until they're read. */
 export type Tells<Command extends object, Event extends { readonly type: string }> = {
   send(command: Command): void;
   listen(listener: (event: Event) => void): () => void;
@@ -15,10 +15,9 @@ export type Tells<Command extends object, Event extends { readonly type: string 
 };
 
 /**
- * Listens to a process of a local market that takes commands.
+ * Listens to a local market process that takes commands.
  *
- * @param actor - The process.
- * @param name - What it is called in errors, for example `The requester`.
+ * @param name - Its name in errors, such as `The requester`.
  */
 export function listenTo<Command extends object, Event extends { readonly type: string }>(
   actor: Actor,
@@ -71,14 +70,10 @@ export function listenTo<Command extends object, Event extends { readonly type: 
   };
 }
 
-/** What the requester of a local market tells. */
+/** The events from a local market's requester. */
 export type RequesterTells = Tells<RequesterCommand, RequesterEvent>;
 
-/**
- * Listens to the requester of a local market.
- *
- * @param market - The running market.
- */
+/** Listens to a local market's requester. */
 export function listenToRequester(market: LocalMarket): RequesterTells {
   return listenTo(market.requester.process, "The requester");
 }

@@ -1,4 +1,4 @@
-/** The web app of the local market as a process of its own. Argument: file with its port and configuration as JSON. */
+/** Serves the web app as a separate process. Argument: a JSON file with its port and configuration. */
 import { readFileSync } from "node:fs";
 import { untilAborted } from "@quorate/core";
 import { createLogger, runService } from "@quorate/service";

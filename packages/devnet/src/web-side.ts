@@ -5,7 +5,7 @@ import { DECIMALS } from "./organizations.ts";
 import { type Actor, type Casualty, casualtiesOf, siblingModule, startActor, waitForServer } from "./processes.ts";
 import type { QuerySide } from "./queries/query-side.ts";
 
-/** The web app that is served. */
+/** The running web app. */
 export type WebSide = {
   readonly url: string;
   casualties(): readonly Casualty[];
@@ -15,12 +15,9 @@ export type WebSide = {
 const START_TIMEOUT_MS = 60_000;
 
 /**
- * Serves the web app for a running market, configured for its chain, relays and domain providers.
+ * Serves the web app, configured for a running market's chain, relays and data providers.
  *
- * @param market - The market.
- * @param side - Its side of questions, where there is one.
- * @param port - Port to serve on.
- * @returns What is served; why it is not, in words, when the package of the app is missing or not built.
+ * @returns The running app, or the reason if its package is missing or not built.
  * @throws FatalError `ACTOR_NOT_READY`, `PORT_IN_USE`.
  */
 export async function startWebSide(

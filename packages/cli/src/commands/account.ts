@@ -108,7 +108,7 @@ export function accountCommand(command: Command): void {
     .action(lazyAction(async () => (await funds()).claim));
 }
 
-/** Ends as soon as it cannot be a key any more: somebody may pipe a film. */
+/** Stops reading once the input is too long to be a key, in case someone pipes in a large file. */
 async function readStandardInput(): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;

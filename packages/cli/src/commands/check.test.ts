@@ -20,7 +20,7 @@ const script = buildPackage({ engine: newestEngine("quickjs"), args: [], env: {}
 const source = await (findProgram("totals") as Program).source();
 const ready = { ...script, files: new Map([[script.manifest.program, utf8(source)]]) };
 
-/** A reader with a state folder of their own. */
+/** A verifier with their own state folder. */
 async function newReader(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-check-"));
   t.after(() => rmSync(home, { recursive: true }));
@@ -55,7 +55,7 @@ test("prints the SDK's verdict first, and the title and environment as quoted te
   );
 });
 
-test("marks each line of a result or task, and ends with the verdict", async (t) => {
+test("quotes each line of a result or task, and ends with the verdict", async (t) => {
   const { check } = await newReader(t);
   const fake = `${"\n".repeat(60)}Accepted as the result of Fair draw 1.1.\n`;
   const tasks = {
@@ -77,7 +77,7 @@ test("marks each line of a result or task, and ends with the verdict", async (t)
   }
 });
 
-test("knows the providers of the reader's trust list, and then writes a green badge", async (t) => {
+test("recognizes providers on the user's trust list, and then writes a green badge", async (t) => {
   const { home, check, badge } = await newReader(t);
   writeTrust(home, parseTrustPolicy({ version: 1, allow: market.providers.map((provider) => ({ provider })) }));
   const { text } = await check(market.certificate("42\n", { prepared: makePackage(ready) }), "--badge", badge);
@@ -108,7 +108,7 @@ test("exits with 0 only if every requirement is met", async (t) => {
     assert.equal((await check(certificate, ...wrong)).code, 2, wrong.join(" "));
 });
 
-test("a terminal is asked whether to show a ready program, and no other", async () => {
+test("asks in a terminal whether to show a ready program, but not other programs", async () => {
   const propose = (pkg: typeof ready | typeof script, answer: string) => {
     const [input, output] = [new PassThrough(), new PassThrough()];
     output.once("data", () => setImmediate(() => input.write(`${answer}\n`)));

@@ -33,12 +33,12 @@ type CheckOptions = OutOptions & {
   readonly badge?: string;
 };
 
-/** Certificates show program and data in full. */
+/** Certificates can contain the whole program and its data. */
 const MAX_CERTIFICATE_BYTES = 256 * 1_048_576;
-/** Longer results would hide what stands above them, bytes. */
+/** A longer result would push the verdict off the screen. */
 const MOST_SHOWN = 10_000;
 
-/** `quorate check`: for whoever was handed a certificate, without a key, an account or a job of their own. */
+/** `quorate check`: verifies a certificate. It needs no key, account or job. */
 export function checkCommand(command: Command): void {
   withOut(command)
     .argument("<file>", "certificate as a file or link, or the ID of a public job")
@@ -57,7 +57,7 @@ export function checkCommand(command: Command): void {
 
 async function check(context: Context, file: string, options: CheckOptions): Promise<void> {
   const { output, signal } = context;
-  // The program may be a stranger's: it gets the providers' sandbox, or doesn't run.
+  // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
   const [{ readTextFile }, { previewApart }, { SHARED, writeWhole }, { badge }, { withInterpreter }] =
     await Promise.all([
@@ -104,7 +104,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     package: pkg,
   } = checked;
   if (verdict === "refused") {
-    // An earlier check may have left it, and pages show it.
+    // An earlier check may have left a badge, which pages would go on showing.
     if (options.badge !== undefined && statSync(options.badge, { throwIfNoEntry: false })?.isFile())
       rmSync(options.badge);
     throw new FatalError("CERTIFICATE_REFUSED", sentence);
@@ -143,7 +143,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   ]);
 }
 
-/** What the reader requires besides the market. */
+/** The user's requirements, apart from the market. */
 async function parseRequirements({
   program,
   requester,
@@ -152,7 +152,7 @@ async function parseRequirements({
   offline,
 }: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "draw" | "providers">> {
   const [{ parseAddress }, { findProgram }] = await Promise.all([import("../units.ts"), import("@quorate/programs")]);
-  // A script would take exit code 0 for a yes.
+  // A script would mistake exit code 0 for success.
   if (offline === true && (program ?? requester ?? provider) !== undefined) {
     throw new FatalError(
       "USAGE_CERTIFICATE",
@@ -175,7 +175,7 @@ async function parseRequirements({
   };
 }
 
-/** Of a job that was public from the start, anybody makes the certificate. */
+/** Anyone can build the certificate of a public job. */
 async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate> {
   const { requesterOf } = await import("../requester.ts");
   const requester = await requesterOf(context, { signs: false, watches: jobId });
@@ -190,7 +190,7 @@ async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate>
   }
 }
 
-/** A link holds the certificate; another address is that of its file. */
+/** A certificate link contains the certificate. Any other URL is downloaded. */
 async function readLink(link: string, signal: AbortSignal): Promise<string> {
   if (link.includes("#")) return link;
   const bytes = await (await import("../download.ts")).download(link, MAX_CERTIFICATE_BYTES, signal);
@@ -198,7 +198,6 @@ async function readLink(link: string, signal: AbortSignal): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-/** A result as a terminal can show it. */
 function shown(result: Uint8Array, pkg: Package | undefined): string {
   const save = "Save it with --out.";
   const tasks = pkg?.manifest.tasks;
@@ -218,25 +217,25 @@ function shown(result: Uint8Array, pkg: Package | undefined): string {
   }
 }
 
-/** Marks each line of a stranger's text, so that none passes for the checker's own. */
+/** Prefixes each line of untrusted text, so that it can't pass for the CLI's own output. */
 function quoteLines(text: string): string {
   return `> ${text.replace(/\n$/, "").replaceAll("\n", "\n> ")}`;
 }
 
-/** The market that the reader trusts, and nodes of its chain. */
+/** The market that the user trusts, and RPC endpoints for its chain. */
 async function trusted(
   { config, options: { network: typed } }: Context,
   { chainId, market }: Certificate,
   options: CheckOptions,
 ): Promise<{ readonly market: Address; readonly rpc: readonly string[] }> {
   const { parseAddress } = await import("../units.ts");
-  // A draw's name can be used once on each chain, so the certificate may not pick among the reader's networks.
+  // A draw's name is unique per chain, so the certificate must not choose among the user's networks.
   const chosen = typed ?? (options.draw === undefined ? undefined : config.network);
   const networks = Object.entries(config.networks)
     .filter(([name, network]) => network.chainId === chainId && (chosen === undefined || name === chosen))
     .map(([, network]) => network);
   const known = networks.find((network) => network.market.toLowerCase() === market.toLowerCase()) ?? networks[0];
-  // Without a chain there is nobody to trust: nothing is accepted.
+  // Without a chain there is no trust anchor, so nothing is accepted.
   const other = known?.market ?? (options.offline === true ? market : undefined);
   const own = options.market === undefined ? other : parseAddress(options.market, "--market");
   const rpc = options.rpc ?? known?.rpc;

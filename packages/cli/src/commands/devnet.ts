@@ -31,7 +31,7 @@ export function devnetCommand(command: Command): void {
       const port = parsePorts(options.port, "--port", 6);
       const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
       requirePart("market");
-      // Loaded when needed: a whole tool chain hangs on it.
+      // Imported lazily, because it pulls in Hardhat.
       const { runDevnet } = await import("@quorate/devnet");
       const summary = await runDevnet(
         {

@@ -1,4 +1,4 @@
-// `quorate data-provider import` and `mapping`, from a script and on a terminal, in this process and without a chain.
+// `quorate data-provider import` and `mapping`, from a script and in a terminal, in-process and without a chain.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { createOutput } from "../output.ts";
 import { importRecords } from "./domain-import.ts";
 import { writeMapping } from "./domain-mapping.ts";
 
-/** A data provider without records, and what its commands print. */
+/** Creates a data provider without records, and captures its commands' output. */
 async function office(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-import-"));
   t.after(() => rmSync(home, { recursive: true }));
@@ -40,7 +40,7 @@ async function office(t: TestContext) {
   return { home, file, context, printed, take };
 }
 
-/** Somebody at a terminal, who types the next of these lines at each prompt. */
+/** A fake terminal that answers each prompt with the next line. */
 function typing(t: TestContext): string[] {
   const lines: string[] = [];
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
@@ -53,7 +53,7 @@ function typing(t: TestContext): string[] {
   return lines;
 }
 
-test("a dry run shows what was understood and stores nothing; what was said once is kept for next month", async (t) => {
+test("a dry run shows what was parsed and stores nothing; answers are saved for the next import", async (t) => {
   const { home, file, printed, take } = await office(t);
   const mapping = join(home, "columns.jsonc");
   const record =
@@ -76,7 +76,7 @@ test("a dry run shows what was understood and stores nothing; what was said once
   assert.doesNotMatch(printed.logged, /58.?200|41.?250/);
 });
 
-test("without a mapping one is proposed and saved once it's confirmed; next month takes one step", async (t) => {
+test("proposes a mapping and saves it once confirmed, so the next import takes one step", async (t) => {
   const { file, printed, take } = await office(t);
   t.mock.getter(process, "stdin", () => new PassThrough());
   const datev = (pay: string): Buffer =>
@@ -112,7 +112,7 @@ test("without a mapping one is proposed and saved once it's confirmed; next mont
   assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /ignores|Next:/);
 });
 
-test("domain mapping writes what domain import takes, for an American payroll too", async (t) => {
+test("mapping writes a file that import accepts, also for a US payroll", async (t) => {
   const { home, file, context, printed, take } = await office(t);
   const rows = [
     "Employee ID,Employee Name,DOB,Passport No.,Annual Gross,Effective From,Effective To",
@@ -127,7 +127,7 @@ test("domain mapping writes what domain import takes, for an American payroll to
   writeFileSync(options.mapping, printed.shown);
   assert.match(await take(options), /Ray, Lou · DOB: 1985-03-04 .*from 1234\.56 to 104500\.5.*2 added/s);
   await assert.rejects(take({ ...options, times: "12" }), /--times is for a new mapping/);
-  // Dollars aren't the dataset's euros, and brackets mean a debt.
+  // The dataset is in euros, not dollars, and parentheses mean a negative amount.
   writeFileSync(file, rows.replace("104,", "$104,").replace("1,234.56", "(1,234.56)"));
   await assert.rejects(take(options), /line 2: VALUE_INVALID: .*\n.*line 3: VALUE_INVALID: .*negative/);
 });
@@ -136,7 +136,7 @@ for (const [format, text] of Object.entries({
   CSV: "id;name;born;passport;income\nE1;M\x9fller;03/04/1990;X1;58.200\n",
   JSON: '[{"id":"E1","name":"M\x9fller","born":"03/04/1990","passport":"X1","income":"58.200"}]',
 }))
-  test(`a terminal is asked what a ${format} file leaves open, and only once`, async (t) => {
+  test(`asks once in a terminal about what is ambiguous in a ${format} file`, async (t) => {
     const { file, printed, take } = await office(t);
     const lines = typing(t);
     writeFileSync(file, Buffer.from(text, "latin1"));
@@ -151,7 +151,7 @@ for (const [format, text] of Object.entries({
     assert.deepEqual(lines, []);
   });
 
-test("an end at midnight with a zone is refused in a script, and the advice keeps the last day", async (t) => {
+test("rejects an end date at midnight with a time zone in a script, and the advice preserves the last day", async (t) => {
   const { file, take } = await office(t);
   writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01T00:00:00Z,2099-06-30T00:00:00Z\n");
   await assert.rejects(take({ yes: true }), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
@@ -164,7 +164,7 @@ test("an end at midnight with a zone is refused in a script, and the advice keep
   assert.match(await take(), /1 unchanged/);
 });
 
-test("a terminal is asked what timestamps mean and which zone they're from, and only once", async (t) => {
+test("asks once in a terminal for the meaning and time zone of timestamps", async (t) => {
   const { file, printed, take } = await office(t);
   const lines = typing(t);
   writeFileSync(file, '[{"id":"E1","income":5,"from":"2025-12-31T23:00:00.000Z","until":"2099-06-29T22:00:00.000Z"}]');
@@ -177,7 +177,7 @@ test("a terminal is asked what timestamps mean and which zone they're from, and 
   assert.deepEqual(lines, []);
 });
 
-test("a script is told what was read before anything is stored, without any value", async (t) => {
+test("reports what was read to a script before storing anything, without printing values", async (t) => {
   const { file, printed, take } = await office(t);
   writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
   assert.match(await take({ yes: true }), /2 added/);
@@ -190,7 +190,7 @@ test("a script is told what was read before anything is stored, without any valu
   assert.doesNotMatch(printed.logged, /58200|41250|Sales/);
 });
 
-test("a line that may be a total is refused in a script, and asked about in a terminal each time", async (t) => {
+test("rejects a possible totals row in a script, and asks about it every time in a terminal", async (t) => {
   const { file, printed, take } = await office(t);
   writeFileSync(file, "id,income\nE1,10\nE2,20\nTotal,7\n");
   await assert.rejects(

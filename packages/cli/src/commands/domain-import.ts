@@ -32,10 +32,9 @@ type ImportOptions = SourceOptions &
     readonly yes?: boolean;
   };
 
-/** Rows between two signs of progress. */
+/** Rows between progress updates. */
 const PROGRESS_ROWS = 10_000;
 
-/** `quorate data-provider import` */
 export function importCommand(command: Command): void {
   const take = command
     .command("import <source>")
@@ -59,10 +58,10 @@ export function importCommand(command: Command): void {
     .action(action(importRecords));
 }
 
-/** Shows what a source holds, and stores its records. */
+/** Previews a source, then stores its records. */
 export async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
   const { output, signal } = context;
-  // Text: a mapping may have comments.
+  // Read as text, because a mapping may have comments.
   const own = options.mapping === undefined ? undefined : readTextFile(options.mapping, "mapping");
   const proposal = PROPOSAL_OPTIONS.find((name) => options[name] !== undefined);
   if (own !== undefined && proposal !== undefined)
@@ -81,7 +80,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   const answers = decidedOf(options);
   const ask = options.dryRun === true ? undefined : createAsk(context, options);
   const isAsking = ask !== undefined;
-  /** Asks until the file leaves nothing open. */
+  /** Prompts until nothing in the file is ambiguous. */
   const settle = async <T extends Pick<ImportInspection, "doubts">>(look: () => Promise<T>): Promise<T> => {
     for (;;) {
       const seen = await look();
@@ -89,7 +88,7 @@ export async function importRecords(context: Context, path: string, options: Imp
       if (ask === undefined || doubt === undefined) return seen;
       const value = doubt.option === "timeZone" ? await askTimeZone(context, doubt) : await ask(path, doubt);
       source = withAnswer(source as Answers, doubt, value) as typeof source;
-      // A mapping keeps how the file is written, not what single lines are.
+      // A mapping saves the file's format, not decisions about individual rows.
       if (doubt.option !== "lines" && doubt.option !== "hiddenRows") Object.assign(answers, { [doubt.option]: value });
     }
   };
@@ -120,7 +119,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   if (questions.quoted + questions.asked + questions.proven > 0)
     output.step("Questions are open. If your server is running, a large import waits until they're over.");
 
-  /** Says how to go on with a file whose columns aren't those of the mapping. */
+  /** Suggests what to do when the file's columns don't match the mapping. */
   const advise = (error: unknown): never => {
     if (!isQuorateError(error, "MAPPING_INVALID") || error.details?.column === undefined) throw error;
     const [attribute] = written.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
@@ -132,14 +131,14 @@ export async function importRecords(context: Context, path: string, options: Imp
     });
   };
 
-  /** Says what the source holds, in words that may go into a log. */
+  /** Summarizes the source without anything that must stay out of logs. */
   const look = async (): Promise<ImportInspection> => {
     output.progress("looking through the records");
     const preview = await settle(() => domain.inspectRecords({ source, mapping: mapping(), definition }, signal)).catch(
       advise,
     );
     if (preview.read !== undefined) {
-      // A database's URL may hold its password.
+      // A database URL may contain a password.
       const name = source.format === "postgres" ? "query" : path;
       output.step(`${name}: ${describeReport(preview.read)}`);
       output.addToResult("tables", { file: name, ...preview.read });
@@ -151,7 +150,7 @@ export async function importRecords(context: Context, path: string, options: Imp
     const preview = await look();
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
-        // Standard error goes into logs, so what was understood goes where it would have gone.
+        // Stderr ends up in logs, so the preview goes where the result would have gone.
         if (!output.json) output.result(preview, describe(preview));
         throw error;
       });
@@ -167,7 +166,7 @@ export async function importRecords(context: Context, path: string, options: Imp
     const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
     for (const line of [countsOf(trial), ...peopleIn(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
-    // A query has no lines to leave out, so a script's runs only once.
+    // A database query has no rows to skip, so in a script it runs only once.
   } else if (source.format === "csv" || source.format === "json") await look();
   output.progress("importing records");
   const report = await domain
@@ -181,7 +180,7 @@ export async function importRecords(context: Context, path: string, options: Imp
       signal,
     )
     .catch(advise);
-  // Signals are heard only between two turns.
+  // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
   const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof Decided] !== value);
@@ -198,7 +197,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   ]);
 
   function order(): Parameters<typeof domain.importRecords>[0] {
-    // A saved mapping is for the same export, month after month.
+    // A saved mapping is reused for the same export every month.
     const mode = options.correct === true || own === undefined ? "correct" : "add";
     const { dataset, addUp, newPapers, new: isNew, leaveOut } = options;
     return { ...access, dataset, source, mapping: mapping(), mode, addUp, newPapers, isNew, leaveOut };
@@ -228,7 +227,6 @@ function onlyAttributeOf({ attributes }: Dataset["definition"]): string {
   );
 }
 
-/** Which columns a proposal takes. */
 function describeMapping({ subject, papers, records }: ImportMapping): readonly string[] {
   const from = (where: string | { column: string } | { columns: readonly string[] }): string =>
     typeof where === "string" ? where : `"${"column" in where ? where.column : where.columns.join('" and "')}"`;
@@ -246,7 +244,7 @@ function describeMapping({ subject, papers, records }: ImportMapping): readonly 
   ];
 }
 
-/** What an import changes about people, and whom the office should look at. */
+/** Describes the changes to people, and which of them need review. */
 function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: ImportReport): readonly string[] {
   const wordsOf = (part: string): string => part.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return [
@@ -271,7 +269,7 @@ function countsOf(report: {
   return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
 }
 
-/** What was understood, and the first people as they would be stored: for the terminal of whoever imports them. */
+/** The parsed format and the first few records, for the operator's terminal only. */
 function describe({ table, doubts, leftOut, rows, people, values }: ImportInspection): readonly string[] {
   const lines: string[] = [];
   if (table !== undefined) {
@@ -320,7 +318,7 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportInspec
   return lines;
 }
 
-/** Asks which time zone an export's days are from. */
+/** Asks for the time zone of an export's dates. */
 async function askTimeZone(
   { output, signal }: Context,
   { question, text }: ImportInspection["doubts"][number],
@@ -334,7 +332,7 @@ async function askTimeZone(
   }
 }
 
-/** Saves a mapping with what was said of its file, for next month's. The records are stored, whether that works or not. */
+/** Saves the mapping and the file's format for the next import. The records are stored even if this fails. */
 function keep({ output }: Context, file: string, text: string, answers: Decided): void {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
   const names = Object.keys(answers).join(", ");

@@ -10,13 +10,11 @@ import { parseDay } from "../units.ts";
 /** Options that shape a proposed mapping. */
 export const PROPOSAL_OPTIONS = ["attribute", "preset", "from", "until", "times"] as const;
 
-/** What they say. */
 export type ProposalOptions = { readonly [O in (typeof PROPOSAL_OPTIONS)[number]]?: string };
 
-/** Records that end within this time are hardly meant to. */
+/** Records that expire this soon are probably a mistake. */
 export const SOON_MS: number = 60 * 86_400_000;
 
-/** `quorate data-provider mapping` */
 export function mappingCommand(command: Command): void {
   const mapping = command
     .command("mapping <source>")
@@ -30,11 +28,7 @@ export function mappingCommand(command: Command): void {
     .action(action(writeMapping));
 }
 
-/**
- * Adds the options that shape a proposed mapping, but for `--attribute`.
- *
- * @param command - That proposes one.
- */
+/** Adds the options that shape a proposed mapping, except `--attribute`. */
 export function withProposalOptions(command: Command): Command {
   return command
     .option("--preset <name>", "datev, sap, adp, workday or spreadsheet (default: detected)")
@@ -56,7 +50,7 @@ export async function writeMapping(
   context.output.result(mapping, [JSON.stringify(mapping, null, 2)]);
 }
 
-/** Makes a mapping from the names of a source's columns. */
+/** Proposes a mapping from the source's column names. */
 export async function propose(
   { output }: Context,
   path: string,

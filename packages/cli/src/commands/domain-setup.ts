@@ -40,10 +40,10 @@ import { chooseToken, type Token, usualAmounts } from "../token.ts";
 import { parseAddress, parseDuration } from "../units.ts";
 import { writeWhole } from "../write-whole.ts";
 
-/** How long the provider's signed name is good, seconds; `data-provider init` signs it anew. */
+/** `data-provider init` renews the signed profile. */
 const PROFILE_S = 180 * 86_400;
 
-/** Gas that the server sets aside for an answer, at twice today's price. */
+/** Gas that the server reserves per answer, at twice the current price. */
 const ANSWER_GAS = 720_000n;
 
 type InitOptions = {
@@ -64,7 +64,7 @@ type InitOptions = {
   readonly token?: string;
 };
 
-/** Options of `data-provider init` that are kept once they were chosen: said again, they count; left out, they stay. */
+/** Defaults for a new data provider. Later runs keep the saved value unless the option is given again. */
 const defaults = {
   window: "1h",
   agentKey: "domain-agent",
@@ -74,7 +74,7 @@ const defaults = {
 
 type SetupOptions = Omit<InitOptions, "name"> & GuidedOptions & { readonly name?: string };
 
-/** `quorate data-provider setup` and `init`: what a data provider needs before its first record. */
+/** Registers `data-provider setup` and `init`. */
 export function setupCommands(command: Command): void {
   withGuide(withDomainOptions(command.command("setup [definition]")))
     .description("become a data provider, step by step. Run it again to see what's missing")
@@ -121,7 +121,7 @@ async function init(context: Context, file: string, options: InitOptions): Promi
   ]);
 }
 
-/** From nothing to where questions can be answered, but for the records. */
+/** Sets up everything a data provider needs to answer queries, except the records. */
 async function setup(typed: Context, named: string | undefined, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
   const known = findDomainSettings(home);
@@ -187,7 +187,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   ]);
 }
 
-/** The definition that was set up last, so that nobody has to find it again. */
+/** The dataset definition from the last setup, so that it needn't be given again. */
 function keptDefinition(home: string): string {
   return join(domainFolder(home), "last-definition.json");
 }
@@ -197,7 +197,7 @@ async function readDefinition(file: string): Promise<DatasetDefinition> {
   return readJsonFile(file, "definition of a dataset", proofs.parseDatasetDefinition);
 }
 
-/** A verifier for each kind of question: the one that was named, else the one in use, else the network's, else a person is asked. */
+/** Picks a verifier per circuit: from the options, the current offers or the network, or else by asking. */
 async function askVerifiers(
   context: Context,
   definition: DatasetDefinition,
@@ -216,7 +216,7 @@ async function askVerifiers(
   return all;
 }
 
-/** A transaction that is still to be sent. */
+/** A transaction that still has to be sent. */
 type Chore = { readonly words: string; send(): Promise<{ readonly hash: Hex }> };
 
 function send(context: Context, chores: readonly Chore[]): Promise<readonly Hex[]> {
@@ -234,11 +234,10 @@ type DomainFiles = {
   readonly provider: Address;
   readonly agent: Address;
   readonly dataset: Hex;
-  /** Path of the settings. */
   readonly settings: string;
 };
 
-/** Writes all files of a data provider, and says what the chain lacks. Stopped at any moment, it can be run again. */
+/** Writes a data provider's files, and returns the transactions still to be sent. Safe to interrupt and rerun. */
 async function makeDomain(
   context: Context,
   file: string,
@@ -286,7 +285,7 @@ async function makeDomain(
   try {
     await initDomain({ dataDir: domainData(home), account, chainId, market, provider, definition });
   } catch (error) {
-    // A running agent holds the state. Only a new data set has to be written there.
+    // A running agent locks the database, which only needs writing for a new dataset.
     const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
     if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
   }
@@ -322,7 +321,7 @@ async function makeDomain(
   return { files: { provider, agent, dataset, settings: settingsFile }, chores };
 }
 
-/** What lets the agent sign quotes with the bonds that are offered, unless it may already. */
+/** The transaction that lets the agent sign quotes with the offered bonds, unless it already can. */
 async function authorize(
   client: MarketClient & { readonly account: { readonly address: Address } },
   agent: Address,
@@ -371,7 +370,7 @@ function healthOf({ output }: Context, known: unknown, { healthPort }: InitOptio
   };
 }
 
-/** Where the agent listens: as it did, but for what was said now. */
+/** The saved listen address, overridden by the options. */
 function listenOf(
   { output }: Context,
   known: unknown,
@@ -385,7 +384,10 @@ function listenOf(
   };
 }
 
-/** All offers with those of a data set: what is offered already changes by what was said now, and may be edited in the file. */
+/**
+ * Merges a dataset's offers into the existing ones. Existing offers may have been edited, so only given options change
+ * them.
+ */
 function offersWith(
   known: readonly OfferSettings[],
   dataset: Hex,
@@ -400,7 +402,7 @@ function offersWith(
   return known.map((offer) => {
     const now = given.find(({ circuit }) => circuit === offer.circuit);
     if (offer.dataset !== dataset || now === undefined) return offer;
-    // Amounts were typed in one token.
+    // The amounts on the command line are all in one token.
     if (!isInToken(offer)) return { ...offer, verifier: now.verifier };
     return {
       ...offer,
@@ -412,12 +414,11 @@ function offersWith(
   });
 }
 
-/** Whether a definition needs each circuit. */
 function circuitsOf({ attributes, scorecards }: DatasetDefinition): Readonly<Record<string, boolean>> {
   return { "sealed-answer": attributes.length > 0, scorecard: scorecards.length > 0 };
 }
 
-/** One price for each circuit that the definition needs and a verifier is named for. */
+/** One offer for each circuit that the definition needs and that has a verifier. */
 function offersOf(options: InitOptions, definition: DatasetDefinition, token: Token): Omit<OfferSettings, "dataset">[] {
   const price = token.parse(options.price ?? usualAmounts(token).price, "--price").toString();
   const bond = token.parse(options.bond ?? usualAmounts(token).price, "--bond").toString();
@@ -448,7 +449,7 @@ function offersOf(options: InitOptions, definition: DatasetDefinition, token: To
     .map(({ circuit, verifier }) => ({ circuit, verifier, token: token.address, price, bond, window }));
 }
 
-/** Askers take known verifiers only: an offer with another one would sell nothing. Returns its code hash. */
+/** Returns a verifier's code hash. Askers only accept known verifiers, so an offer with any other would never sell. */
 async function requireVerifier(
   context: Context,
   client: MarketClient,

@@ -20,7 +20,7 @@ type RegisterOptions = PapersOptions & {
   readonly new?: boolean;
 };
 
-/** `quorate data-provider`: an organization that answers questions about its records. */
+/** `quorate data-provider`: answers queries about an organization's records. */
 export function domainCommand(command: Command): void {
   setupCommands(command);
   mappingCommand(command);
@@ -147,7 +147,7 @@ export function domainCommand(command: Command): void {
     .option("--since <date>", "only questions since this day, YYYY-MM-DD")
     .action(
       action(async (context, options: { subject?: string; since?: string }) => {
-        // The first second of the day where the person is.
+        // Midnight in the user's time zone.
         const since =
           options.since === undefined
             ? undefined

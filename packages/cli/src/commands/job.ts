@@ -9,7 +9,7 @@ const runs = () => import("../job/run.ts");
 
 const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;
 
-/** `quorate job`: from a program to a checked result. */
+/** `quorate job`: from a program to a verified result. */
 export function jobCommand(command: Command): void {
   withOut(withPackageOptions(command.command("preview <program>")))
     .description("try a program here for free, just as providers will run it")
@@ -117,7 +117,7 @@ export function jobCommand(command: Command): void {
       "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
-  // Everything else comes from the run that goes on.
+  // With --resume, the required options come from the saved run.
   map.on("option:resume", () => {
     for (const name of ["price", "out"]) map.setOptionValue(name, map.getOptionValue(name) ?? "0");
   });

@@ -22,7 +22,7 @@ type MigrateOptions = {
 
 type Server = Holdings & { readonly server: "provider" | "data provider" | "relay" };
 
-/** `quorate migrate`: the data of a folder's servers, to PostgreSQL and back. */
+/** `quorate migrate`: moves the servers' data to PostgreSQL and back. */
 export function migrateCommand(command: Command): void {
   command
     .requiredOption("--to <where>", "postgres://user@host/database, or sqlite for the way back")
@@ -53,7 +53,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       "--blocks is for a relay, and there's none here. Name its folder with --data.",
     );
   const bucket = blocks === undefined ? undefined : bucketOf(blocks);
-  // Nothing moves while any of them runs here.
+  // Nothing is moved while any of the servers is running.
   for (const { folder, files } of servers)
     if (existsSync(folder)) for (const file of files) lockState(join(folder, file)).close();
   if (url !== undefined) await warnOfSharedDatabase(output, readWorkers(context.home), [url]);

@@ -7,7 +7,7 @@ import { given } from "../given.ts";
 import type { DeployOptions } from "../network/plan.ts";
 import type { NetworkOptions } from "../network/settings.ts";
 
-/** `quorate network`: which chain, market and relays the commands work on. */
+/** `quorate network`: selects the chain, market and relays. */
 export function networkCommand(command: Command): void {
   withChain(command.command("add <name>"))
     .description("add a network, or change its settings")
@@ -149,7 +149,7 @@ export function networkCommand(command: Command): void {
 
 const PUBLIC_RPC = "nodes to name in the file. Anybody will see and use them (default: none)";
 
-/** The same command on the network that it names. */
+/** The command's context, switched to the given network. */
 function on(context: Context, network: string | undefined): Context {
   return createContext({ ...context.options, ...given({ network }) }, context.output, context.signal);
 }

@@ -1,4 +1,4 @@
-// Folders with a program and its data: the examples, and `quorate package` in this process.
+// Tests the examples and `quorate package`, in-process.
 import assert from "node:assert/strict";
 import {
   mkdirSync,
@@ -24,7 +24,7 @@ import { packageOf } from "../ready-program.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate package "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs `quorate package`, and gives its exit code and all that it says. */
+/** Runs `quorate package`, and returns its exit code and output. */
 async function call(...argv: readonly string[]): Promise<{ readonly code: number; readonly said: string }> {
   let said = "";
   const sink = { write: (text: string | Uint8Array) => (said += Buffer.from(text as string).toString()) };
@@ -34,7 +34,7 @@ async function call(...argv: readonly string[]): Promise<{ readonly code: number
   return { code, said };
 }
 
-/** A folder with a program. */
+/** Creates a project folder. */
 function write(name: string, files: Readonly<Record<string, string | object>>): string {
   const path = join(folder, name);
   mkdirSync(path);
@@ -44,7 +44,7 @@ function write(name: string, files: Readonly<Record<string, string | object>>): 
 }
 
 for (const name of readdirSync(examples)) {
-  test(`the example ${name} gives its expected result in the providers' engine`, async () => {
+  test(`the example ${name} gives its expected result on the providers' engine`, async () => {
     const path = join(examples, name);
     const result = await runPackage(await packageOf(path, {}, folder));
     assert.ok(result.kind === "ok", JSON.stringify(result));
@@ -54,7 +54,7 @@ for (const name of readdirSync(examples)) {
   });
 }
 
-test("the examples take less than 1 MB of each installation", () => {
+test("the examples add less than 1 MB to an installation", () => {
   const files = readdirSync(examples, { recursive: true, encoding: "utf8" }).filter(
     (path) => !/node_modules/.test(path),
   );
@@ -62,7 +62,7 @@ test("the examples take less than 1 MB of each installation", () => {
   assert.ok(bytes < 1_000_000, `${bytes}`);
 });
 
-test("a folder begins as an example, and another result than expected is refused until it's kept", async () => {
+test("a project starts from an example, and a changed result fails until it's saved as expected", async () => {
   const own = join(folder, "my seats");
   assert.match((await call("init")).said, /^seats +JavaScript: /m);
   assert.equal((await call("init", own, "--like", "JavaScript")).code, 0);
@@ -75,7 +75,7 @@ test("a folder begins as an example, and another result than expected is refused
   assert.equal(readFileSync(join(own, "expected.csv"), "utf8"), "state,seats\nUtah,93\nOhio,342\n");
 });
 
-test("TypeScript and its imports become one program; what needs a network is refused, and the last program stays", async () => {
+test("bundles TypeScript with its imports, rejects network use, and keeps the last good build", async () => {
   const own = write("built", {
     "quorate.json": { program: "sum.js", source: "sum.ts", data: ["forty"] },
     "sum.ts":
@@ -83,7 +83,7 @@ test("TypeScript and its imports become one program; what needs a network is ref
     forty: "40",
     "add.ts": "export const add = (a: number, b: number): number => a + b;\n",
   });
-  // npm finds esbuild there, and asks nobody.
+  // Lets npm find esbuild without a download.
   symlinkSync(fileURLToPath(new URL("../../../../node_modules", import.meta.url)), join(folder, "node_modules"));
   process.env.npm_config_offline = "true";
   try {
@@ -115,7 +115,7 @@ test("inspect shows each file that providers would get, and the limits", async (
   });
   const { code, said } = await call("inspect", own);
   assert.equal(code, 0);
-  // As sha256sum has it.
+  // The hash that sha256sum prints.
   const sum = "40aa4b4e6edffeda6b0898e7fc9986e4d2c012df1986637914f5c4cd8ad21e81";
   assert.match(said, /^numbers\.csv +5 bytes {2}SHA-256 [0-9a-f]{64}$/m);
   assert.match(said, new RegExp(`^sum\\.js +17 bytes {2}SHA-256 ${sum}$`, "m"));
@@ -123,7 +123,7 @@ test("inspect shows each file that providers would get, and the limits", async (
   assert.match((await call("inspect", folder)).said, /USAGE_PROJECT: .* isn't a folder with a quorate\.json/);
 });
 
-test("a folder that names files outside of it is refused, and nothing there is read or written", async () => {
+test("rejects a project that refers to files outside its folder, without touching them", async () => {
   writeFileSync(join(folder, "secret.js"), "export default 1");
   const sum = { program: "sum.js" };
   const cases = {

@@ -11,7 +11,7 @@ import { examples, findProject, insideOf, PROJECT_FILE, type Project } from "../
 import { packageOf } from "../ready-program.ts";
 import { chooseToken } from "../token.ts";
 
-/** `quorate package`: folders with a program, its data and its limits, for those who write programs. */
+/** `quorate package`: creates, builds and tests projects, which hold a program, its data and its limits. */
 export function packageCommand(command: Command): void {
   command
     .command("init [folder]")

@@ -8,7 +8,7 @@ import type { Context } from "../context.ts";
 import { findAnyProgram, keepProgram, ownPrograms, removeProgram } from "../own-programs.ts";
 import { relaysOf } from "../relay-client.ts";
 
-/** `quorate program`: programs that are ready to run, each known by its hash, and those of others. */
+/** `quorate program`: ready programs and programs published by others. */
 export function programCommand(command: Command): void {
   command
     .command("list")
@@ -104,7 +104,7 @@ export function programCommand(command: Command): void {
     );
 }
 
-/** The one program that a person means: a file, or what relays have under a name. */
+/** Resolves the argument to exactly one program, from a file or by name from the relays. */
 async function findPublished(context: Context, text: string, author: string | undefined): Promise<PublishedProgram> {
   const { findPrograms, PROGRAM_NAME, readProgram } = await import("../published-programs.ts");
   const { parseAddress } = await import("../units.ts");

@@ -20,10 +20,10 @@ import { wouldTake } from "../provider/would-take.ts";
 import { readProvider } from "../provider-files.ts";
 import { chooseToken, readToken } from "../token.ts";
 
-/** Jobs of the journal that a beginning of an id is looked up in. */
+/** How many journal entries are searched for a job ID prefix. */
 const MANY = 100_000;
 
-/** `quorate provider`: an organization that runs jobs. */
+/** `quorate provider`: runs jobs for payment. */
 export function providerCommand(command: Command): void {
   withGuide(command.command("setup"))
     .description("become a provider, step by step. Run it again to see what's missing")
@@ -106,7 +106,7 @@ export function providerCommand(command: Command): void {
             `The agent's journal has no job ${jobId}. It didn't make an offer or take part. Check the ID and the state folder.`,
           );
         }
-        // Amounts are told in the token where the chain, or an earlier command, says how it is written.
+        // Amounts are formatted in the token if its decimals are known from the chain or the cache.
         const { token: address } = explanation;
         const token =
           output.json || address === undefined

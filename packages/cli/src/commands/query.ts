@@ -34,7 +34,7 @@ type AskOptions = StatementOptions &
     readonly yes?: boolean;
   };
 
-/** `quorate query`: from a statement about somebody to a receipt. */
+/** `quorate query`: from a statement about a person to a receipt. */
 export function queryCommand(command: Command): void {
   withPapersOptions(withStatementOptions(command.command("ask [query]")))
     .description("write a question and ask the person. With their --consent, pay and ask the provider")
@@ -315,7 +315,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
   }
 }
 
-/** Reads what somebody handed over; the error names the file. */
+/** Parses a file from someone else. Errors name the file. */
 function fromFile<T>(file: string, what: "card" | "consent", parse: (json: unknown) => T): T {
   const json = readJsonFile(file, what);
   try {
@@ -327,7 +327,7 @@ function fromFile<T>(file: string, what: "card" | "consent", parse: (json: unkno
   }
 }
 
-/** The command that continues a question, if there is one. */
+/** The command that continues a query, if there is one. */
 function nextCommand(context: Context, { queryId }: QueryView, { step, next }: QueryStatus): string[] {
   if (next === undefined) return [];
   const words = `${next === "startQuery" ? "ask" : "answer"} ${queryId.slice(0, 10)}`;
@@ -345,7 +345,7 @@ function describeView(view: QueryView, next: readonly string[]): string[] {
   ];
 }
 
-/** Says how to come back after Ctrl-C. */
+/** After Ctrl-C, says how to resume. */
 async function comingBack<T>(context: Context, command: string, body: () => Promise<T>): Promise<T> {
   try {
     return await body();

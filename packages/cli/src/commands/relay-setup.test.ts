@@ -27,7 +27,7 @@ after(() => {
 });
 const network = ["--rpc", node.url, "--market", market];
 
-/** All that a command says. */
+/** Runs a command, and returns all its output. */
 async function call(home: string, ...argv: readonly string[]): Promise<string> {
   let said = "";
   const sink = { write: (text: string | Uint8Array) => (said += String(text)) };
@@ -37,7 +37,7 @@ async function call(home: string, ...argv: readonly string[]): Promise<string> {
   return said;
 }
 
-test("a relay is set up without a key, keeps what was chosen, and keeps nothing that can't work", async () => {
+test("sets up a relay without a key, saves its options, and saves nothing invalid", async () => {
   const dataDir = join(folder, "data");
   assert.match(await call("a", "relay", "setup"), /USAGE_COMMAND_LINE.*--rpc/);
   assert.match(await call("a", "relay", "setup", ...network, "--port", "0", "--data", dataDir), /"running":false/);
@@ -48,7 +48,7 @@ test("a relay is set up without a key, keeps what was chosen, and keeps nothing 
   assert.ok((await call("a", "relay", "install", "--print")).includes(dataDir));
 });
 
-test("a market that isn't there stops a set-up before it makes a key", async () => {
+test("setup stops before creating a key if the market doesn't exist", async () => {
   for (const role of ["relay", "provider"]) {
     const said = await call(role, role, "setup", "--rpc", node.url, "--market", testAddress(2));
     assert.match(said, /no market at .* after --market/);
@@ -67,7 +67,7 @@ test("a clock behind the chain is a problem, and one ahead of it a warning", asy
   assert.match(await call("b", "relay", "setup"), /20 minutes ahead of the newest block.*"running":false/s);
 });
 
-test("every node is asked for its chain", async () => {
+test("checks the chain ID of every RPC endpoint", async () => {
   await call("c", "network", "add", "main", "--rpc", node.url, other.url, "--market", market);
   const sink = { write: () => true };
   const output = createOutput({ json: true, stdout: sink, stderr: sink });
@@ -75,7 +75,7 @@ test("every node is asked for its chain", async () => {
   assert.match((await nodeProblems(context, 2)).join("\n"), /serves chain 1, not 12345.*\nYou have 1 of the 2 working/);
 });
 
-test("a port that fetch refuses gets a warning", async () => {
+test("warns about a port that fetch blocks", async () => {
   const said = await call("blocked", "relay", "setup", ...network, "--port", "6000", "--proxies", "9");
   assert.match(said, /refuse to connect to port 6000.*USAGE_NUMBER/s);
 });

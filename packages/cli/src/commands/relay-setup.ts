@@ -20,7 +20,7 @@ type SetupOptions = Pick<GuidedOptions, "rpc" | "market"> & {
   readonly proxies?: string;
 };
 
-/** `quorate relay setup`: from nothing to a relay that starts without an option. */
+/** `quorate relay setup`: saves the settings, so that `relay start` needs no options. */
 export function setupCommand(command: Command): void {
   withNetwork(command.command("setup"))
     .description("set up a relay, step by step. Run it again to see what's missing")
@@ -78,7 +78,7 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   ]);
 }
 
-/** Starts the relay for a moment, which shows that it gets its folder and its port. Gives its URL, or nothing if it runs already. */
+/** Starts the relay briefly to check its folder and port. Returns its URL, or undefined if it's already running. */
 async function tryRelay(config: RelayConfig): Promise<string | undefined> {
   const { startRelay } = await import("@quorate/relay");
   try {

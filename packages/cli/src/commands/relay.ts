@@ -17,7 +17,7 @@ type RelayOptions = {
   readonly config?: string;
 };
 
-/** `quorate relay`: a mailbox and block store that anybody may run. */
+/** `quorate relay`: a mailbox and block store that anyone can run. */
 export function relayCommand(command: Command): void {
   setupCommand(command);
   withSettings(command.command("start"))
@@ -40,20 +40,14 @@ export function relayCommand(command: Command): void {
   );
 }
 
-/**
- * Runs a relay until the command is stopped.
- *
- * @param context - Of the command.
- * @param options - Of `relay start`.
- * @param onReady - Told where it listens.
- */
+/** Runs a relay until the command is stopped. */
 export async function runRelay(
   context: Context,
   options: RelayOptions,
   onReady: (url: string) => unknown,
 ): Promise<void> {
   const { home, signal } = context;
-  // Loaded when needed: other commands need no HTTP server.
+  // Imported lazily, because other commands need no HTTP server.
   const { parseRelayConfig, startRelay } = await import("@quorate/relay");
   const settings = readRelaySettings(home, options.config);
   if (settings.markets === undefined) {

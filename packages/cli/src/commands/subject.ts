@@ -15,7 +15,7 @@ import { writeWhole } from "../write-whole.ts";
 
 type DomainOptions = { readonly provider?: string; readonly url?: string; readonly dataset?: string };
 
-/** `quorate subject`: the person that records are about. */
+/** `quorate subject`: for the person whom the records are about. */
 export function subjectCommand(command: Command): void {
   command
     .command("key <provider>")
@@ -130,7 +130,7 @@ function withDomainOptions(command: Command): Command {
     .option("--dataset <id>", "dataset, if the provider has several");
 }
 
-/** The provider that options name, remembered once its URL is given. */
+/** The data provider selected by the options. It's remembered once its URL is given. */
 async function domainOf(context: Context, { provider, url, dataset }: DomainOptions): Promise<KnownDomain> {
   if (url === undefined) {
     const known = chooseDomain(context, provider);
@@ -219,7 +219,7 @@ function viewOf({ name, record, used, leaf, state, changes }: OwnRecordView, pro
   return { name, values: valuesOf(record, proofs), validFrom, validUntil, budget, used, leaf, state, changes };
 }
 
-/** Values in words, by the name of attribute or field. */
+/** Formatted values, by attribute or field name. */
 function valuesOf(record: OwnRecordView["record"], { describeValue }: Proofs): Record<string, string> {
   if (record.kind === "attribute") {
     return { [record.attribute.name]: describeValue(record.value, record.attribute) };

@@ -4,7 +4,7 @@ import { action } from "../action.ts";
 import { readTrust, trustFile, without, writeTrust } from "../trust-file.ts";
 import { parseAddress } from "../units.ts";
 
-/** `quorate trust`: who may see packages and vote on results. */
+/** `quorate trust`: which providers may see packages and vote on results. */
 export function trustCommand(command: Command): void {
   command
     .command("show")
@@ -86,7 +86,7 @@ export function trustCommand(command: Command): void {
 
 type AllowOptions = { readonly organization?: string; readonly agent?: readonly string[]; readonly note?: string };
 
-/** The file would refuse it later; say so now. */
+/** Fails early on text that the trust file's schema would reject. */
 function checkText(text: string | undefined, what: string): void {
   if (text !== undefined && (text.length === 0 || text.length > 120)) {
     throw new FatalError("USAGE_TEXT", `${what} has ${text.length} characters. Write 1 to 120.`);

@@ -64,7 +64,7 @@ async function databaseOf({ home }: Context, { database }: Pick<WorkerOptions, "
   throw new FatalError("USAGE_DATABASE", "Name the workers' database with --database postgres://user@host/database.");
 }
 
-/** A run that ends for lack of memory can cost a bond. */
+/** A run that is killed for lack of memory can cost a bond. */
 function sizeOf(options: WorkerOptions): { readonly slots: number; readonly memoryBytes: number } {
   const memoryBytes = parseSize(options.memory, "--memory", 2 ** 32);
   const fit = programsThatFit(memoryBytes);
@@ -123,7 +123,7 @@ async function installWorker(context: Context, options: WorkerOptions & InstallO
   const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
   await install(context, { name: "worker", options: words }, options);
   if (url === readWorkers(context.home)) return;
-  // Anybody can read a unit, and the URL may have a password.
+  // Unit files are world-readable, and the URL may contain a password.
   if (options.print !== true) writeWorkers(context.home, url);
   else
     context.output.step(

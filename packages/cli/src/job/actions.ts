@@ -1,4 +1,4 @@
-// What the commands of `quorate job` do.
+// Handlers for `quorate job`.
 import { FatalError } from "@quorate/core";
 import { findRun, gatherOffers } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";

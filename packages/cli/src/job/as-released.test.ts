@@ -13,7 +13,7 @@ function build(runtime: Runtime, version: string, source: string): Package {
 }
 
 for (const name of ["python", "python-pandas", "lua"]) {
-  test(`a ${name} run that was interrupted before the update is recognized, but not with another script`, () => {
+  test(`recognizes a ${name} run that was interrupted before an upgrade, unless the script changed`, () => {
     const runtime = findRuntime(name) as Runtime;
     const before = encodePackage(build({ ...runtime, ...runtime.earlier?.[0] }, "1.2.0", "1"));
     const now = (source: string) => encodePackage(asReleased(build(runtime, newestEngine("wasi-p1").version, source)));

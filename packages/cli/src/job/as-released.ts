@@ -1,12 +1,12 @@
 import type { Package } from "@quorate/core";
 import { runtimes } from "@quorate/runtimes";
 
-/** The newest engines of the first release that kept notes of runs. */
+/** The newest engines in the first release that saved run notes. */
 const ENGINES = { "wasi-p1": "1.2.0", quickjs: "0.32.0+6" } as const;
 
 /**
- * Returns the package that the first release with resumable runs made of the same files. Only its hash is used: it lets a command
- * that was interrupted before an update find its jobs, instead of paying again.
+ * Rebuilds the package that the first release with resumable runs made from the same files. Its hash lets a command
+ * that was interrupted before an upgrade find its jobs instead of paying again.
  */
 export function asReleased({ manifest, files }: Package): Package {
   const engine = { name: manifest.engine.name, version: ENGINES[manifest.engine.name] };

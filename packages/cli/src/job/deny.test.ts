@@ -32,13 +32,13 @@ async function offer(t: TestContext, answer: string | undefined) {
   return { said: lines.join(""), allowed: policy.allow.length, denied: policy.deny.map(({ provider }) => provider) };
 }
 
-test("a yes moves a dishonest provider to the deny list", async (t) => {
+test("answering yes moves a dishonest provider to the deny list", async (t) => {
   const { said, ...lists } = await offer(t, "y\n");
   assert.match(said, /^! Dune\\nData gave a wrong result/);
   assert.deepEqual(lists, { allowed: 1, denied: [liar] });
 });
 
-test("no answer, a closed terminal or none at all denies nobody, and prints the command", async (t) => {
+test("without an answer or a terminal, denies no one and prints the command", async (t) => {
   for (const answer of ["\n", "", undefined]) {
     const { said, ...lists } = await offer(t, answer);
     assert.ok(said.includes(`quorate trust deny ${liar}\n`));

@@ -21,7 +21,7 @@ export async function offerToDeny(
   if (dishonest.length === 0) return;
   const names = nameProviders(context, dishonest);
   output.warn(`${names} gave a wrong result in job ${shortId(jobId)}: the program gives another one on this computer.`);
-  // Whatever ends the question, the command's own outcome stands.
+  // However the prompt ends, it doesn't change the command's outcome.
   const answer =
     terminal &&
     (await askTerminal(terminal, "Deny them, so that they're never chosen again? [y/N] ", signal).catch(() => ""));

@@ -10,7 +10,7 @@ import type { Context } from "../context.ts";
 import { watch } from "./follow.ts";
 import { endOf } from "./progress.ts";
 
-test("a job that isn't open is told apart: never sent, sent and not on the chain, unknown", async (t) => {
+test("distinguishes jobs that were never sent, sent but not mined, and unknown", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const home = mkdtempSync(join(tmpdir(), "quorate-follow-"));
   t.after(() => rmSync(home, { recursive: true }));
@@ -61,7 +61,7 @@ test("a job that isn't open is told apart: never sent, sent and not on the chain
   await told(unknown, "JOB_UNKNOWN");
 });
 
-test("a paid failure is never called accepted", () => {
+test("never describes a paid failure as accepted", () => {
   const ends = Object.values(Outcome).map((outcome) =>
     endOf({ statusName: "accepted", tally: [{ outcome } as never] }),
   );

@@ -11,11 +11,8 @@ import { formatDuration } from "../units.ts";
 import { describeMoney, endOf, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
 /**
- * Follows a job until it is settled, and tells each change.
+ * Follows a job until it's settled, and reports each change.
  *
- * @param context - Of the command.
- * @param requester - Reads the job.
- * @param jobId - Job.
  * @throws FatalError `JOB_NOT_OPEN`, `JOB_UNKNOWN`; RetryableError `JOB_UNSEEN`
  */
 export async function watch(context: Context, requester: Requester, jobId: Hex): Promise<JobView> {
@@ -34,10 +31,10 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
   return last;
 }
 
-/** Looks at the chain before an opening that this folder sent counts as missing: the node may be some blocks behind. */
+/** How often to poll before a sent opening counts as missing. The RPC endpoint may be a few blocks behind. */
 const LOOKS = 10;
 
-/** A job that was never opened would be watched for ever. */
+/** A job that was never opened would be watched forever. */
 async function requireOpen(context: Context, jobId: Hex): Promise<void> {
   const job = await keptJob(context.home, jobId);
   for (let look = job?.isSent === true ? LOOKS : 1; look > 0; look--) {
@@ -61,7 +58,7 @@ function unknownJob(jobId: Hex): FatalError {
 /**
  * How a job ended, where the money went, and what to do next.
  *
- * @param isOurs - Whether this state folder can open the result.
+ * @param isOurs - Whether this state folder can decrypt the result.
  */
 export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean, run?: Run): string[] {
   const { jobId, panel, statusName } = view;
@@ -90,7 +87,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
   return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
 }
 
-/** Where a run goes on after its job `jobId` had no right result: at its second panel, which may not have been asked yet. */
+/** Where a run continues after `jobId` had no correct result: its second panel, which may not be requested yet. */
 export function findWayOn(
   context: Context,
   run: Run | undefined,
@@ -109,10 +106,8 @@ export function findWayOn(
 }
 
 /**
- * Does what is left to do on chain for a job.
+ * Sends the transactions that a job still needs to settle.
  *
- * @param context - Of the command.
- * @param jobId - Job.
  * @throws FatalError `JOB_UNKNOWN`; RetryableError `JOB_NOT_SETTLEABLE`
  */
 export async function settle(context: Context, jobId: Hex): Promise<void> {
@@ -148,7 +143,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   );
 }
 
-/** The first view of a watch is the state of now. */
+/** The current state, which is the first view that a watch yields. */
 async function viewNow(requester: Requester, jobId: Hex, signal: AbortSignal): Promise<JobView | undefined> {
   for await (const view of requester.watchJob(jobId, { signal, selfHelp: "off" })) return view;
   signal.throwIfAborted();

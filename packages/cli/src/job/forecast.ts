@@ -4,10 +4,10 @@ import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
 
 /**
- * What many equal jobs will cost and how long they'll compute, in sentences.
+ * Describes the expected cost and duration of a batch of equal jobs.
  *
- * @param plan - Number of jobs and, if they're known, the seconds that one takes here and what the user has.
- * @param takers - Providers over which the jobs are spread, the cheapest first.
+ * @param plan - The number of jobs and, if known, one job's local run time and the user's funds.
+ * @param takers - The providers that share the jobs, cheapest first.
  */
 export function forecast(
   { jobs, seconds, funds }: { readonly jobs: number; readonly seconds?: number | undefined; readonly funds?: bigint },

@@ -13,7 +13,7 @@ export type DrawOptions = {
 };
 
 /**
- * Refuses options of a draw that would have no effect, and a name that can't be used.
+ * Rejects draw options that would have no effect, and an invalid name.
  *
  * @throws FatalError `USAGE_DRAW`, `DRAW_NAME_INVALID`
  */
@@ -27,7 +27,7 @@ export function checkDrawOptions({ isRehearsal }: ReadyPackage, { announce, seed
   if (announce !== undefined) parseDrawName(announce);
 }
 
-/** What to tell the user if a package is a draw with a typed seed. */
+/** Warnings for a draw whose seed was typed in. */
 export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
   const program = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
   if (program === undefined || numberFromElsewhere(program, pkg.manifest.args) === undefined) return [];
@@ -37,9 +37,8 @@ export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
 }
 
 /**
- * Finds a list that was locked with an older version of a ready program, and that only this version can finish.
+ * Finds a list that was committed with an older version of a ready program. Only that version can finish the draw.
  *
- * @param program - As typed.
  * @returns `name@version`, if the program was typed without a version.
  */
 export async function findLockedVersion(
@@ -55,7 +54,7 @@ export async function findLockedVersion(
 }
 
 /**
- * Locks a draw on chain, and waits for its seed.
+ * Commits a draw on chain, and waits for its seed.
  *
  * @param pkg - A rehearsal, with one table.
  */
@@ -73,7 +72,7 @@ export async function laterNumber(context: Context, pkg: ReadyPackage, options: 
     if (progress.step !== "deployed") locked.resolve();
   };
   output.progress("locking the list on chain");
-  // Other commands may send while this one waits for the seed.
+  // Other commands may send transactions while this one waits for the seed.
   const { drawing } = await context.sending(async () => {
     const drawing = drawSeed(client, { draw, name, label, seedFrom, beaconRelays, confirmations, signal, onProgress });
     await Promise.race([drawing, locked.promise]);

@@ -4,7 +4,7 @@ import * as z from "zod";
 import { parseFile } from "../json-file.ts";
 import { writeWhole } from "../write-whole.ts";
 
-/** A command as it was typed, and where: file names in it belong to that folder. */
+/** A saved command. Its file names are relative to `cwd`. */
 type Latest = {
   readonly cwd: string;
   readonly program: string;
@@ -18,22 +18,15 @@ const schema: z.ZodType<Latest> = z.strictObject({
 
 const fileIn = (home: string): string => join(home, "maps", "latest.json");
 
-/**
- * Keeps the command of a run that begins, for `quorate job map --resume`.
- *
- * @param home - State folder.
- * @param program - As typed.
- * @param options - As typed.
- */
+/** Saves a new batch's command for `quorate job map --resume`. */
 export function keepLatest(home: string, program: string, options: object): void {
   writeWhole(fileIn(home), `${JSON.stringify({ cwd: process.cwd(), program, options })}\n`);
 }
 
 /**
- * The command that {@link keepLatest} kept last.
+ * Reads the command that {@link keepLatest} last saved.
  *
- * @param home - State folder.
- * @throws FatalError `USAGE_TASKS` when there is none
+ * @throws FatalError `USAGE_TASKS` if there is none
  */
 export function readLatest(home: string): Latest {
   try {

@@ -6,7 +6,7 @@ import { formatTable } from "../output.ts";
 import { getRunStore } from "../run-store.ts";
 import type { Token } from "../token.ts";
 
-/** A job as `job list --json` has it. */
+/** A job in the output of `job list --json`. */
 export type ListedJob = {
   readonly jobId: Hex;
   readonly label: string | undefined;
@@ -19,7 +19,7 @@ export type ListedJob = {
   readonly cost?: bigint | undefined;
   /** The first job of its run, if this is the second panel. */
   readonly secondPanelOf?: Hex | undefined;
-  /** Set for an unpaid request that a later one took the place of. */
+  /** Set on an unpaid request that a later one replaced. */
   readonly replaced?: true | undefined;
 };
 
@@ -39,7 +39,7 @@ export async function listJobs(context: Context): Promise<void> {
   );
   const replaced = new Set(runs.flatMap((run) => run.replaced ?? []));
   const sent = kept.filter(({ isSent }) => isSent);
-  // Listing no paid job loads nothing that reads a chain.
+  // The chain client is only loaded if there is a paid job.
   const chain = sent.length === 0 ? undefined : await import("./stages.ts");
   const unknown = sent.filter(({ jobId }) => attempts.get(jobId)?.end === undefined);
   const [stages, tokens] = await Promise.all([

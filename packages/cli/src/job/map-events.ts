@@ -19,7 +19,7 @@ const REPAIRS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Shows what happens in `job map`. Problems are explained at the end.
+ * Shows the progress of `job map`. Problems are explained at the end.
  *
  * @param wanted - Each task's number in the user's table.
  */
@@ -47,7 +47,7 @@ export function showBatchEvent(
   else if (event.dishonest.length > 0) output.warn(`${event.dishonest.join(", ")} gave a wrong result for ${job}.`);
 }
 
-/** How many jobs were checked, and who lied. */
+/** How many jobs were spot-checked, and which providers lied. */
 export function describeChecks(
   { next }: Pick<Context, "next">,
   { checked, jobCount, dishonest }: BatchOutput,

@@ -8,7 +8,7 @@ import { testAddress, testHash } from "@quorate/testkit";
 import { forecast } from "./forecast.ts";
 import { keepResult, readKept, readMap, writeMap } from "./map-folder.ts";
 
-test("a retry keeps what was paid for, leaves no job behind, and puts no result beside another line", (t) => {
+test("a retry keeps paid results, loses no job, and never attaches a result to the wrong row", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-map-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const own = { chainId: 1, market: testAddress(1), work: "mended" };
@@ -31,7 +31,7 @@ test("a retry keeps what was paid for, leaves no job behind, and puts no result 
     assert.throws(() => readKept(folder, other), /Task 2 has a result/);
 });
 
-test("price and time of all jobs are told beforehand", () => {
+test("estimates the cost and time of all jobs in advance", () => {
   const wishes = { token: testAddress(1), priceCeiling: 200n, seats: 3, spares: 0 };
   const takers = [80n, 90n, 100n, 110n, 120n].map((price) => ({ price }));
   const told = forecast({ jobs: 10, seconds: 7 }, wishes, takers, { format: String });

@@ -19,28 +19,28 @@ import { writeWhole } from "../write-whole.ts";
 import { asReleased } from "./as-released.ts";
 
 /**
- * Which batch a folder of results belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a copy
- * for scripts, and all that earlier versions saved: a batch that the store doesn't have is taken over from them.
+ * Which batch a results folder belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a
+ * copy for scripts. Earlier versions saved only those, so a batch that the store lacks is imported from them.
  */
 export type MapState = MarketDomain & {
   /** The batch's idempotency key. Earlier versions had none. */
   readonly id?: string | undefined;
   /** Hash of program, data and tasks. */
   readonly work: string;
-  /** With the version that its bare name means in this batch. */
+  /** Includes the version that this batch is pinned to. */
   readonly programId?: string | undefined;
-  /** That its jobs are paid in. */
+  /** The token that its jobs are paid in. */
   readonly token?: Address | undefined;
   readonly perJob: number;
-  /** By their number. */
+  /** Keyed by job number. */
   readonly jobs: ReadonlyMap<number, Hex>;
-  /** Numbers of the tasks that these jobs are for, if the others have a result from an earlier run. */
+  /** The tasks that these jobs cover, if the others have results from an earlier run. */
   readonly only?: readonly number[] | undefined;
   /** Whether the results of every paid job are in the folder. */
   readonly isCollected?: boolean | undefined;
-  /** Tasks that would end their whole job, each with the reason; numbered as the jobs count them. */
+  /** Tasks that would fail their whole job, with the reason. Numbered as in the jobs. */
   readonly leftOut?: Readonly<Record<string, string>> | undefined;
-  /** What jobs took that ended without results, base units in digits. */
+  /** The cost of jobs that ended without results, as a decimal string in base units. */
   readonly lost?: string | undefined;
 };
 
@@ -73,7 +73,7 @@ function parseState(file: string): z.infer<typeof stateSchema> {
 }
 
 /**
- * Which program the batch in a folder began with; undefined if none began there.
+ * The program that a folder's batch started with, or undefined if it has no batch.
  *
  * @throws FatalError `FILE_UNUSABLE`
  */
@@ -82,12 +82,10 @@ export function readProgramId(folder: string): Pick<MapState, "programId"> | und
 }
 
 /**
- * The jobs of an earlier run with the same program, data and tasks.
+ * Reads the state of an earlier run with the same program, data and tasks.
  *
- * @param folder - Of the results.
- * @param own - What this run is for.
- * @param isRetry - Whether it may follow another run, for the tasks that have no result.
- * @throws FatalError `USAGE_TASKS` when it has results of another one, `FILE_UNUSABLE`
+ * @param isRetry - Whether this run may follow a different one, to redo the tasks without a result.
+ * @throws FatalError `USAGE_TASKS` if the folder has another run's results, `FILE_UNUSABLE`
  */
 export function readMap(
   folder: string,
@@ -128,18 +126,12 @@ export function readMap(
   };
 }
 
-/**
- * Writes what {@link readMap} reads.
- *
- * @param folder - Of the results.
- * @param state - As it is now.
- */
 export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   const json = { type: "quorate-map", version: 1, ...state, jobs: Object.fromEntries(jobs) };
   writeWhole(fileIn(folder), `${JSON.stringify(json, null, 2)}\n`);
 }
 
-/** A package without what updates of Quorate changed in it, so that a run goes on after one. */
+/** A package without the fields that upgrades have changed, so that a run can resume after an upgrade. */
 function asFirstHashed({ manifest, files }: Package): Package {
   if (manifest.engine.name === "quickjs")
     return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
@@ -149,7 +141,7 @@ function asFirstHashed({ manifest, files }: Package): Package {
   return { manifest: { ...manifest, shared, args: manifest.args.slice(1) }, files: new Map(others) };
 }
 
-/** Tells whether a later run is for the same: program, data and tasks. */
+/** Hashes the program, data and tasks, to recognize the same run later. */
 export function hashWork(pkg: Package, { tasks }: Tasks): string {
   const hash = createHash("sha256").update(encodePackage(asFirstHashed(asReleased(pkg))));
   for (const { args, files = {} } of tasks) {
@@ -161,10 +153,10 @@ export function hashWork(pkg: Package, { tasks }: Tasks): string {
   return hash.digest("hex");
 }
 
-/** Results that were paid for, as they came: a retry puts its own beside them. */
+/** The folder of raw results that were paid for. A retry adds to it. */
 const keptIn = (folder: string): string => join(folder, ".results");
 
-/** Names a task by its number, its line and its files. */
+/** Identifies a task by its number, row and files. */
 function nameOf({ rows, tasks }: Tasks, number: number): string {
   const hash = createHash("sha256").update(JSON.stringify(rows[number] ?? null));
   for (const content of Object.values(tasks[number]?.files ?? {})) hash.update(content);
@@ -172,12 +164,9 @@ function nameOf({ rows, tasks }: Tasks, number: number): string {
 }
 
 /**
- * Keeps the result of a task for {@link readKept}.
+ * Saves a task's result for {@link readKept}. Anything but a success deletes the saved result.
  *
- * @param folder - Of the results.
- * @param work - All tasks.
- * @param number - Of the task, from 0.
- * @param result - Anything but a success removes what was kept.
+ * @param number - The task's index, from 0.
  */
 export function keepResult(folder: string, work: Tasks, number: number, result: TaskResult | undefined): void {
   const file = join(keptIn(folder), nameOf(work, number));
@@ -186,12 +175,9 @@ export function keepResult(folder: string, work: Tasks, number: number, result: 
 }
 
 /**
- * The results that a folder has.
+ * Reads a folder's saved results in task order, with undefined for tasks that have none.
  *
- * @param folder - Of the results.
- * @param work - All tasks.
- * @returns In their order; undefined for those without one.
- * @throws FatalError `USAGE_TASKS` when one of them is for a task that's gone or another one now
+ * @throws FatalError `USAGE_TASKS` if a result belongs to a task that was removed or changed
  */
 export function readKept(folder: string, work: Tasks): (TaskResult | undefined)[] {
   const results: (TaskResult | undefined)[] = work.tasks.map(() => undefined);
@@ -208,7 +194,7 @@ export function readKept(folder: string, work: Tasks): (TaskResult | undefined)[
   return results;
 }
 
-/** Removes what {@link keepResult} kept: a first run begins without results. */
+/** Deletes the saved results, so that a first run starts with none. */
 export function forgetResults(folder: string): void {
   rmSync(keptIn(folder), { recursive: true, force: true });
 }

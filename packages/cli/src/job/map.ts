@@ -50,16 +50,13 @@ export type MapOptions = RequestOptions &
     readonly retry?: boolean;
   };
 
-/** Seconds that providers allow unless they say otherwise: the longer a job may take, the fewer jobs have to be paid for. */
+/** The wall time that providers allow by default. Longer jobs mean fewer jobs to pay for. */
 const LONGEST_S = 600;
 
 /**
- * Runs a program once for each line of a table, or each file. The same command goes on where an earlier one was stopped.
+ * Runs a program once per table row or file. Rerunning the same command resumes it.
  *
- * @param context - Of the command.
- * @param program - As `job run` takes it.
- * @param options - As typed.
- * @throws RetryableError `MAP_UNFINISHED` when a job gave no results; the others are written.
+ * @throws RetryableError `MAP_UNFINISHED` if a job gave no results. The other results are still written.
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const { output, home } = context;
@@ -68,16 +65,16 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const read = (header = options.header) =>
     readTasks({ ...options, ...given({ header }) }, (text) => output.warn(text), ask);
   const { tables, ...work } = await read().catch((error: unknown) => {
-    // Earlier versions took line 1 as the heading. A batch continues only if that gives the tasks it began with.
+    // Earlier versions treated row 1 as the header. A batch resumes only if that yields its original tasks.
     const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;
     if (!hasBegun || !isQuorateError(error) || error.details?.doubt !== "header") throw error;
     return read("1");
   });
   tellTables(output, tables);
   const { arg: _, ...rest } = options;
-  // Where a table names the tasks, that's the one which these options are about.
+  // If the tasks come from a table, the table options apply to that one.
   const others = options.each === undefined ? rest : withoutTableOptions(rest);
-  // The arguments that a folder names are those of one run; here each task has its own.
+  // A project's arguments are for a single run. Here each task has its own.
   const project = findProject(program);
   const longest = Math.min(LONGEST_S, Math.floor(parseCommitWindow(options) / 2));
   const timed = { ...others, wallTime: options.wallTime ?? project?.wallTime ?? `${longest}s` };
@@ -89,7 +86,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const token = await chooseToken(context, options.token);
   const { setVotes: _unset, ...common } = wishesOf(options, token, pkg.manifest.limits.wallTimeMs);
   const wishes = { ...common, ...given({ setVotes: options.setVotes }) };
-  // Without a terminal, a batch that was agreed to goes on without a question, as if with --yes.
+  // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
   const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;
   const terms = { options: wishes, ...parseSecondPanel({ ...options, yes: !isAsked }, token) };
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
@@ -99,7 +96,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   try {
     const { chainId, market } = context.network().network;
     const isRetry = options.retry === true;
-    // Fewer tasks in a job have more time each, so that's another try even of the same program.
+    // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const own = {
       chainId,
       market,
@@ -167,7 +164,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const kept = readKept(folder, work);
     for (const [index, result] of batch.results.entries()) {
       const number = wanted[index] as number;
-      // What an earlier command kept stays while its job only lacks a delivery, or its keys.
+      // Keep an earlier command's results as long as their job only lacks a delivery or its keys.
       const isPending = result === undefined && Math.floor(index / perJob) in batch.jobs;
       results[number] = isPending ? kept[number] : result;
       if (!isPending) keepResult(folder, work, number, result);
@@ -217,11 +214,9 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
 }
 
 /**
- * Goes on with the run that was started last, from wherever it's called.
+ * Resumes the most recent batch, from any working directory. With `--retry`, failed tasks run again for a new payment.
  *
- * @param context - Of the command.
- * @param typed - May ask to run its failed tasks again, which is a new payment.
- * @throws FatalError `USAGE_TASKS` when there was none
+ * @throws FatalError `USAGE_TASKS` if there is none
  */
 export async function resumeMap(context: Context, typed: MapOptions): Promise<void> {
   const { retry, yes, secondPanel, maxTotal, check } = typed;
@@ -231,12 +226,12 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
   } catch (cause) {
     throw new FatalError("USAGE_FILE", `${cwd}, where the last run was started, can't be opened.`, { cause });
   }
-  // What was typed was read by the same options.
+  // The saved options were parsed by the same command.
   const changes = { ...given({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
   await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
 }
 
-/** Before anything is paid for results that could not be written. */
+/** Checks that the results can be written, before anything is paid. */
 function requireFolder(folder: string): void {
   const probe = join(folder, ".quorate");
   try {
@@ -264,7 +259,7 @@ function describeTotal(
   return `${repair} pay at most ${token.format(maxTotal)} in all.`;
 }
 
-/** Runs the batch of a folder, and notes each job there before it's paid for. */
+/** Runs a folder's batch, and records each job there before paying for it. */
 async function runJobs(
   context: Context,
   parameters: BatchParameters,
@@ -275,7 +270,7 @@ async function runJobs(
     readonly wanted: readonly number[];
     readonly wait: string;
     readonly agree: (proposal: BatchProposal) => Promise<boolean>;
-    /** Drops what the folder has from a job that no longer counts. */
+    /** Drops the saved results of a job that no longer counts. */
     readonly forget: (number: number) => void;
   },
 ): Promise<{ readonly batch: BatchOutput; readonly problems: readonly string[] }> {
@@ -286,7 +281,7 @@ async function runJobs(
   const hasBegun = saved.id === undefined || saved.jobs.size > 0 || lost !== "0";
   const earlier = hasBegun ? { jobs: Object.fromEntries(saved.jobs), leftOut, lost: BigInt(lost) } : undefined;
   const state = { ...saved, id, isCollected: undefined };
-  // `--resume` finds the run even if no key can be opened now.
+  // `--resume` finds the run even if no key can be unlocked now.
   writeMap(folder, state);
   const client = await getJobClient(context);
   let known = saved.jobs;
@@ -319,7 +314,10 @@ async function runJobs(
   }
 }
 
-/** Writes the table, and what doesn't fit into it. Lines to mend are written once: somebody may have mended them. */
+/**
+ * Writes the results table, and whatever doesn't fit in it. Rows to fix are written only once, because the user may
+ * have edited them.
+ */
 function writeResults(
   folder: string,
   { rows }: Tasks,

@@ -5,7 +5,7 @@ import { runtimeNames } from "../runtime-names.ts";
 import { withTableOptions } from "../table-options.ts";
 import { typedDuration } from "../units.ts";
 
-/** Adds the options that say what is run, and on what. */
+/** Adds the options for the program, its input and its limits. */
 export function withPackageOptions(command: Command): Command {
   command
     .option("--runtime <name>", `${runtimeNames} (default: by the file's name)`)
@@ -26,7 +26,7 @@ export function withPackageOptions(command: Command): Command {
   return withTableOptions(command);
 }
 
-/** Adds the options that say who may run it, for how much and until when. */
+/** Adds the options for a job's panel, price and deadlines. */
 export function withRequestOptions(command: Command): Command {
   command
     .requiredOption("--price <amount>", "maximum price per provider")

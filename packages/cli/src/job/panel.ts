@@ -11,11 +11,11 @@ export type OfferOptions = { readonly wait: string };
 export type OpenOptions = OfferOptions & {
   readonly yes?: boolean;
   readonly offers?: string;
-  /** Whether the request lets everybody read everything. */
+  /** Whether anyone can read the program, data and result. */
   readonly public?: boolean;
 };
 
-/** Why a job finds no offers, or too few, with the options that change it. */
+/** Explains why a job gets too few offers, and which options would help. */
 export function diagnose(
   { signal }: Context,
   requester: Requester,
@@ -27,14 +27,14 @@ export function diagnose(
 }
 
 /**
- * Said before anything is published or paid: without a provider that is trusted, nobody can be chosen.
+ * Fails before anything is published or paid if no provider is trusted.
  *
  * @throws FatalError `TRUST_NOBODY`
  */
 export function requireTrust(context: Context): void {
   const { accept, allow } = readTrust(context.home);
   if (accept !== "allow-list" || allow.length > 0) return;
-  // A folder without a network is more likely the wrong one.
+  // A state folder without a network is probably the wrong folder.
   context.network();
   throw new FatalError(
     "TRUST_NOBODY",
@@ -42,7 +42,7 @@ export function requireTrust(context: Context): void {
   );
 }
 
-/** Said before anything is done: a script that forgot `--yes` should not have published a request. */
+/** Fails early, so that a script without `--yes` doesn't publish a request. */
 export function requireYes({ output }: Context, { yes }: Pick<OpenOptions, "yes">): void {
   if (yes !== true && (!process.stdin.isTTY || output.json)) {
     throw new FatalError("USAGE_CONFIRM", "This costs money. Add --yes to confirm.");
@@ -50,9 +50,9 @@ export function requireYes({ output }: Context, { yes }: Pick<OpenOptions, "yes"
 }
 
 /**
- * Money moves next: a person is asked, a script has to say so beforehand.
+ * Asks before money moves. A script has to pass `--yes`.
  *
- * @throws FatalError `USAGE_CONFIRM` with what a no leads to
+ * @throws FatalError `USAGE_CONFIRM` if the user declines
  */
 export async function confirm(
   { signal }: Context,

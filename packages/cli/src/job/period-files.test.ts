@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { fileOf, requireFolder } from "./period-files.ts";
 
-test("a program finds its file under the same name in each period", () => {
+test("a file has the same name in the package in every period", () => {
   const names: readonly (readonly [given: string, name: string | undefined])[] = [
     ["lists/{period}.csv", "data.csv"],
     ["lists/rewards-{period}.csv", "rewards.csv"],
@@ -18,7 +18,7 @@ test("a program finds its file under the same name in each period", () => {
   assert.equal(fileOf("table.csv=https://example.org/{period}").place, "https://example.org/{period}");
 });
 
-test("a folder that isn't there is refused, unless its own name has the period", async () => {
+test("rejects a missing folder, unless its name contains the period", async () => {
   requireFolder("{period}.csv");
   requireFolder("{period}/list.csv");
   const { message } = await assertCode(async () => requireFolder("a=no such folder/{period}/list.csv"), "USAGE_FILE");

@@ -4,15 +4,12 @@ import { FatalError, isSafeFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
 import { download } from "../download.ts";
 import { toLocalName } from "../file-names.ts";
 
-/** Stands for the period in the name or address of a file, and in arguments. */
+/** The placeholder for the period in paths, URLs and arguments. */
 export const PERIOD = "{period}";
 
 /**
- * A file as typed: its path or address, and its name in the package. Programs find a file under the same name each time: the given one,
- * or what is left without the period.
- *
- * @param given - As `--data` takes it.
- * @returns No name where the path alone says it.
+ * Parses a `--data` value into a path or URL and its name in the package. The name is the same in every period: the
+ * given one, or the file name without the placeholder. It's absent if the path alone determines it.
  */
 export function fileOf(given: string): { readonly name?: string; readonly place: string } {
   const at = given.indexOf("=");
@@ -28,9 +25,8 @@ export function fileOf(given: string): { readonly name?: string; readonly place:
 }
 
 /**
- * Refuses a folder that isn't there: mistyped, it would look like data that are still to come.
+ * Rejects a `--data` value whose folder is missing. A typo would look like data that hasn't arrived yet.
  *
- * @param given - As `--data` takes it.
  * @throws FatalError `USAGE_FILE`
  */
 export function requireFolder(given: string): void {
@@ -42,13 +38,9 @@ export function requireFolder(given: string): void {
 }
 
 /**
- * Finds the files of a period.
+ * Resolves `--data` values for a period, or returns the first file that doesn't exist yet.
  *
- * @param given - As `--data` takes them.
- * @param period - Its name.
- * @param folder - Gets those that come from the web.
- * @param signal - Ends a download.
- * @returns As `--data` takes them; or the first that isn't there yet.
+ * @param folder - Where downloads go.
  */
 export async function filesOf(
   given: readonly string[],
@@ -61,14 +53,14 @@ export async function filesOf(
     const { name, place } = fileOf(text);
     const found = place.replaceAll(PERIOD, period);
     const path = isAddress(place) ? await downloadInto(folder, found, signal) : found;
-    // Without the period in its name it's no file that may come: the request says what is wrong with it.
+    // Without the placeholder, this file isn't expected to arrive later. The request reports what is wrong with it.
     if (path === undefined || (place.includes(PERIOD) && !existsSync(path))) return { files, missing: found };
     files.push(name === undefined ? path : `${name}=${path}`);
   }
   return { files };
 }
 
-/** Puts a file of the web into a folder; undefined while there is none at this address. */
+/** Downloads a file into a folder. Returns undefined if the URL has no file yet. */
 async function downloadInto(folder: string, address: string, signal: AbortSignal): Promise<string | undefined> {
   const bytes = await download(address, MAX_PACKAGE_BYTES, signal);
   if (bytes === undefined) return undefined;

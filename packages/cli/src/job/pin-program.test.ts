@@ -14,26 +14,26 @@ async function pin(typed: string, earlier?: { readonly programId?: string | unde
   return (await pinProgram({ home, output: { step: () => {} } }, typed, earlier)).program;
 }
 
-test("a bare name means the newest version at first, and 1.0 where a release began", async () => {
+test("a bare name means the newest version for a new run, and 1.0 for a run that a release started", async () => {
   for (const name of new Set(programs.map((program) => program.name))) {
     assert.equal(await pin(name), `${name}@${findProgram(name)?.version}`);
     assert.equal(await pin(name, {}), `${name}@1.0`);
   }
 });
 
-test("the stored version holds until another one is typed", async () => {
+test("the stored version applies until another one is given", async () => {
   assert.equal(await pin("lottery", { programId: "lottery@2.0" }), "lottery@2.0");
   assert.equal(await pin("draw@1.0", { programId: "draw@9.0" }), "draw@1.0");
   assert.equal(await pin("draw", { programId: "stv@1.0" }), await pin("draw"));
 });
 
-test("a file stays a file", async () => {
+test("a file path is left unchanged", async () => {
   const file = join(home, "draw");
   writeFileSync(file, "");
   assert.equal(await pin(file, {}), file);
 });
 
-test("a batch folder of a release continues with 1.0", async () => {
+test("a release's batch folder resumes with 1.0", async () => {
   const folder = mkdtempSync(join(home, "batch-"));
   assert.equal(readProgramId(folder), undefined);
   const market = `0x${"11".repeat(20)}`;

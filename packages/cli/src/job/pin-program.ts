@@ -7,16 +7,18 @@ import { findProject } from "../project.ts";
 
 /** The program that a series or batch runs. */
 export type PinnedProgram = {
-  /** For `packageOf`. */
+  /** What to load. */
   readonly program: string;
   /** To store: `draw@1.0`, or the name of a file or folder. */
   readonly programId: string;
 };
 
 /**
- * Resolves a program's bare name to the version that a series or batch began with, so that an update doesn't change its rules halfway.
+ * Resolves a program's bare name to the version that a series or batch started with, so that an upgrade doesn't change
+ * its rules halfway.
  *
- * @param earlier - What it has stored, if it has begun. Releases that stored no ID had version 1.0 of every ready program.
+ * @param earlier - The stored state, if it has started. Releases that stored no ID had version 1.0 of every ready
+ *   program.
  */
 export async function pinProgram(
   { home, output }: Pick<Context, "home"> & { readonly output: Pick<Context["output"], "step"> },

@@ -1,4 +1,4 @@
-// How the events of a run are shown: a few live lines with names in a terminal, and every step with --verbose or in a log.
+// Displays a run's events: a few live lines in a terminal, and every step with --verbose or in a log.
 import type { Address, Hex } from "@quorate/core";
 import type { JobView, ReceivedOffer, Selection } from "@quorate/sdk";
 import {
@@ -25,12 +25,12 @@ export function detail(context: Context, text: string): void {
   if (!isQuiet(context)) context.output.step(text);
 }
 
-/** Enough of a job's ID to name it in a command. */
+/** A job ID prefix that is long enough to use in a command. */
 export function shortId(jobId: Hex): string {
   return jobId.slice(0, 10);
 }
 
-/** Providers as a list in words, by their names in the trust list. Names that they give themselves aren't used. */
+/** Lists providers by their names in the trust list. Their self-chosen names aren't used. */
 export function nameProviders({ home }: Pick<Context, "home">, providers: readonly Address[]): string {
   const { allow } = readTrust(home);
   const names = providers.map((address) => {
@@ -54,7 +54,7 @@ const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
   wrong: "The providers agreed on a result that your own run contradicts",
 };
 
-/** Makes the listener for the events of one run. */
+/** Creates the event listener for one run. */
 export function showEvents(context: Context, token: Token): (event: RunEvent) => void {
   const { output } = context;
   let showView = showViews(context);
@@ -101,7 +101,7 @@ export function showLocalRun({ output }: Context, purpose: keyof typeof LOCAL_RU
   output.progress(LOCAL_RUNS[purpose]);
 }
 
-/** Says that an earlier command began this run. */
+/** Says that an earlier command started this run. */
 export function showResumed(context: Context, jobId: Hex): void {
   context.output.step(
     `continuing with job ${isQuiet(context) ? shortId(jobId) : jobId}, which an earlier command began`,
@@ -154,7 +154,7 @@ export function describeProposal(
   return `${readers}. You'll likely pay ${token.format(total)} plus gas${most}.`;
 }
 
-/** Makes the listener for the views of one job. */
+/** Creates the listener for one job's state changes. */
 export function showViews(context: Context): (view: JobView) => void {
   const states = new Map<number, string>();
   let wasGone = false;
@@ -189,9 +189,8 @@ function describeWait(context: Context, { statusName, panel, messages }: JobView
 }
 
 /**
- * A job's status in words. The contract also accepts a failure that providers agree on, and nobody should take that for a result.
- *
- * @param view - The job.
+ * Describes a job's status. The contract also accepts a failure that providers agree on, which must not read like a
+ * result.
  */
 export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
   const outcome = statusName === "accepted" && tally[0] ? getJobOutcome(tally[0]) : undefined;
@@ -199,7 +198,7 @@ export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally
   return outcome === "reported" ? "the providers couldn't run the program" : statusName;
 }
 
-/** How long the present part of a job can take, in words. */
+/** Describes how long the job's current phase can still take. */
 function timeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView): string {
   const until = statusName === "committing" ? revealAt : revealDeadline;
   if (until === undefined || statusName === "accepted" || statusName === "inconclusive") return "";

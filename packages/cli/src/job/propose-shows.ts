@@ -4,13 +4,10 @@ import type { Context } from "../context.ts";
 import { askTerminal } from "../passphrase.ts";
 
 /**
- * Asks a person whether a certificate should show a job's ready program. Without it, a check can't tell the result from a made-up one.
+ * Asks whether a certificate should show a job's ready program. Without the program, a verifier can't tell the result
+ * from a made-up one.
  *
- * @param context - Of the command.
- * @param requester - Opens the job's package.
- * @param jobId - Job.
- * @param terminal - Where to ask.
- * @returns `result` for any other program, and when the relays have dropped the package.
+ * @returns `result` for any other program, or if the relays have dropped the package.
  */
 export async function proposeShows(
   { signal }: Pick<Context, "signal">,

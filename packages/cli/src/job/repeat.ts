@@ -32,16 +32,16 @@ export type RepeatOptions = RequestOptions &
   };
 
 /**
- * Runs a program for each period that has data and no result yet, and publishes the certificates. It ends when nothing is left to do:
- * a system timer starts it again.
+ * Runs a program for each period that has data but no result, and publishes the certificates. It exits when nothing is
+ * left to do, so run it from a system timer.
  *
- * @throws The error of the first period that failed, after the others were done.
+ * @throws The first failed period's error, after the other periods are done.
  */
 export async function repeat(context: Context, program: string, options: RepeatOptions): Promise<void> {
   const { home, output } = context;
   const every = parseEvery(options.every);
   const shows = parseShows(options.show);
-  // A timer runs this command again, so a question's answer wouldn't last.
+  // A timer reruns this command, so an answer to a prompt wouldn't persist.
   if (options.show === undefined && findProgram(program) !== undefined)
     output.step("Readers can't tell that a ready program made these results. To let them, add --show program.");
   listFiles(options).forEach(requireFolder);
@@ -71,7 +71,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     }
     const missing: Record<string, string> = {};
     const getJob = async (period: string, budgetLeft: bigint): Promise<RunParameters | undefined> => {
-      // Without a file for each period, today's data say nothing about earlier ones.
+      // Without one file per period, today's data says nothing about earlier periods.
       if (period !== now && !listFiles(options).some((name) => name.includes(PERIOD))) return undefined;
       const work = { period, program: pinned, options, title: series.title, token, budgetLeft };
       const job = await draftPeriod(context, work).catch((error: unknown) => {
@@ -116,13 +116,12 @@ type Work = {
   readonly period: string;
   readonly program: string;
   readonly options: RepeatOptions;
-  /** The series' title. */
   readonly title: string;
   readonly token: Token;
   readonly budgetLeft: bigint;
 };
 
-/** The job of a period, or the name of a file that isn't there yet. */
+/** Drafts a period's job, or returns the name of a file that doesn't exist yet. */
 async function draftPeriod(
   context: Context,
   { period, program, options, title, token, budgetLeft }: Work,
@@ -142,7 +141,7 @@ async function draftPeriod(
       ...(options.announce === undefined ? {} : { announce: `${options.announce} ${period}` }),
       preview: true,
     };
-    // The SDK checks the budget too, but only after a draw would have been locked.
+    // The SDK checks the budget too, but only after a draw would have been committed.
     const draft = await draftJob(context, program, all, (needed) => {
       if (needed <= budgetLeft) return requireTrust(context);
       throw new FatalError(
@@ -156,7 +155,7 @@ async function draftPeriod(
   }
 }
 
-/** How a series differs from another one, in words. */
+/** Describes how two series differ. */
 function otherThan(
   series: Series,
   { every, program, market, token }: Omit<Series, "title" | "from" | "runs">,
@@ -171,7 +170,7 @@ function otherThan(
   return series.token?.toLowerCase() === token?.toLowerCase() ? undefined : `paid in another token, ${series.token}`;
 }
 
-/** A ready program by its name in all versions, another one by that of its file. */
+/** A ready program's name without its version, or another program's file name. */
 function nameOf(program: string): string {
   return findProgram(program)?.name ?? basename(program);
 }

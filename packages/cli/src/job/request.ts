@@ -45,28 +45,26 @@ export type RequestOptions = ProgramOptions &
     readonly via: string;
     readonly label?: string;
     readonly public?: boolean;
-    /** Whether the program is run here first; only `job run` does. */
+    /** Whether to run the program locally first. Only `job run` does. */
     readonly preview?: boolean;
   };
 
-/** A job that is checked and ready to be published. */
+/** A validated job that is ready to publish. */
 export type Draft = {
   readonly pkg: Package;
   readonly wishes: JobWishes;
   readonly token: Token;
   readonly label: string;
-  /** The result of exactly this package, if it ran here. */
+  /** The result of exactly this package, if it ran locally. */
   readonly localRun: RunResult | undefined;
 };
 
 /**
- * Reads and checks what is to be run.
+ * Loads and validates a job.
  *
- * @param context - Of the command.
- * @param program - Path of the program, or name of a ready one.
- * @param options - As typed.
- * @param check - Is told the most that opening it can take, and may throw.
- * @param confirmLock - Called before a draw is locked on chain, which can't be undone. It may throw.
+ * @param program - A path, or the name of a ready program.
+ * @param check - Gets the most that opening the job can cost, and may throw.
+ * @param confirmLock - Called before a draw is committed on chain, which can't be undone. It may throw.
  */
 export async function draftJob(
   context: Context,
@@ -80,7 +78,7 @@ export async function draftJob(
   if (options.label !== undefined && options.label.length > MAX_LABEL) {
     throw new FatalError("USAGE_LABEL", `--label has ${options.label.length} characters. Write at most ${MAX_LABEL}.`);
   }
-  // Said before anything runs here.
+  // Warn before anything runs locally.
   callbackOf(options);
   const pkg = await packageOf(program, options, context.home, true, createAsk(context, options));
   tellTables(output, pkg.tables);
@@ -91,7 +89,7 @@ export async function draftJob(
     output.warn(
       `A certificate of this job won't name its program. ${certificateWording.alterations[identified.reason]}`,
     );
-  // Whoever mends a list after it was fixed would draw a second time.
+  // Correcting a list after it's committed would amount to a second draw.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);
   const seen = await refuseUnusable(pkg, context.signal);
@@ -104,7 +102,7 @@ export async function draftJob(
     output.warn(
       `Providers won't take a program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
     );
-  // `job request` knows no preview: its job is opened some time later.
+  // `job request` has no preview option, because its job is opened later.
   for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
     if (price !== undefined && options.preview === undefined)
       output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
@@ -118,12 +116,12 @@ export async function draftJob(
   if (pkg.isRehearsal) await confirmLock();
   const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await laterNumber(context, pkg, options)) : pkg;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
-  // `job request` makes no preview, but a short program has finished in the first look.
+  // `job request` runs no preview, but a short program already finished during the startup check.
   const localRun = pkg.isRehearsal ? undefined : options.preview === undefined && seen?.kind === "ok" ? seen : tried;
   return { pkg: { manifest, files }, wishes, token, label: getLabel(program, options), localRun };
 }
 
-/** A job's label: as typed, or else the program's name. */
+/** A job's label: `--label`, or else the program's name. */
 export function getLabel(program: string, { label }: Pick<RequestOptions, "label">): string {
   return label ?? basename(program).slice(0, MAX_LABEL);
 }
@@ -135,11 +133,9 @@ export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
 }
 
 /**
- * What is asked of providers, as typed.
+ * Parses the flags into the SDK's job options.
  *
- * @param options - As typed.
- * @param token - Of the amounts.
- * @param wallTimeMs - The program's time limit, which the default commit window follows.
+ * @param wallTimeMs - The program's time limit, which determines the default commit window.
  */
 export function wishesOf(options: RequestOptions, token: Token, wallTimeMs = 0): JobWishes {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
@@ -164,7 +160,7 @@ export function wishesOf(options: RequestOptions, token: Token, wallTimeMs = 0):
   };
 }
 
-/** The commit window in seconds: as typed, or else the SDK's default for a program with this time limit. */
+/** The commit window in seconds: `--commit-window`, or else the SDK's default for this time limit. */
 export function parseCommitWindow({ commitWindow }: Pick<RequestOptions, "commitWindow">, wallTimeMs = 0): number {
   if (commitWindow === undefined) return getDefaultWindows(wallTimeMs).commitWindow;
   return parseDuration(commitWindow, "--commit-window");

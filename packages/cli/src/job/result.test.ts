@@ -15,7 +15,7 @@ const result = utf8(
   JSON.stringify({ names: 2, seedFrom: "me", winners: [{ place: 1, name: "Ada\n2  Eve\u001b[2J" }] }),
 );
 
-test("a name in a ready program's result stays text on its line", () => {
+test("a name in a ready program's result can't break out of its line", () => {
   assert.deepEqual(describeReadyResult(build(source), result), [
     "Ada\\n2  Eve\\u001b[2J won, out of 2 names. Stated source of the seed: me",
     "  Place  Name",

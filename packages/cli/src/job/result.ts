@@ -23,7 +23,7 @@ import { proposeShows } from "./propose-shows.ts";
 import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
 import { costLine } from "./terms.ts";
 
-/** `quorate job preview`: the result, which is returned too, goes where that of a job would go. */
+/** `job preview`: writes the result where a job's result would go, and returns it. */
 export async function previewJob(
   context: Context,
   program: string,
@@ -58,15 +58,15 @@ export async function previewJob(
   const names = files.size === 0 ? {} : { files: [...files.keys()] };
   if (out.json)
     out.result({ ...result, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
-  // What a program prints beside its files is for the terminal, as at home.
+  // A program that writes files still prints its stdout to the terminal, as it would locally.
   else if (options.out === undefined || files.size > 0) await print(context, output, async () => pkg);
   return bytes;
 }
 
-/** Gets the package that a result came from, or undefined if it can't be had. */
+/** Fetches the package that a result came from, or undefined if it's unavailable. */
 export type PackageSource = () => Promise<Package | undefined>;
 
-/** Prints a result: its exact bytes to a pipe, and in a terminal for people if its program is known. */
+/** Prints a result: the exact bytes to a pipe, or a summary in a terminal if the program is known. */
 async function print({ output }: Context, bytes: Uint8Array, getPackage: PackageSource): Promise<void> {
   const lines = output.isTerminal
     ? (describeTasks(bytes) ?? describeReadyResult(await getPackage(), bytes))
@@ -85,14 +85,13 @@ export function describeReadyResult(pkg: Package | undefined, bytes: Uint8Array)
   return [oneLine(headline), ...rows.map((row) => `  ${row}`)];
 }
 
-/** Files as a person knows them. */
 function describeFiles(files: ReadonlyMap<string, Uint8Array>): string {
   const list = [...files].slice(0, MOST_NAMED).map(([name, { length }]) => `${name} (${length} bytes)`);
   const more = files.size > MOST_NAMED ? ` and ${files.size - MOST_NAMED} more` : "";
   return `${files.size === 1 ? "the file" : `${files.size} files:`} ${list.join(", ")}${more}`;
 }
 
-/** A line for each task, if a job of `job map` gave the result: its archive is no use on a terminal. */
+/** One line per task if the result is from `job map`, whose archive is unreadable in a terminal. */
 export function describeTasks(result: Uint8Array): readonly string[] | undefined {
   try {
     const lines = readTaskResults(result).map((task, index) => {
@@ -105,13 +104,12 @@ export function describeTasks(result: Uint8Array): readonly string[] | undefined
   }
 }
 
-/** Files whose names are told. */
 const MOST_NAMED = 10;
 
 /**
- * Prints a job's result, or saves it.
+ * Prints or saves a job's result.
  *
- * @param members - Further members of the JSON line.
+ * @param members - Extra fields for the JSON output.
  */
 export async function showResult(
   context: Context,
@@ -158,13 +156,9 @@ export async function showResult(
 export type CertifyOptions = Pick<OutOptions, "out"> & { readonly show?: string; readonly title?: string };
 
 /**
- * Writes a certificate of a job's result.
+ * Writes a certificate for a job's result.
  *
- * @param context - Of the command.
- * @param requester - Opens it.
- * @param jobId - Job.
- * @param options - What it shows, and where it goes.
- * @param requireResult - Called once the options are checked. It throws if the job has no right result.
+ * @param requireResult - Called after the options are validated. It throws if the job has no correct result.
  */
 export async function certify(
   context: Context,
@@ -200,11 +194,8 @@ export async function certify(
 }
 
 /**
- * How somebody without a network of their own checks a certificate.
- *
- * @param network - Where the job was. Its nodes are named on a local chain only: others may have a key in their address.
- * @param file - Name of the certificate.
- * @returns The command, and what to put into it.
+ * Instructions for checking a certificate without a configured network. RPC URLs are included only for a local chain,
+ * because others may contain an API key.
  */
 export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">, file: string): readonly string[] {
   const { chainId, market, rpc } = network;
@@ -220,9 +211,8 @@ const shownBy: Readonly<Record<CertificateShows, string>> = {
 };
 
 /**
- * What a certificate is to show.
+ * Parses `--show`.
  *
- * @param show - As typed.
  * @throws FatalError `USAGE_CERTIFICATE`
  */
 export function parseShows(show: string = "result"): CertificateShows {

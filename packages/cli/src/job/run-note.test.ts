@@ -35,7 +35,7 @@ const RELEASED: readonly (readonly [name: string, program: string, options: Part
   ["6bfec42999e1ac444cd981d4653850e5", "draw", { data: ["list.csv"], set: [`seed=${"7".repeat(64)}`, "from=me"] }],
 ];
 
-/** A state folder in which the release was stopped in a command. */
+/** Creates a state folder in which that release was interrupted. */
 function stopped(t: TestContext, [name, program, typed] = RELEASED[0] as (typeof RELEASED)[number]) {
   const home = mkdtempSync(join(tmpdir(), "quorate-runs-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
@@ -74,7 +74,7 @@ for (const command of RELEASED) {
   });
 }
 
-test("commands at the same time get a noted job each, and none that wasn't paid", async (t) => {
+test("concurrent commands each get a different noted job, and never an unpaid one", async (t) => {
   const { note, take } = stopped(t);
   note(1, { jobId: testHash(2) });
   note(2, { jobId: testHash(3) });
@@ -82,7 +82,7 @@ test("commands at the same time get a noted job each, and none that wasn't paid"
   assert.deepEqual([await next(), await next(), await next()], [jobId, testHash(3), undefined]);
 });
 
-test("a job whose result was seen leaves nothing behind", async (t) => {
+test("deletes the note once the job's result was shown", async (t) => {
   const { home, take } = stopped(t);
   forgetRun(home, testHash(2));
   const taken = await take();
@@ -92,7 +92,7 @@ test("a job whose result was seen leaves nothing behind", async (t) => {
   assert.deepEqual(readdirSync(join(home, "runs")), []);
 });
 
-test("yesterday's note, and a damaged one, name no job", async (t) => {
+test("ignores expired and damaged notes", async (t) => {
   const { note, take } = stopped(t);
   note(0, { jobId, at: Date.now() - 23 * 3_600_000 });
   note(1, { jobId: "../keys/user" });

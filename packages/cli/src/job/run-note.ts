@@ -1,4 +1,4 @@
-// Earlier releases noted the job of an unfinished `job run` in `runs/`. The same command still finds it there.
+// Earlier releases recorded the job of an unfinished `job run` in `runs/`. The same command still finds it there.
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -11,27 +11,27 @@ import * as z from "zod";
 import { toJson } from "../output.ts";
 import { asReleased } from "./as-released.ts";
 
-/** Later, the same command means a new job: a daily script mustn't get yesterday's. */
+/** After this, the same command starts a new job. A daily script must not get yesterday's. */
 const KEPT_MS = 12 * 3_600_000;
 
 const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/^[0-9a-f]{64}$/)]), at: z.number() });
 
-/** What tells one `job run` from another. */
+/** What distinguishes one `job run` from another. */
 export type NotedCommand = {
   readonly chainId: number;
   readonly market: Address;
   readonly requester: Address;
   readonly pkg: Package;
-  /** Without the defaults that aren't those of flags. */
+  /** Includes only the flags' own defaults. */
   readonly options: JobOptions;
   readonly label: string;
   readonly public: boolean | undefined;
 };
 
 /**
- * Finds and locks the note of the same command, if an earlier release was stopped in it.
+ * Finds and locks the note that an earlier release left when the same command was interrupted.
  *
- * @param isPaid - Whether a job's payment was sent. Other notes are passed over.
+ * @param isPaid - Whether a job's payment was sent. Notes of unpaid jobs are skipped.
  * @param now - Unix ms.
  */
 export async function takeRunNote(
@@ -54,12 +54,12 @@ export async function takeRunNote(
   return undefined;
 }
 
-/** Forgets a job whose end was seen, by whichever command. */
+/** Deletes a job's note once any command has seen the job end. */
 export function forgetRun(home: string, jobId: Hex): void {
   for (const note of readNotes(home)) if (note.jobId === jobId) rmSync(note.file, { force: true });
 }
 
-/** The members and their order are those of the releases. */
+/** The keys and their order must match the releases. */
 function hashCommand({ chainId, market, requester, pkg, options, label, public: isPublic }: NotedCommand): string {
   const first =
     "token priceCeiling bond carrierFee seats quorum spares shadows calloutBps standbyBps commitWindow revealWindow offerWindow";
@@ -77,7 +77,7 @@ function hashCommand({ chainId, market, requester, pkg, options, label, public: 
     .slice(0, 32);
 }
 
-/** The package that a ready program's bare name made while it meant version 1.0. */
+/** The package that a ready program's bare name produced when it meant version 1.0. */
 async function withFirstVersion(pkg: Package): Promise<readonly Package[]> {
   const program = identifyProgram(pkg);
   const first = program.kind === "ready" ? findProgram(`${program.name}@1.0`) : undefined;
@@ -89,7 +89,7 @@ async function withFirstVersion(pkg: Package): Promise<readonly Package[]> {
   ];
 }
 
-/** Leaves out notes that are gone or damaged. */
+/** Skips notes that are missing or damaged. */
 function readNotes(home: string): readonly (z.infer<typeof noteSchema> & { readonly file: string })[] {
   const folder = join(home, "runs");
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".json")) : [];

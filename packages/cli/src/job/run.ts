@@ -41,7 +41,7 @@ import { optionFor } from "./terms.ts";
 export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
   const draft = await draftJob(context, program, options);
   const { token, wishes } = draft;
-  // Each request is a job of its own, and the commands that follow it pay for no other.
+  // Each request is a separate job, and the follow-up commands never pay for another one.
   const parameters = { ...toParameters(draft, options), id: randomUUID(), secondPanel: false };
   context.output.progress("uploading the package and publishing the request");
   const run = await startRun(await getJobClient(context, { signs: true }), parameters, {
@@ -67,7 +67,7 @@ export async function runProgram(
 ): Promise<void> {
   requireYes(context, options);
   requireTrust(context);
-  // Mistakes are named before a draw is locked or a request published.
+  // Report mistakes before a draw is committed or a request is published.
   requireRoom(options);
   parseWaits(options);
   parseSecondPanel(options, { parse: () => 0n });
@@ -170,7 +170,7 @@ function parseWaits({ wait, offers }: OpenOptions): Pick<RunOptions, "offersTime
   };
 }
 
-/** @param again - The command that continues after a no. */
+/** @param again - The command to suggest if the user declines. */
 export function getRunOptions(
   context: Context,
   token: Token,
@@ -194,7 +194,7 @@ export function getRunOptions(
   };
 }
 
-/** @param verify - Whether to run the job's program here. Earlier releases didn't keep the result of their preview. */
+/** @param verify - Whether to run the job's program locally. Earlier releases didn't save their preview's result. */
 async function continueRun(
   context: Context,
   client: JobClient,
@@ -213,7 +213,7 @@ async function continueRun(
   });
 }
 
-/** Standard output can't be written. The process has said so, and the run stays open for the next command. */
+/** Stdout isn't writable. That has been reported, and the run stays open for the next command. */
 class OutputLost extends Error {}
 
 /** Shows a run up to its result, what it cost, and who lied. */
@@ -224,7 +224,7 @@ async function followRun(
     readonly token: Token;
     readonly options: OpenOptions & OutOptions;
     readonly getPackage: PackageSource;
-    /** The job that an earlier command was stopped in. */
+    /** The job that an earlier command was interrupted in. */
     readonly resumed?: Hex;
     readonly start: (options: RunOptions) => Promise<RunOutput>;
   },
@@ -282,7 +282,7 @@ async function accuse(context: Context, attempts: readonly RunAttempt[], { yes }
       await offerToDeny(context, jobId, end.dishonest, terminal);
 }
 
-/** The result of one job. If it has no right one, the error says where its run goes on. */
+/** Gets one job's result. If it has no correct one, the error says where its run continues. */
 async function requireResult(
   context: Context,
   client: JobClient,
@@ -304,12 +304,12 @@ async function requireResult(
   }
 }
 
-/** Whether an error says that a job will never have a right result. */
+/** Whether an error means that a job will never have a correct result. */
 function isEnd(error: unknown): error is FatalError {
   return error instanceof FatalError && exitCodeOf(error) === ExitCode.NoResult;
 }
 
-/** Shows a result. Once it has arrived, the same `job run` means a new job. */
+/** Shows a result. Once it's delivered, the same `job run` starts a new job. */
 async function handOver({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
   let isLost = false;
   const onLost = (): void => {
@@ -318,7 +318,7 @@ async function handOver({ home }: Context, jobId: Hex, print: () => Promise<void
   process.stdout.on("error", onLost);
   try {
     await print();
-    // Standard output tells of a failed write a moment later.
+    // Stdout reports a failed write asynchronously.
     await setImmediate();
     if (isLost) throw new OutputLost();
     forgetRun(home, jobId);
@@ -343,7 +343,7 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
   return job === undefined ? chooseToken(context, undefined) : readToken(context, job.token);
 }
 
-/** Writes the SDK's amounts in the token, and adds the command that continues. */
+/** Formats the amounts in an SDK error, and adds the command that resumes. */
 export function advise(context: Context, error: unknown, token: Token, again: "open" | "resume"): unknown {
   if (!isQuorateError(error) || !["TOO_FEW_OFFERS", "FUNDS_MISSING", "BUDGET_TOO_LOW"].includes(error.code))
     return error;
@@ -383,7 +383,7 @@ type Part = keyof typeof GOES_ON;
 
 const PART_AFTER: Partial<Record<RunEvent["type"], Part>> = { requested: "open", opened: "watch", settled: "result" };
 
-/** The error of a part that Ctrl-C may end while the job goes on. It says which command comes back. */
+/** Adds the command that resumes to the error of a step that Ctrl-C can end while the job continues. */
 export function comingBack(context: Context, error: unknown, part: Part, command: string): unknown {
   const next = context.next(command);
   if (context.signal.aborted || error instanceof Interrupted)

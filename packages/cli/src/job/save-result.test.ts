@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What a program gives back that writes these files, and puts out a text. */
+/** The result of a program that writes these files and prints a text. */
 async function resultWith(files: Readonly<Record<string, string>>, text = ""): Promise<Uint8Array> {
   const engine = newestEngine("quickjs");
   const source = `const files = ${JSON.stringify(files)}; for (const name in files) quorate.files.write(name, files[name]);
@@ -27,7 +27,7 @@ async function resultWith(files: Readonly<Record<string, string>>, text = ""): P
   return result.output;
 }
 
-test("files go into a folder, everything else into a file", async () => {
+test("saves files into a folder, and any other result into a file", async () => {
   const out = join(folder, "results");
   saveResult(out, await resultWith({ "a.csv": "1", "plots/b é.png": "2" }, "done\n"));
   assert.deepEqual(readdirSync(out, { recursive: true }).sort(), ["a.csv", "plots", "plots/b é.png"]);
@@ -46,7 +46,7 @@ test("files go into a folder, everything else into a file", async () => {
   });
 });
 
-test("nothing is replaced without a word, and the same may be written again", async () => {
+test("never overwrites silently, but allows rewriting identical content", async () => {
   const [first, second] = [await resultWith({ a: "1", b: "1" }), await resultWith({ a: "2", c: "2" })];
   saveResult(folder, first);
   saveResult(folder, first);
@@ -56,7 +56,7 @@ test("nothing is replaced without a word, and the same may be written again", as
   assert.equal(readFileSync(join(folder, "a"), "utf8"), "2");
 });
 
-test("no name leads through a link", async () => {
+test("never follows a symlink", async () => {
   const outside = join(folder, "outside");
   const out = join(folder, "out");
   for (const each of [outside, out]) mkdirSync(each);
@@ -71,7 +71,7 @@ test("no name leads through a link", async () => {
   assert.equal(readFileSync(join(outside, "kept"), "utf8"), "kept");
 });
 
-test("files of many tasks lie below the numbers of theirs", async () => {
+test("saves each task's files under its number", async () => {
   const output = await resultWith({ "plot.png": "x" }, "3.5\n");
   const { table, files } = taskTable(
     [{ n: "1" }, { n: "2" }],
@@ -84,7 +84,7 @@ test("files of many tasks lie below the numbers of theirs", async () => {
   assert.deepEqual([...files], [["2/plot.png", utf8("x")]]);
 });
 
-test("a terminal gets a line for each task of a job, and any other result as it is", async () => {
+test("prints one line per task in a terminal, and any other result unchanged", async () => {
   const limits = { fuel: 1_000_000_000, memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
   const manifest = {
     version: 1,
@@ -102,7 +102,7 @@ test("a terminal gets a line for each task of a job, and any other result as it 
     assert.equal(describeTasks(other), undefined);
 });
 
-test("saves nothing when a name would leave the folder or go through a link", () => {
+test("saves nothing if a name would escape the folder or follow a symlink", () => {
   const out = join(folder, "out");
   const save = (name: string) => saveFiles(out, new Map(["fine.txt", name].map((each) => [each, utf8("x")])), true);
   for (const name of ["../outside.txt", "a/../../b", "/etc/profile", "..\\b", ".profile", "a//b", "a\nb"]) {

@@ -5,7 +5,6 @@ import type { Command } from "commander";
 import { toLocalName } from "../file-names.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 
-/** Where a result goes, as typed. */
 export type OutOptions = { readonly out?: string; readonly overwrite?: boolean };
 
 type Files = ReadonlyMap<string, Uint8Array>;
@@ -18,10 +17,9 @@ export function withOut(command: Command): Command {
 }
 
 /**
- * Before anything is paid for a result that could not be written.
+ * Checks that a result can be written, before anything is paid.
  *
- * @param options - As typed.
- * @param result - If it's known already.
+ * @param result - If it's already known.
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
  */
 export function requireRoom({ out, overwrite }: OutOptions, result?: Uint8Array): void {
@@ -35,11 +33,9 @@ export function requireRoom({ out, overwrite }: OutOptions, result?: Uint8Array)
 }
 
 /**
- * Writes a result: the files of a program that wrote some, else all of it as one.
+ * Writes a result: as a folder if the program wrote files, otherwise as one file. The result is untrusted, so its files
+ * stay inside the folder.
  *
- * @param out - Folder or file.
- * @param result - From anywhere: files stay within the folder.
- * @param overwrite - Whether files that are there are replaced.
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`, before anything is written
  */
 export function saveResult(out: string, result: Uint8Array, overwrite = false): void {
@@ -53,11 +49,9 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
 }
 
 /**
- * Writes files whose names come from outside: from a result, a package or a certificate. They stay below the folder, and never go
- * through a link.
+ * Writes files with untrusted names, from a result, package or certificate. They stay inside the folder and never
+ * follow a symlink.
  *
- * @param out - Folder; made when missing.
- * @param overwrite - Whether existing files are replaced.
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
  */
 export function saveFiles(out: string, files: Files, overwrite = false): void {
@@ -71,7 +65,7 @@ export function saveFiles(out: string, files: Files, overwrite = false): void {
   }
 }
 
-/** Before anything is paid for a result that could not be written to a file. */
+/** Checks that a file can be written, before anything is paid. */
 export function requirePlace(file: string): void {
   requireFolder(dirname(resolve(file)));
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== true) return;
@@ -97,7 +91,7 @@ function requireFree(folder: string, files: Files, overwrite: boolean): void {
   if (first !== undefined) throw inTheWay(join(folder, toLocalName(first[0])), taken.length);
 }
 
-/** Names come from a program: they lead through folders alone, never through a link. */
+/** The names come from a program, so their paths may only pass through real folders, never symlinks. */
 function isTaken(folder: string, name: string, content: Uint8Array, overwrite: boolean): boolean {
   const parts = name.split("/");
   for (let count = 1; count < parts.length; count++) {

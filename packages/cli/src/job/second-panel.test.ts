@@ -14,7 +14,7 @@ test("--yes alone never pays for a second panel", () => {
   assert.equal(parse("--yes", "--max-total", "9", "--no-second-panel").secondPanel, false);
 });
 
-test("a question in a terminal, or any of the flags, allows a second panel", () => {
+test("a terminal prompt, or any of the flags, allows a second panel", () => {
   assert.equal(parse().secondPanel, undefined);
   assert.equal(parse("--yes", "--second-panel").secondPanel, true);
   assert.deepEqual(parse("--yes", "--max-total", "9"), {

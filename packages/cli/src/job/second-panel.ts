@@ -11,7 +11,7 @@ export type SecondPanelOptions = {
   readonly yes?: boolean;
 };
 
-/** Adds the flags that say whether a job without a right result is requested again, and within which total. */
+/** Adds the flags for whether to retry a job without a correct result, and within what total. */
 export function withSecondPanelOptions(command: Command): Command {
   return command
     .option("--second-panel", "ask other providers if there's no right result (default: on, but off with --yes)")
@@ -26,8 +26,8 @@ export function withSecondPanelOptions(command: Command): Command {
 }
 
 /**
- * Turns the flags into parameters of a workflow. With `--yes` nobody sees the total, so a second panel takes one of the flags:
- * a script never spends more than it did before they existed.
+ * Turns the flags into workflow parameters. With `--yes` no one sees the total, so a second panel needs one of the
+ * flags. That way an existing script never spends more than it used to.
  *
  * @throws FatalError `USAGE_SECOND_PANEL`
  */

@@ -7,7 +7,7 @@ import { utf8 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import { beginningOf, writeSeries } from "./series.ts";
 
-test("a page shows how a result begins: lines of text, or a few bytes", () => {
+test("the page previews a result as lines of text, or a few bytes", () => {
   assert.equal(beginningOf(utf8("a,b\r\n1,2\r\n")), "a,b\n1,2");
   assert.equal(beginningOf(Uint8Array.of(0xff, 1)), "0xff01");
   assert.equal(beginningOf(new Uint8Array(1_000).fill(0xff)), undefined);
@@ -16,7 +16,7 @@ test("a page shows how a result begins: lines of text, or a few bytes", () => {
   assert.match(long, /The certificate has all of it\.$/);
 });
 
-test("text on the page stays text, and its links stay in the folder", (t) => {
+test("the page escapes text, and its links stay inside the folder", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-series-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const text = '</pre></title><script>"\u202e';

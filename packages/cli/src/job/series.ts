@@ -18,40 +18,40 @@ import { escapeHtml } from "../escape-html.ts";
 import { parseFile } from "../json-file.ts";
 import { SHARED, writeWhole } from "../write-whole.ts";
 
-/** What became of one period. */
+/** The outcome of one period. */
 export type Run = {
-  /** The last job for it, whatever its state. */
+  /** The period's latest job, whatever its state. */
   readonly jobId: Hex;
-  /** What all its settled jobs have cost, base units. */
+  /** The total cost of its settled jobs, in base units. */
   readonly cost: string;
-  /** Of the job: one without a result may be followed by another. */
+  /** The job's state. A job without a result may be followed by another. */
   readonly state: "begun" | "accepted" | "no result";
-  /** Of the accepted result. */
+  /** The certificate of the accepted result. */
   readonly certificate?:
     | {
         readonly file: string;
         readonly sentence: string;
-        /** Its program, where the certificate shows it. */
+        /** The program, if the certificate shows it. */
         readonly program?: string | undefined;
-        /** How it begins, where people can read it. */
+        /** The start of the result, if it's readable. */
         readonly result?: string | undefined;
       }
     | undefined;
 };
 
-/** A job that is repeated. All of it is public, and it stands in the folder that is published. */
+/** A recurring job. All of this is public, and stored in the published folder. */
 export type Series = {
   readonly title: string;
   readonly every: PeriodLength;
   /** The first period. */
   readonly from: string;
-  /** File name of the program, or name of a ready one. */
+  /** The program's file name, or the name of a ready program. */
   readonly program?: string | undefined;
-  /** With the version that its bare name means in this series. */
+  /** Includes the version that this series is pinned to. */
   readonly programId?: string | undefined;
-  /** Where all its jobs are. */
+  /** The market of all its jobs. */
   readonly market?: MarketDomain | undefined;
-  /** That its costs are in. */
+  /** The token of its costs. */
   readonly token?: Address | undefined;
   readonly runs: Readonly<Record<string, Run>>;
 };
@@ -85,10 +85,8 @@ const seriesSchema = z.strictObject({
 });
 
 /**
- * Reads a series from its folder.
+ * Reads a series from its published folder, or returns undefined if it has none.
  *
- * @param folder - That is published.
- * @returns Undefined when none was begun there.
  * @throws FatalError `FILE_UNUSABLE`
  */
 export function readSeries(folder: string): Series | undefined {
@@ -107,10 +105,10 @@ export function readSeries(folder: string): Series | undefined {
 }
 
 /**
- * Keeps a series in its published folder, with a certificate for each period.
+ * Saves a series in its published folder, with a certificate for each period.
  *
- * @param now - Name of the current period.
- * @param check - How readers check a certificate, in lines.
+ * @param now - The current period's name.
+ * @param check - Instructions for checking a certificate.
  */
 export function publishSeries(
   folder: string,
@@ -151,31 +149,19 @@ function mapValues<T, U>(record: Readonly<Record<string, T>>, map: (value: T, ke
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
 }
 
-/**
- * Writes a series and its page.
- *
- * @param folder - That is published; made if need be.
- * @param series - As it is now.
- * @param now - Name of the present period.
- * @param check - How readers check a certificate, in lines.
- */
+/** Writes a series and its page. The parameters are as in {@link publishSeries}. */
 export function writeSeries(folder: string, series: Series, now: string, check: readonly string[]): void {
-  // A web server reads what is published.
+  // A web server must be able to read these files.
   mkdirSync(folder, { recursive: true });
   const json = JSON.stringify({ type: "quorate-series", version: 1, ...series }, null, 2);
   writeWhole(join(folder, "series.json"), `${json}\n`, SHARED);
   writeWhole(join(folder, "index.html"), pageOf(series, now, check), SHARED);
 }
 
-/** A page shows so much of a result. */
+/** How much of a result the page shows. */
 const [MOST_LINES, MOST_LETTERS, MOST_BYTES] = [30, 3_000, 128];
 
-/**
- * How a result begins, for the page.
- *
- * @param result - Of a job.
- * @returns Lines of text, or a few bytes in hex; undefined for a picture and the like.
- */
+/** The start of a result: lines of text, or a few bytes in hex. Undefined for larger binary data. */
 export function beginningOf(result: Uint8Array): string | undefined {
   const { output, files } = readProgramResult(result);
   if (files.size > 0) return [beginningOf(output), ...files.keys()].filter(Boolean).join("\n");
@@ -193,7 +179,7 @@ pre { max-height: 20rem; overflow: auto; white-space: pre-wrap; overflow-wrap: a
 small { overflow-wrap: anywhere; }
 `;
 
-/** One line for each period, the newest first; a period without a result is seen. */
+/** Renders one row per period, newest first, including periods without a result. */
 function pageOf({ title, every, from, runs }: Series, now: string, check: readonly string[]): string {
   const rows = listPeriods(every, from, now)
     .reverse()

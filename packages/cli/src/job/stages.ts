@@ -8,20 +8,19 @@ import { isLocal } from "../config.ts";
 import type { Context } from "../context.ts";
 import { readToken, type Token } from "../token.ts";
 
-/** How long a list waits for the chain, milliseconds. */
 const LIST_PATIENCE_MS = 3_000;
 
-/** Where a job stands whose opening was signed: `opening` while the chain doesn't have it. */
+/** The stage of a job whose opening was signed. It's `opening` until the transaction is mined. */
 type StageOnChain = {
   readonly stage: "opening" | "opened" | "settled";
-  /** Of a settled job: false if too few providers agreed, or they agreed on a failure. */
+  /** For a settled job: false if there was no quorum, or the quorum agreed on a failure. */
   readonly hasResult?: boolean;
-  /** Of a settled job, if the endpoint still has its logs. Base units. */
+  /** For a settled job, in base units, if the RPC endpoint still has its logs. */
   readonly cost?: bigint | undefined;
 };
 
 /**
- * What the chain says of jobs whose opening was signed; nothing while no node answers, or no network is chosen.
+ * Reads the stages of jobs whose opening was signed. Returns nothing without a network or a working RPC endpoint.
  *
  * @param jobs - Oldest first.
  */
@@ -40,14 +39,14 @@ export async function stagesOnChain(
     for (const [index, jobId] of jobIds.entries())
       stages.set(jobId, { ...stageOf(found[index] as GetJobReturnType), cost: costs?.get(jobId) });
   } catch {
-    // The list is there without a network, too.
+    // The list also works offline.
   }
   return stages;
 }
 
-/** The tokens of jobs, as far as they're known. */
+/** The jobs' tokens, where known. */
 export async function readTokens(context: Context, jobs: readonly JobSummary[]): Promise<ReadonlyMap<Address, Token>> {
-  // Elsewhere the state folder has saved them, and one unchecked endpoint mustn't add to that.
+  // On other chains they come from the cache, which a single unverified endpoint must not add to.
   const reader = async (): Promise<MarketClient> =>
     isLocal(context.network().network) ? createListClient(context) : Promise.reject(new Error("Not saved."));
   const tokens = await Promise.all(

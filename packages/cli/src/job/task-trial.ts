@@ -16,7 +16,7 @@ import type { Context } from "../context.ts";
 import { findNeededLimits, preview, tryProgram, withAdvice } from "../preview.ts";
 import { parseWhole } from "../units.ts";
 
-/** What a process takes before its first task, milliseconds. */
+/** A process's startup time before its first task. */
 const START_MS = 1_000;
 
 /** What to do about a task that reached a limit. */
@@ -30,7 +30,7 @@ const LIMITS: Readonly<Record<string, string>> = {
 const limitOf = (result: TaskResult | undefined): string | undefined =>
   result?.kind === "failed" ? LIMITS[result.cause] : undefined;
 
-/** Runs some of the tasks here. */
+/** Runs a sample of the tasks locally. */
 async function tryTasks(
   pkg: Package,
   { tasks }: Tasks,
@@ -44,15 +44,11 @@ async function tryTasks(
 }
 
 /**
- * Runs a few tasks here, and says how many of their kind fit into one job.
+ * Runs a few tasks locally to work out how many fit in one job.
  *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @param work - All tasks.
- * @param wanted - Numbers of those that are to be computed.
- * @param options - Most tasks of a job; whether anything runs here.
- * @returns Tasks of a job, and how long it computes, if any ran here.
- * @throws FatalError `JOB_FAILED` when all of them fail, or one and nobody is asked
+ * @param wanted - The numbers of the tasks to compute.
+ * @returns Tasks per job, and a job's run time if any tasks ran locally.
+ * @throws FatalError `JOB_FAILED` if all of them fail, or if one does and there is no prompt
  */
 export async function planJobs(
   context: Context,
@@ -81,7 +77,7 @@ export async function planJobs(
         ? ""
         : `It hit a limit. ${await findNeededLimits(packageOfTask(pkg, work.tasks[number] as MapTask), context)}\n`;
     const what = `The program fails for ${wordsOf(number)}. ${limit}`;
-    // Whoever is asked before paying can decide about one bad line.
+    // A user who is prompted before paying can decide about one bad row.
     if (options.yes !== true && failed.length < tried.length)
       output.warn(`${what}If you continue, you pay for this task too.${withAdvice(said)}`);
     else
@@ -95,14 +91,14 @@ export async function planJobs(
   return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, most);
 }
 
-/** One task as a job of its own. */
+/** Packages one task as its own job. */
 function packageOfTask(pkg: Package, task: MapTask): Package {
   const { manifest, files } = trialOf(pkg, [task]);
   const { tasks: [own] = [], ...rest } = manifest;
   return { manifest: { ...rest, ...own, args: [...rest.args, ...(own?.args ?? [])] }, files };
 }
 
-/** A result in a line. */
+/** Summarizes a result in one line. */
 function glance(result: Uint8Array): string {
   const { output, files } = readProgramResult(result);
   if (files.size > 0) return [...(output.length === 0 ? [] : [glance(output)]), ...files.keys()].join(", ");
@@ -113,14 +109,10 @@ function glance(result: Uint8Array): string {
 }
 
 /**
- * Why tasks failed: providers tell only that they did, so those that reached no limit are run here.
+ * Finds out why the first few failed tasks failed. Providers don't say, so tasks that hit no limit are rerun locally.
  *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @param work - All tasks.
- * @param results - Of all tasks; the first failures are looked at.
- * @param known - Reasons of tasks that can't be finished here either.
- * @returns A line for each, by its number.
+ * @param known - Reasons for tasks that can't finish locally either.
+ * @returns One line per task, keyed by its number.
  */
 export async function reasonsOf(
   context: Context,

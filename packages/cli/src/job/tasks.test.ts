@@ -13,7 +13,7 @@ const file = (name: string, text: string): string => {
   return path;
 };
 
-test("each line of a table is a task, which gets its cells by name or where the arguments say", async () => {
+test("each table row is a task, which gets its cells by name or through placeholders", async () => {
   const each = file("params.csv", '\ufeffrate;name;\r\n0,5;"Ada; B";\r\n;;\r\n1;\'=Bela;\r\n\r\n');
   const plain = await readTasks({ each, arg: ["--fast"] });
   assert.deepEqual(
@@ -29,7 +29,7 @@ test("each line of a table is a task, which gets its cells by name or where the 
   assert.deepEqual(placed.args, []);
 });
 
-test("each file is a task that finds it by a name of its own", async () => {
+test("each file is a task, which sees the file under its own name", async () => {
   mkdirSync(join(folder, "b"));
   const eachFile = [file("my a.txt", "1"), file("x.txt", "2"), file("b/x.txt", "3")];
   const { tasks } = await readTasks({ eachFile });
@@ -46,7 +46,7 @@ test("each file is a task that finds it by a name of its own", async () => {
   );
 });
 
-test("a table that could be misread is refused with its cause", async () => {
+test("rejects an ambiguous table, and says why", async () => {
   const cases: readonly [string, RegExp, (readonly string[])?][] = [
     ["rate\n", /has only one line/],
     ["id,b\n1\n", /line 2 has 1 cell, line 1 names 2 columns/],
@@ -61,7 +61,7 @@ test("a table that could be misread is refused with its cause", async () => {
   await assertCode(() => readTasks({}), "USAGE_TASKS");
 });
 
-test("a pattern in quotes stands for the files that it names, and a table is one whatever it's called", async () => {
+test("expands a quoted glob, and accepts a table with any name", async () => {
   mkdirSync(join(folder, "scans"));
   const names = ["scans/b.txt", "scans/a.txt", "scans/.hidden.txt", "scans/atxt"].map((name) => file(name, name));
   assert.deepEqual(findFiles<TaskOptions>({ each: join(folder, "scans/*.txt") }).eachFile, [names[1], names[0]]);
@@ -73,7 +73,7 @@ test("a pattern in quotes stands for the files that it names, and a table is one
   assert.throws(() => findFiles({ each: join(folder, "scans/*.csv") }), { code: "USAGE_TASKS" });
 });
 
-test("a list or percentage that becomes a number is pointed out, and an apostrophe keeps it", async () => {
+test("warns when a list or percentage becomes a number, unless an apostrophe escapes it", async () => {
   const each = file("shapes.csv", "shape;rate;pay;kept\n64,128,256;5%;1,250.50;'64,128,256\n32,128,512;7%;2.5;'5%\n");
   const warnings: string[] = [];
   const { rows } = await readTasks({ each }, (text) => warnings.push(text));
@@ -87,7 +87,7 @@ test("a list or percentage that becomes a number is pointed out, and an apostrop
   );
 });
 
-test("a list without a heading loses no task: a person is asked, and a script is told the option", async () => {
+test("a list without a header loses no task: a terminal prompts, and a script is told the option", async () => {
   const each = file("words.txt", "alpha\nbeta\ngamma\n");
   assert.match((await assertCode(readTasks({ each }), "USAGE_TASKS")).message, /--header 0 .*--header 1 /s);
   assert.equal((await readTasks({ each, header: "0" })).tasks.length, 3);
@@ -96,7 +96,7 @@ test("a list without a heading loses no task: a person is asked, and a script is
   assert.equal((await readTasks({ each, arg: ["{alpha}"] })).tasks.length, 2);
 });
 
-test("a number with two readings is in doubt only in a column that the tasks get", async () => {
+test("an ambiguous number only matters in a column that the tasks use", async () => {
   const each = file("pay.csv", "name;pay\nAda;1.250\n");
   assert.match((await assertCode(readTasks({ each }), "USAGE_TASKS")).message, /--decimal/);
   assert.deepEqual((await readTasks({ each, decimal: "," })).rows, [{ name: "Ada", pay: "1250" }]);

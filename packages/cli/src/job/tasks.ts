@@ -20,14 +20,12 @@ export type TaskOptions = TableOptions & {
   readonly arg?: readonly string[];
 };
 
-/** A table of parameters, bytes. */
 const MAX_TABLE_BYTES = 64 * 1_048_576;
 
 /**
- * Takes a folder, or a pattern such as `'scans/*.txt'`, for the files that it names.
+ * Expands a folder, or a glob such as `'scans/*.txt'`, into files.
  *
- * @param options - As typed.
- * @throws FatalError `USAGE_TASKS` when there is no such file
+ * @throws FatalError `USAGE_TASKS` if nothing matches
  */
 export function findFiles<T extends TaskOptions>(options: T): T {
   const { each, eachFile } = options;
@@ -43,11 +41,10 @@ export function findFiles<T extends TaskOptions>(options: T): T {
 }
 
 /**
- * Reads the tasks of a command: the lines of a table, or files.
+ * Reads a command's tasks: table rows or files.
  *
- * @param options - As typed.
- * @param warn - Is told of cells that may have changed their meaning.
- * @param ask - Settles what the table leaves open. Without it, that is refused.
+ * @param warn - Called for cells whose meaning may have changed.
+ * @param ask - Resolves ambiguities in the table. Without it, they're errors.
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(

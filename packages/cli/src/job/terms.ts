@@ -17,14 +17,10 @@ import { readToken, type Token } from "../token.ts";
 import { readTrust } from "../trust-file.ts";
 import { typedDuration, typedSize } from "../units.ts";
 
-/** So long a command waits to hear what providers take, milliseconds: they can be asked without it. */
+/** How long to wait for providers' terms. A job can be requested without them. */
 const PATIENCE_MS = 5_000;
 
-/**
- * The option that changes a figure, as it would be typed.
- *
- * @param token - Of the amounts.
- */
+/** Formats the option that sets a job parameter to a given value. */
 export function optionFor(token: Pick<Token, "decimals">): (change: TermsChange) => string {
   const amount = (units: number | bigint): string => writeNumber(formatUnits(BigInt(units), token.decimals));
   return ({ figure, to }) => {
@@ -56,11 +52,10 @@ export function optionFor(token: Pick<Token, "decimals">): (change: TermsChange)
 }
 
 /**
- * Says what keeps providers from a job, if too few of those that are online and trusted would take it.
+ * Explains why too few online, trusted providers would take a job.
  *
- * @param comparison - What their terms say.
- * @param token - Of the amounts.
- * @returns Goes on after "Too few providers would take this job". Undefined when enough would, or don't say.
+ * @returns Text to follow "Too few providers would take this job", or undefined if enough would or their terms are
+ *   unknown.
  */
 export function termsProblem(
   { takers, others, needed, changes, reasons }: TermsComparison,
@@ -91,14 +86,10 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
 }
 
 /**
- * Says so if too few providers would take a job, before it runs here or is uploaded.
+ * Checks that enough providers would take a job, before it runs locally or is uploaded.
  *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @param wishes - What is asked of providers.
- * @param token - Of the amounts.
- * @param opensNow - Whether offers are waited for at once: then there's nothing to go on for.
- * @returns Who would take it and for how much, as far as relays tell.
+ * @param opensNow - Whether the command waits for offers right away, so that too few providers is an error.
+ * @returns Who would take it and at what price, as far as the relays know.
  * @throws FatalError `TERMS_NOT_TAKEN`
  */
 export async function checkTerms(
@@ -124,11 +115,8 @@ export async function checkTerms(
 }
 
 /**
- * `quorate package price`: what each provider that is online would ask, trusted or not.
+ * `package price`: what each online provider would charge, trusted or not.
  *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @param token - In which prices are asked.
  * @throws RetryableError `RELAYS_UNREACHABLE`
  */
 export async function showPrices(context: Context, pkg: Package, token: Token): Promise<void> {
@@ -158,13 +146,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
   );
 }
 
-/**
- * What a job would cost, in a line.
- *
- * @param context - Of the command.
- * @param pkg - Program and data.
- * @returns Undefined where that can't be known, for example without a network.
- */
+/** A job's estimated cost in one line, or undefined if it's unknown, for example without a network. */
 export async function costLine(context: Context, pkg: Package): Promise<string | undefined> {
   try {
     const { token: address, relays } = context.network().network;
@@ -185,7 +167,7 @@ export async function costLine(context: Context, pkg: Package): Promise<string |
     const option = optionFor(token)({ figure: "priceCeiling", to: priceCeiling });
     return `a job with ${seats} providers would cost about ${token.format(estimate.likelyCost)}. Ask for it with ${option}`;
   } catch {
-    // Nobody needs a network to run a program here.
+    // A local run needs no network.
     return undefined;
   }
 }

@@ -7,21 +7,21 @@ import * as z from "zod";
 import { readJsonFile, readTextFile } from "../json-file.ts";
 import { loadQueries } from "../queries.ts";
 
-/** What a ceremony made for one kind of question. */
+/** A ceremony's output for one circuit. */
 export type CeremonyVerifier = {
   readonly circuit: string;
-  /** Creation code of the contract. */
+  /** The contract's creation code. */
   readonly bytecode: Hex;
   readonly codeHash: Hex;
-  /** Verification key, as its file has it. */
+  /** The verification key, as stored in its file. */
   readonly key: Readonly<Record<string, unknown>>;
 };
 
-/** A closed ceremony. */
+/** A finished trusted setup ceremony. */
 export type Ceremony = {
-  /** Absolute path of what it published. */
+  /** Absolute path of its published files. */
   readonly folder: string;
-  /** As they call themselves. */
+  /** Self-reported names. */
   readonly contributors: readonly string[];
   readonly verifiers: readonly CeremonyVerifier[];
 };
@@ -34,10 +34,10 @@ const code = z.custom<Hex>((value) => isHex(value));
 const contractSchema = z.object({ bytecode: code, deployedBytecode: code });
 
 /**
- * Reads what a ceremony published, and holds the files against its transcript. Whether the keys follow from the contributions is for
- * the ceremony's own check.
+ * Reads a ceremony's published files, and checks them against its transcript. It doesn't verify that the keys derive
+ * from the contributions: the ceremony's own check does.
  *
- * @param path - Folder of the ceremony, or its folder `final`.
+ * @param path - The ceremony's folder, or its `final` subfolder.
  * @throws FatalError `USAGE_CEREMONY`, `USAGE_FILE`, `VERIFICATION_KEY_INVALID`
  */
 export async function readCeremony(path: string): Promise<Ceremony> {

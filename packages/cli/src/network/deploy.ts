@@ -23,11 +23,8 @@ import { saveNetwork } from "./settings.ts";
 import { creations, doubtOf, verifyBytecode } from "./verify.ts";
 
 /**
- * Puts a market on a chain, checks it, and writes the file that others join with. Run again, it does what is missing.
+ * Deploys a market, verifies it, and writes the network file that others join with. A rerun does whatever is missing.
  *
- * @param typed - Context of the command, before the network is there.
- * @param named - Name of the network.
- * @param options - What it needn't ask.
  * @throws FatalError `USAGE_NETWORK`, `CHAIN_UNSUPPORTED`; RetryableError `MONEY_MISSING`, all before anything is sent.
  */
 export async function deploy(typed: Context, named: string | undefined, options: DeployOptions): Promise<void> {
@@ -83,7 +80,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
 
 const isOwnMachine = (url: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
 
-/** Neither the settings nor the file of another market are written over. Returns the public nodes of an earlier file. */
+/** Refuses to overwrite another market's settings or network file. Returns an existing file's public RPC URLs. */
 function requireRoom(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
   const { name, network } = context.network();
   const own = deployments.find(creations.market())?.address ?? zeroAddress;
@@ -106,7 +103,7 @@ function requireRoom(context: Context, deployments: Deployments, out: string): r
   );
 }
 
-/** Says what is missing and what it costs, and asks before money moves. Returns false if nothing is missing. */
+/** Shows what is left to deploy and its cost, and asks before money moves. Returns false if nothing is left. */
 async function agreeOnCost(
   context: Context,
   deployments: Deployments,
@@ -124,7 +121,7 @@ async function agreeOnCost(
   if (missing.length === 0) return false;
   const node = await context.publicClient();
   const account = context.address();
-  // Gas goes by size, and the query market can't be tried before its hash is there.
+  // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
   const sample = creations.market();
   const hasRegistry = (await read(node.getCode({ address: DRAW_REGISTRY }))) !== undefined;
   if (!hasRegistry) missing.push(drawRegistryArtifact.bytecode);
@@ -138,7 +135,8 @@ async function agreeOnCost(
   output.step(
     `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ${titleOf(network)}, for about ${money(cost)} of gas`,
   );
-  // Nodes want to see all that a transaction may take. Whoever has to send money first sends more, since fees move meanwhile.
+  // Nodes require a balance that covers a transaction's maximum cost. Ask for more than that, since fees may rise
+  // meanwhile.
   const balance = await read(node.getBalance({ address: account }));
   const lacks = balance < (cost * 8n) / 5n ? 2n * cost - balance : 0n;
   if (lacks > 0n && !isLocal(network)) {
@@ -167,7 +165,7 @@ async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Cere
   if (ceremony === undefined) return forJobs;
   const poseidon = await deploy("hash function of questions", creations.poseidon());
   const queries = await deploy("query market", creations.queryMarket(poseidon.address));
-  // Those of an earlier ceremony stay: receipts name them.
+  // Keep an earlier ceremony's verifiers, because receipts refer to them.
   const [verifiers, verificationKeys] = [{ ...draft.verifiers }, { ...draft.verificationKeys }];
   const verifierAddresses = { ...draft.verifierAddresses };
   for (const { circuit, bytecode, codeHash, key } of ceremony.verifiers) {
@@ -185,7 +183,7 @@ async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Cere
   };
 }
 
-/** Whether each relay of the file serves the market, and what is left to do. */
+/** Reports whether each relay in the file serves the market, and what is left to do. */
 async function aboutRelays(context: Context, ownPort: string | undefined): Promise<readonly string[]> {
   const { network } = context.network();
   const states = await relaysOf(context).status({ signal: context.signal });

@@ -9,31 +9,26 @@ import { readJsonFile } from "../json-file.ts";
 import { signedSchema } from "../pay-once.ts";
 import { writeWhole } from "../write-whole.ts";
 
-/** A contract on the chain. */
 export type Deployed = { readonly address: Address; readonly hash: Hex; readonly block: number };
 
-/** What was deployed for a network, or is on its way. */
+/** A network's finished and pending deployments. */
 export type Deployments = {
-  /** What this creation code has made. */
+  /** The contract deployed from this creation code. */
   find(data: Hex): Deployed | undefined;
-  /** Whether a transaction with it was ever signed. */
+  /** Whether a transaction with this creation code was ever signed. */
   isBegun(data: Hex): boolean;
-  /** Deploys it once, however often and at whatever moment commands are stopped. */
+  /** Deploys it exactly once, however often the command is interrupted. */
   deploy(title: string, data: Hex): Promise<Deployed>;
 };
 
-/** By the hash of the creation code. */
+/** Keyed by the hash of the creation code. */
 const schema = z.record(
   z.string(),
   z.union([z.object({ address: addressSetting, hash: hashSetting, block: z.int() }), signedSchema]),
 );
 type Entry = z.infer<typeof schema>[string];
 
-/**
- * The deployments of the chosen network, as the state folder keeps them.
- *
- * @param context - Of the command.
- */
+/** The selected network's deployments, as saved in the state folder. */
 export function deploymentsOf(context: Context): Deployments {
   const { home, output, signal } = context;
   const { name, network } = context.network();

@@ -3,9 +3,9 @@ import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk";
 import type { Context } from "../context.ts";
 
 /**
- * Deploys the draw registry on the network's chain, unless it's there.
+ * Deploys the draw registry, unless the chain already has it.
  *
- * @throws FatalError `DRAW_REGISTRY_MISSING` on a chain where it can't get its address.
+ * @throws FatalError `DRAW_REGISTRY_MISSING` if it can't get its fixed address on this chain.
  */
 export async function deployRegistry(
   context: Context,

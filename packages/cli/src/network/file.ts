@@ -9,7 +9,6 @@ import { readToken, tokensOfNetwork } from "../token.ts";
 /**
  * Reads a network file.
  *
- * @param path - As a person named it.
  * @throws FatalError `USAGE_FILE`
  */
 export function readNetworkFile(path: string): NetworkFile {
@@ -17,21 +16,16 @@ export function readNetworkFile(path: string): NetworkFile {
 }
 
 /**
- * The file of a network. Its own nodes stay out: their URLs often hold a secret.
- *
- * @param network - Settings.
- * @param publicRpc - Nodes that anybody may use.
+ * Builds a network file with the public RPC URLs. The user's own are left out, because they often contain an API key.
  */
 export function networkFileOf(network: Network, publicRpc: readonly string[] | undefined): object {
   return { version: 1, ...given({ rpc: publicRpc }), ...getSharedSettings(network) };
 }
 
 /**
- * The `config.json` of a web app for the chosen network.
+ * Builds the web app's `config.json` for the selected network.
  *
- * @param context - Of the command.
- * @param publicRpc - Nodes that browsers ask.
- * @throws FatalError `USAGE_NETWORK` without such a node, or without a token.
+ * @throws FatalError `USAGE_NETWORK` without a public RPC URL or a token.
  */
 export async function webConfigOf(context: Context, publicRpc: readonly string[] | undefined): Promise<object> {
   const { name, network } = context.network();
@@ -55,10 +49,9 @@ export async function webConfigOf(context: Context, publicRpc: readonly string[]
 }
 
 /**
- * Refuses what isn't the URL of a server.
+ * Rejects anything that isn't a server URL.
  *
- * @param urls - As typed.
- * @param option - That named them.
+ * @param option - The flag to name in the error.
  * @throws FatalError `USAGE_NETWORK`
  */
 export function requireUrls(urls: readonly string[] | undefined, option: string): void {

@@ -15,7 +15,7 @@ import { addNetwork, type NetworkOptions } from "./settings.ts";
 const [first, second] = [getAddress(testAddress(0xab)), getAddress(testAddress(0xcd))];
 const file = { version: 1, chainId: 31_337, market: testAddress(1) };
 
-test("founding providers go from the option into the settings and the network file, until they're removed", async (t) => {
+test("founding providers are saved in the settings and the network file until they're removed", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-founders-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
   const output = createOutput({ json: false, stdout: { write: () => true }, stderr: { write: () => true } });
@@ -28,7 +28,7 @@ test("founding providers go from the option into the settings and the network fi
   assert.deepEqual(describeFounders(await add({ foundingProvider: ["none"] })), []);
 });
 
-test("the option needs a name and an address for each, once", async () => {
+test("each founding provider needs a unique name and address", async () => {
   for (const texts of [[first], [`=${first}`], ["none", `A=${first}`], [`A=${first}`, `B=${first}`]])
     await assertCode(() => parseFounders(texts), "USAGE_NETWORK");
   await assertCode(() => parseFounders(["A=0x12"]), "USAGE_ADDRESS");

@@ -6,13 +6,9 @@ import { readToken, tokensOfNetwork } from "../token.ts";
 import { doubtOf, verifyBytecode } from "./verify.ts";
 
 /**
- * Holds what a network file says against the chain, and tells what a person is about to rely on.
+ * Checks a network file against the chain, and shows what the user is about to trust.
  *
- * @param typed - Context of the command.
- * @param name - Of the network.
- * @param network - As file and options describe it.
- * @param options - What the person named themselves.
- * @returns The network, beginning at the block of its deployment.
+ * @returns The network, starting at its deployment block.
  * @throws FatalError `USAGE_NETWORK`, `USAGE_TOKEN`, and what {@link verifyBytecode} throws.
  */
 export async function checkJoined(

@@ -10,7 +10,6 @@ import { type Ceremony, readCeremony } from "./ceremony.ts";
 import { requireUrls } from "./file.ts";
 import { describeNetwork, type NetworkOptions, parseNetworkName } from "./settings.ts";
 
-/** Options of `network deploy`. */
 export type DeployOptions = Pick<
   NetworkOptions,
   "rpc" | "rpcBatch" | "rpcRate" | "rpcBlocks" | "token" | "relay" | "foundingProvider" | "maxFee" | "confirmations"
@@ -25,25 +24,22 @@ export type DeployOptions = Pick<
 /** What is to be deployed. */
 export type Plan = {
   readonly name: string;
-  /** The network, with the zero address for a market that isn't there yet. */
+  /** The network, with the zero address for any market that isn't deployed yet. */
   readonly draft: Network;
-  /** Of its tokens. */
+  /** Its tokens' symbols. */
   readonly symbols: readonly string[];
   readonly ceremony: Ceremony | undefined;
-  /** Of a relay on this machine. */
+  /** The port of a relay on this machine. */
   readonly relayPort: string | undefined;
 };
 
 /**
- * Asks what options and an earlier run leave open, and checks each answer. Nothing is written or sent.
- *
- * @param context - Of the command.
- * @param named - Name of the network.
- * @param options - As typed.
+ * Prompts for whatever the options and an earlier run leave open, and validates each answer. Nothing is written or
+ * sent.
  */
 export async function makePlan(context: Context, named: string | undefined, options: DeployOptions): Promise<Plan> {
   const { output, signal } = context;
-  /** A person whose answer can't be used is asked again. */
+  /** Asks again after an invalid answer. */
   async function take<T>(
     said: string | undefined,
     question: readonly [text: string, option: string, otherwise?: string | undefined],
@@ -119,16 +115,16 @@ export async function makePlan(context: Context, named: string | undefined, opti
   return { name, draft: { ...network, relays }, symbols, ceremony, relayPort };
 }
 
-/** Whether a person is there. */
+/** Whether the user can be prompted. */
 export const canAsk = ({ output }: Context): boolean => process.stdin.isTTY && !output.json;
 
-/** What people call a network's chain. */
+/** The display name of a network's chain. */
 export const titleOf = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
 
-/** Uses `TSTORE` and `MCOPY`, as the markets do long after their constructors. */
+/** Uses `TSTORE` and `MCOPY`. The markets need both, but their constructors don't use them. */
 const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";
 
-/** Refuses a chain that the market couldn't work on. */
+/** Rejects a chain that the market couldn't run on. */
 async function requireFit(context: Context): Promise<void> {
   const { network } = context.network();
   const node = await context.publicClient();
@@ -144,7 +140,7 @@ async function requireFit(context: Context): Promise<void> {
   });
 }
 
-/** Symbols of the network's tokens, once each is found on the chain. */
+/** The symbols of the network's tokens, after checking that each exists on chain. */
 async function symbolsOf(context: Context): Promise<readonly string[]> {
   const { network } = context.network();
   const node = await context.publicClient();
@@ -162,6 +158,6 @@ async function symbolsOf(context: Context): Promise<readonly string[]> {
   return symbols;
 }
 
-/** A node's answer, or its failure with a code. */
+/** Makes an RPC call, and gives its failure an error code. */
 export const read = <T>(asked: Promise<T>): Promise<T> =>
   asked.catch((error) => Promise.reject(toContractError(error)));

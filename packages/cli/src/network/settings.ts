@@ -17,7 +17,6 @@ import { parseAddress } from "../units.ts";
 import { readNetworkFile, requireUrls } from "./file.ts";
 import { parseFounders } from "./founders.ts";
 
-/** Options of `network add`. */
 export type NetworkOptions = {
   readonly file?: string;
   readonly rpcBatch?: string;
@@ -40,12 +39,8 @@ export type NetworkOptions = {
 };
 
 /**
- * Adds a network to the settings, or changes what is said of a known one.
+ * Adds a network to the settings, or updates an existing one. The name of a well-known chain selects its preset.
  *
- * @param context - Of the command.
- * @param name - Of the network; that of a known chain brings its settings.
- * @param options - Of `network add`.
- * @returns The network as it is now.
  * @throws FatalError `USAGE_NETWORK`; RetryableError `NODE_UNREACHABLE`
  */
 export async function addNetwork(
@@ -78,24 +73,12 @@ function warnOfSlowNodes({ output }: Pick<Context, "output">, { chainId, rpc, rp
     );
 }
 
-/**
- * Keeps a network in the settings; the first one becomes the default.
- *
- * @param context - State folder and what its `config.json` says.
- * @param name - Of the network.
- * @param network - Settings.
- */
+/** Saves a network. The first one becomes the default. */
 export function saveNetwork({ config, home }: Pick<Context, "config" | "home">, name: string, network: Network): void {
   writeConfig(home, { ...config, networks: { ...config.networks, [name]: network }, network: config.network ?? name });
 }
 
-/**
- * What {@link addNetwork} would keep.
- *
- * @param context - Of the command.
- * @param name - Of the network.
- * @param options - Of `network add`.
- */
+/** Builds the network that {@link addNetwork} would save. */
 export async function describeNetwork(
   { config, output, signal }: Pick<Context, "config" | "output" | "signal">,
   name: string,
@@ -124,7 +107,7 @@ export async function describeNetwork(
         : `${options.file} is for chain ${chainId}, not ${named.title}. Use a node of that chain and the name ${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
     );
   }
-  // Whoever names the id of a chain that isn't known may be offline.
+  // With an explicit ID for an unknown chain, this also works offline.
   const isMeasured = saved === undefined && options.chainId === undefined && !isLocalChain(chainId);
   const profile = isMeasured
     ? (await rhythmOf(chainId, [viemBlockSource(first, { limits: rpcLimits })], 0, signal)).chain
@@ -165,12 +148,6 @@ export async function describeNetwork(
   return parsed.data;
 }
 
-/**
- * The name of a network, if it can be one.
- *
- * @param name - As typed.
- * @throws FatalError `USAGE_NETWORK`
- */
 export function parseNetworkName(name: string): string {
   if (!NETWORK_NAME.test(name)) {
     throw new FatalError(
@@ -181,7 +158,10 @@ export function parseNetworkName(name: string): string {
   return name;
 }
 
-/** A newer file may bring relays, tokens and questions. One's own nodes and default token stay, and so do the markets that hold one's money. */
+/**
+ * A newer file may add relays, tokens and a query market. The user's RPC endpoints, default token and existing markets,
+ * which hold their money, stay.
+ */
 function withFile(name: string, saved: Network | undefined, file: NetworkFile): Partial<Network> {
   if (saved === undefined) return file;
   const differs = (field: "market" | "queryMarket"): boolean => {
@@ -198,7 +178,7 @@ function withFile(name: string, saved: Network | undefined, file: NetworkFile): 
   return { ...saved, ...file, rpc: saved.rpc, token: tokens[0], tokens };
 }
 
-/** A list takes the place of the network's. One token becomes the default, and a list keeps its others. */
+/** A list replaces the network's tokens. A single token becomes the default, and the others stay. */
 function tokensFrom(text: string, chainId: number, known: Partial<Network> = {}): Pick<Network, "token" | "tokens"> {
   const named = text.split(",").map((word) => parseToken(word, chainId));
   const [token] = named;
@@ -206,7 +186,7 @@ function tokensFrom(text: string, chainId: number, known: Partial<Network> = {})
   return { token, tokens: tokens && tokensOfNetwork({ token, tokens }) };
 }
 
-/** What was known of the endpoints, changed by what is said now. */
+/** The saved RPC limits, overridden by the options. */
 function limitsOf(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
   const said = {
     batch: wholeOf(options.rpcBatch, "--rpc-batch"),
@@ -218,8 +198,8 @@ function limitsOf(options: NetworkOptions, known: NodeLimits | undefined): NodeL
 }
 
 /**
- * The block in which a contract was deployed, found by halves. A node that keeps no old state tells the oldest block that it can answer for;
- * nobody needs what is older to take part.
+ * Finds a contract's deployment block by binary search. A pruned node gives the oldest block that it has state for,
+ * which is enough to take part.
  */
 async function findDeployment(
   url: string,
@@ -247,7 +227,7 @@ function addressOf(text: string | undefined, what: string): Address | undefined 
   return text === undefined ? undefined : parseAddress(text, what);
 }
 
-/** `circuit=file` → published keys, once they are read as such. */
+/** Reads `circuit=file` values into validated verification keys. */
 async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>> {
   const { proofs } = await loadQueries();
   const keys = texts.map((text): [string, unknown] => {
@@ -259,7 +239,7 @@ async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>
   return published;
 }
 
-/** `circuit=0x…` → code hashes by circuit; the schema says what is wrong with a hash. */
+/** Reads `circuit=0x…` values into code hashes by circuit. The schema validates the hashes. */
 function verifiersOf(texts: readonly string[]): Record<string, string[]> {
   const verifiers: Record<string, string[]> = {};
   for (const text of texts) {
@@ -271,7 +251,7 @@ function verifiersOf(texts: readonly string[]): Record<string, string[]> {
 }
 
 function wholeOf(text: string | undefined, what: string): number | undefined {
-  // Chain ids are often given in hexadecimal.
+  // Chain IDs are often given in hexadecimal.
   return text !== undefined && /^0x/i.test(text) ? Number(text) : numberOf(text, what, "");
 }
 

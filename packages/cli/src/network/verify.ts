@@ -6,39 +6,38 @@ import type { Network } from "../config.ts";
 import type { Context } from "../context.ts";
 import { connect } from "../node-clients.ts";
 
-/** Shortest and longest window of a market, seconds: all that the contracts allow on a real chain. */
+/** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
 const WINDOWS = [300, 604_800] as const;
 
-/** What deploys each contract of this version. */
+/** The creation code of each contract in this version. */
 export const creations = {
   market: (): Hex => encodeDeployData({ ...jobMarketArtifact, args: WINDOWS }),
   poseidon: (): Hex => poseidon2Artifact.bytecode,
   queryMarket: (poseidon: Address): Hex => encodeDeployData({ ...queryMarketArtifact, args: [...WINDOWS, poseidon] }),
 };
 
-/** What is known of a contract. */
+/** The verification result for one contract. */
 export type Finding = {
   readonly contract: string;
   readonly address: Address;
-  /** Nodes that confirm it; 0 where none can tell. */
+  /** How many RPC endpoints confirm it. 0 if none can tell. */
   readonly confirmedBy: number;
 };
 
 type Check = Omit<Finding, "confirmedBy"> & {
-  /** What is wrong with the code; false when all is well, undefined when nothing tells. */
+  /** What is wrong with the code: false if nothing, undefined if it can't be determined. */
   judge(node: PublicClient, code: Hex): Promise<string | false | undefined>;
 };
 
-/** Looks for a contract: a node may be some blocks behind its deployment. */
+/** How often to poll for a contract. An RPC endpoint may be a few blocks behind its deployment. */
 const LOOKS = 5;
 
 /**
- * Asks each node whether the network's contracts are what they should be. A market has to be made by this version's constructor, which
- * decides all of its code and storage. A verifier has to have a code hash that the network names.
+ * Verifies the network's contracts against each RPC endpoint. A market must have been created by this version's
+ * constructor, which determines all its code and storage. A verifier must have a code hash that the network lists.
  *
- * @param context - Of the command.
- * @param network - Settings.
- * @throws FatalError `BYTECODE_DIFFERS`, `CONTRACT_MISSING`, `CONFIG_WRONG_CHAIN`; RetryableError `NODE_UNREACHABLE` when no node answers.
+ * @throws FatalError `BYTECODE_DIFFERS`, `CONTRACT_MISSING`, `CONFIG_WRONG_CHAIN`; RetryableError `NODE_UNREACHABLE` if
+ *   no endpoint responds.
  */
 export async function verifyBytecode(
   { output, signal }: Pick<Context, "output" | "signal">,
@@ -83,13 +82,7 @@ export async function verifyBytecode(
   return findings;
 }
 
-/**
- * What is said of contracts that nobody could check.
- *
- * @param network - Settings.
- * @param findings - Of {@link verifyBytecode}.
- * @returns Undefined when all are confirmed.
- */
+/** A warning about contracts that {@link verifyBytecode} couldn't confirm, or undefined if it confirmed all. */
 export function doubtOf({ deployments }: Network, findings: readonly Finding[]): string | undefined {
   const open = findings.filter(({ confirmedBy }) => confirmedBy === 0).map(({ contract }) => `the ${contract}`);
   if (open.length === 0) return undefined;
@@ -100,7 +93,7 @@ export function doubtOf({ deployments }: Network, findings: readonly Finding[]):
   }`;
 }
 
-/** Those that answer, by URL. */
+/** The endpoints that respond, by URL. */
 async function nodesOf(
   network: Network,
   context: Pick<Context, "output" | "signal">,
@@ -120,7 +113,7 @@ async function nodesOf(
 
 const OTHER_CODE = "doesn't have the code this version deploys";
 
-/** Whether code is that of a build, but for what its constructor wrote: the build pushes a word of zeros there. */
+/** Whether deployed code matches a build apart from its immutables, which are zero words in the build. */
 function isLike(code: Hex, built: Hex): boolean {
   return code === built.replace(/7f0{64}/g, (word, at: number) => `7f${code.slice(at + 2, at + word.length)}`);
 }

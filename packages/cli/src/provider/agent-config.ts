@@ -4,7 +4,7 @@ import type { Context } from "../context.ts";
 import { policyFile, providerFolder, readProvider, readRunning } from "../provider-files.ts";
 import { readWorkers } from "../workers-file.ts";
 
-/** Loaded when needed: a requester never runs an agent. */
+/** Imported lazily, because a requester never runs an agent. */
 export function loadAgent(): Promise<typeof import("@quorate/agent")> {
   return import("@quorate/agent");
 }
@@ -14,7 +14,7 @@ export function dataFolder(home: string): string {
   return join(providerFolder(home), "data");
 }
 
-/** Says so where the journal on this machine may lack what another agent did. */
+/** Warns if the local journal may be missing what another agent did. */
 export async function warnOfOldCopy({ home, output }: Context): Promise<void> {
   const { readLink } = await import("@quorate/cluster");
   if (readLink(dataFolder(home)) !== undefined && readRunning(home) === undefined)
@@ -23,7 +23,7 @@ export async function warnOfOldCopy({ home, output }: Context): Promise<void> {
     );
 }
 
-/** The settings of the agent: of the network, and what `init` wrote. */
+/** The agent's configuration, from the network and the provider's settings. */
 export function agentConfig(
   context: Context,
 ): Record<string, unknown> & { readonly provider: Address; readonly agentKey: string } {

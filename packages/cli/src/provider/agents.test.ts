@@ -12,7 +12,7 @@ import { run } from "../program.ts";
 import { writeProvider } from "../provider-files.ts";
 import { writeWhole } from "../write-whole.ts";
 
-test("where a node can't search the whole chain, your own agents are listed, and you're told of the gap", async (t) => {
+test("lists your own agents and warns of the gap if the RPC endpoint can't search the whole chain", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-agents-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
   const authorization = concat([5_000_000, 0, 2_000_000_000].map((value) => numberToHex(value, { size: 32 })));

@@ -97,7 +97,7 @@ export function agentCommand(): Command {
   return command;
 }
 
-/** Whoever has lost a key is in a hurry: in a long search, what is found is told at once. */
+/** Someone who lost a key is in a hurry, so a long search reports agents as it finds them. */
 async function list(context: Context): Promise<void> {
   const { home, output, signal } = context;
   const { provider } = readProvider(home);
@@ -106,7 +106,7 @@ async function list(context: Context): Promise<void> {
     try {
       return [keyAddress(home, key)];
     } catch {
-      // The search doesn't need a key file that is damaged.
+      // The search works even if a key file is damaged.
       return [];
     }
   });
@@ -156,7 +156,7 @@ function agentAddress({ home }: Context, agent: string | undefined): Address {
   return parseAddress(agent, "The agent");
 }
 
-/** Bonds and authorizations belong to the provider: another key would deposit and authorize for itself. */
+/** Bonds and authorizations belong to the provider. Another key would deposit and authorize for itself. */
 export function requireProviderKey(context: Context): void {
   const { provider } = readProvider(context.home);
   const address = context.address();

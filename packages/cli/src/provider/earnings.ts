@@ -12,7 +12,7 @@ import { answerOf } from "./status.ts";
 
 const columns = ["week", "token", "jobs", "paid", "settlement fees", "bonds lost", "bonds on hold", "gas"] as const;
 
-/** `quorate provider earnings`: income and costs by week, of what this state folder's agent did. */
+/** `provider earnings`: this agent's income and costs by week. */
 export async function earnings(context: Context, { csv }: { readonly csv?: string }): Promise<void> {
   const { home, output } = context;
   const { readEarnings } = await loadAgent();
@@ -54,7 +54,7 @@ function coinOf(chainId: number): string {
   return formatGasMoney(chainId, 0n).replace(/^0 /, "");
 }
 
-/** Lines whose columns stand below each other: numbers to the right, the first two to the left. */
+/** Aligns columns: the first two to the left, and numbers to the right. */
 function aligned(lines: readonly (readonly string[])[]): readonly string[] {
   const widths = columns.map((_, column) => Math.max(...lines.map((cells) => (cells[column] ?? "").length)));
   return lines.map((cells) =>

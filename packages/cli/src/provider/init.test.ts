@@ -24,7 +24,7 @@ const add = (name: string, options: NetworkOptions) => {
   return addNetwork(contextOf(name), name, { ...usual, ...options });
 };
 
-test("the first policy has the network's highest fee, else the chain's", async () => {
+test("a new policy uses the network's maximum fee, or else the chain's", async () => {
   const capOf = async (options: NetworkOptions): Promise<string> => {
     const network = await add("polygon", { chainId: "137", ...options });
     const token = await chooseToken(contextOf("polygon"), undefined);
@@ -34,7 +34,7 @@ test("the first policy has the network's highest fee, else the chain's", async (
   assert.equal(await depthOf(contextOf("polygon")), 64);
 });
 
-test("the depth of a chain that isn't known is measured, and you're told when it can't be", async (t) => {
+test("measures an unknown chain's finality depth, and warns if it can't", async (t) => {
   const node = await startLimitedNode({}, async (method, [number]) => {
     if (method === "eth_blockNumber") return "0x3e8";
     const timestamp = numberToHex(Number(number) / 4);
@@ -48,7 +48,7 @@ test("the depth of a chain that isn't known is measured, and you're told when it
   assert.match(said, /raise finality.depth/);
 });
 
-test("a node that's too slow for the chain's blocks is named when the network is added", async () => {
+test("warns when adding a network whose RPC endpoint is too slow for the chain's block time", async () => {
   await add("arbitrum", { chainId: "42161", rpcRate: "6" });
   assert.match(said, /too slow for Arbitrum One at this --rpc-rate/);
   await add("arbitrum", { rpcRate: "15" });

@@ -26,16 +26,16 @@ type InitOptions = {
   readonly force?: boolean;
 };
 
-/** A provider whose files are written. */
+/** A provider whose files have been written. */
 export type MadeProvider = {
   readonly provider: Address;
   readonly agent: Address;
   readonly isolation: Isolation;
-  /** Path of its policy. */
+  /** Path of its policy file. */
   readonly policy: string;
 };
 
-/** Makes key, profile and policy. */
+/** Creates the key, profile and policy. */
 export async function init(context: Context, options: InitOptions): Promise<void> {
   const made = await makeProvider(context, options);
   const { provider, agent, isolation, policy } = made;
@@ -49,10 +49,8 @@ export async function init(context: Context, options: InitOptions): Promise<void
 }
 
 /**
- * Writes all files of a provider. Stopped at any moment, it can be run again.
+ * Writes all of a provider's files. Safe to interrupt and rerun.
  *
- * @param context - Of the command.
- * @param options - Of `provider init`.
  * @throws FatalError `USAGE_PROVIDER_EXISTS`
  */
 export async function makeProvider(context: Context, options: InitOptions): Promise<MadeProvider> {
@@ -89,12 +87,12 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   const agent = keyAddress(home, options.agentKey);
   const profile = await signedProfile(context, options, agent, policy);
   const isolation = await strongestIsolation();
-  // The limits stand in the file, for whoever wants others.
+  // The limits are written out, so that they're easy to edit.
   if (first !== undefined) {
     const { limits, maxConcurrentJobs } = policy;
     writeWhole(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
   }
-  // Written last: without it there is no provider, and the next try begins anew.
+  // Written last: without this file there is no provider, and the next attempt starts over.
   writeProvider(home, {
     version: 1,
     provider: provider.address,
@@ -108,7 +106,7 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   return { provider: provider.address, agent, isolation, policy: file };
 }
 
-/** The strongest wall around programs that works here, found out by runs. */
+/** Finds the strongest sandbox isolation that works on this machine, by trying each. */
 async function strongestIsolation(): Promise<Isolation> {
   let problem: QuorateError | undefined;
   for (const isolation of await availableIsolations()) {
@@ -129,14 +127,10 @@ async function strongestIsolation(): Promise<Isolation> {
   );
 }
 
-/** Depth of finality where the chain's own isn't known, blocks. */
+/** The finality depth in blocks, if the chain's own is unknown. */
 const USUAL_DEPTH = 12;
 
-/**
- * Blocks after which a reorganization of the network's chain is as good as impossible. A chain that isn't known is measured.
- *
- * @param context - Of the command.
- */
+/** The number of blocks after which a reorg is practically impossible. It's measured on an unknown chain. */
 export async function depthOf({
   network,
   output,
@@ -154,12 +148,9 @@ export async function depthOf({
 }
 
 /**
- * A policy that takes whatever the price covers; the guide explains every section.
+ * A default policy that takes any job that its price covers.
  *
- * @param token - Of its prices.
- * @param options - Of `provider init`.
- * @param network - Its settings.
- * @param depth - Of its chain's finality, blocks.
+ * @param depth - The chain's finality depth, in blocks.
  * @param own - The provider's account.
  */
 export function firstPolicy(

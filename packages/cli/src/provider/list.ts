@@ -5,7 +5,7 @@ import { relaysOf } from "../relay-client.ts";
 import { chooseToken } from "../token.ts";
 import { formatDuration, typedSize } from "../units.ts";
 
-/** `quorate provider list`: what providers say of themselves, for whoever looks for some. */
+/** `provider list`: providers' self-published profiles. */
 export async function list(context: Context, options: { readonly token?: string }): Promise<void> {
   const { output, signal } = context;
   const token = await chooseToken(context, options.token);
@@ -28,7 +28,7 @@ export async function list(context: Context, options: { readonly token?: string 
     return;
   }
   output.result({ providers }, [
-    // Anybody may take any name: it comes last, where it can't pass for another column.
+    // Anyone can choose any name, so it comes last, where it can't pass for another column.
     ...providers.map(({ provider, name, from, terms }) => {
       const price = from === undefined ? `no price in ${token.symbol}` : `from ${token.format(from)}`;
       return `${provider}  ${describeLimits(terms)}, ${price}  ${name}`;

@@ -6,31 +6,23 @@ import { typedSize } from "../units.ts";
 import { readWorkers } from "../workers-file.ts";
 import { loadAgent } from "./agent-config.ts";
 
-/** What a run takes beside the memory of its program: output, package and its process. */
+/** A run's memory beyond the program's own: its output, package and process. */
 const BESIDE = 300 * 1024 ** 2;
 
-/** Memory that jobs ask for unless told. */
+/** The memory that jobs request by default. */
 const LEAST = 256 * 1024 ** 2;
 
 function memoryHere(): number {
   return Math.min(totalmem(), process.constrainedMemory() || totalmem());
 }
 
-/**
- * How many programs a machine has memory for at a time.
- *
- * @param memoryBytes - Of each.
- * @param has - Bytes, as of {@link memoryProblem}.
- */
+/** How many programs fit in memory at once, at `memoryBytes` each. */
 export function programsThatFit(memoryBytes: number, has: number = memoryHere()): number {
   return Math.floor(has / (memoryBytes + BESIDE));
 }
 
 /**
- * Says so if a policy promises more memory than the machine has: a run that ends for that costs the bond of a seat.
- *
- * @param policy - What is taken.
- * @param has - Bytes; those of this machine, or what its container may use.
+ * Warns if a policy promises more memory than the machine or container has. A run that is killed for that costs a bond.
  */
 export function memoryProblem(
   { limits: { memoryBytes }, maxConcurrentJobs }: Pick<Policy, "limits" | "maxConcurrentJobs">,
@@ -40,12 +32,7 @@ export function memoryProblem(
   return `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${typedSize(memoryBytes)} of memory each. This machine has ${typedSize(has)} in all, so a job may fail and cost its bond. Lower limits.memoryBytes or maxConcurrentJobs`;
 }
 
-/**
- * Lowers what a new policy promises to what the machine has: first one program at a time, then less memory for it.
- *
- * @param policy - A new one.
- * @param has - Bytes, as of {@link memoryProblem}.
- */
+/** Scales a new policy down to the machine's memory: first to one program at a time, then to less memory for it. */
 export function fitToMachine(policy: Policy, has: number = memoryHere()): Policy {
   if (memoryProblem(policy, has) === undefined) return policy;
   const alone = { ...policy, maxConcurrentJobs: 1 };
@@ -55,9 +42,8 @@ export function fitToMachine(policy: Policy, has: number = memoryHere()): Policy
 }
 
 /**
- * {@link memoryProblem} for the policy of a state folder.
+ * {@link memoryProblem} for a state folder's policy.
  *
- * @param home - State folder.
  * @throws FatalError `POLICY_MISSING`, `POLICY_INVALID`
  */
 export async function memoryProblemOf(home: string): Promise<string | undefined> {

@@ -16,7 +16,7 @@ function createPolicy(foundingProviders: readonly FoundingProvider[] | undefined
   return policySchema.parse(JSON.parse(firstPolicy(makeToken(testAddress(1), "tUSD", 6), {}, network, 2, own)));
 }
 
-test("a new policy knows the other founders, by organization", () => {
+test("a new policy lists the other founders, by organization", () => {
   const policy = createPolicy([...founders, { provider: own, name: "Me" }]);
   assert.equal(policy.panel.unknown, "no-veto");
   assert.deepEqual(
@@ -26,7 +26,7 @@ test("a new policy knows the other founders, by organization", () => {
   assert.match(describeFraming(policy, {}, own), /declines jobs where strangers could outvote it.*Founder 3/);
 });
 
-test("a new policy stays with founders, and never where strangers could hold a majority of the seats", () => {
+test("a new policy accepts panels with founders, and none where strangers could hold a majority", () => {
   const policy = createPolicy(founders);
   for (let seats = 2; seats <= 7; seats++)
     for (let quorum = leastQuorum(seats); quorum <= seats; quorum++)
@@ -45,7 +45,7 @@ test("a new policy stays with founders, and never where strangers could hold a m
         }
 });
 
-test("without other founders a new policy accepts strangers, and the exposure is spelled out", () => {
+test("without other founders, a new policy accepts strangers and explains the risk", () => {
   for (const foundingProviders of [undefined, [], [{ provider: own, name: "Me" }]]) {
     const policy = createPolicy(foundingProviders);
     assert.equal(policy.panel.unknown, "accept");

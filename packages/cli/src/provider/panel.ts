@@ -8,8 +8,8 @@ const getOthers = ({ foundingProviders = [] }: Founders, own: Address) =>
   foundingProviders.filter(({ provider }) => provider.toLowerCase() !== own.toLowerCase());
 
 /**
- * The `panel` section of a new policy. A conviction takes a majority of the seats, and `no-veto` keeps strangers below that. A provider
- * that knows nobody would get no jobs with it.
+ * The `panel` section of a new policy. A conviction takes a majority of the seats, and `no-veto` keeps strangers below
+ * that. A provider that knows nobody would get no jobs with it.
  */
 export function getFirstPanelPolicy(network: Founders, own: Address): Policy["panel"] {
   const founders = getOthers(network, own);

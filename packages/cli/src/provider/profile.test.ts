@@ -6,7 +6,7 @@ import { privateKeyToAccount } from "viem/accounts";
 import type { Context } from "../context.ts";
 import { signedProfile, staleProfile } from "./profile.ts";
 
-test("a profile is signed anew for another name or price, and when half of its time is over", async (t) => {
+test("re-signs a profile when its name or price changes, or half its lifetime has passed", async (t) => {
   const market = { chainId: 31_337, market: testAddress(1), relays: ["http://127.0.0.1:9"] };
   const context = {
     network: () => ({ name: "a", network: market }),

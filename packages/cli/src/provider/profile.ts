@@ -5,21 +5,12 @@ import { encodeProfile, profileSchema, signProfile } from "@quorate/wire";
 import type { Context } from "../context.ts";
 import { loadAgent } from "./agent-config.ts";
 
-/** How long a signed profile is shown, seconds. */
 const PROFILE_S = 180 * 86_400;
 
-/** What a profile says that its provider chose. */
+/** The parts of a profile that the provider chooses. */
 export type ProfileWords = { readonly name: string; readonly url?: string | undefined };
 
-/**
- * Signs what relays show of a provider.
- *
- * @param context - Of the command, which opens the provider's key.
- * @param words - Name, and the site that proves it.
- * @param agent - Key that signs for the provider.
- * @param policy - Whose prices are shown.
- * @returns As `provider.json` keeps it.
- */
+/** Signs the profile that relays publish, in the form that `provider.json` stores. */
 export async function signedProfile(
   context: Context,
   { name, url }: ProfileWords,
@@ -36,12 +27,10 @@ export async function signedProfile(
 }
 
 /**
- * What a profile has to say when it is signed anew: it is for another name, other prices or the engines of an earlier version, or half of its time is over.
+ * Returns the fields to re-sign if a profile's name, prices or engines changed or half its lifetime has passed.
  *
- * @param kept - As `provider.json` has it; a provider without one shows none on purpose.
- * @param name - That was asked for, if any.
- * @param policy - Whose prices are right.
- * @returns Undefined while it is right as it is.
+ * @param kept - From `provider.json`. A provider without a profile has chosen not to publish one.
+ * @param name - A newly requested name, if any.
  */
 export async function staleProfile(
   kept: unknown,

@@ -50,7 +50,7 @@ export async function start(context: Context): Promise<void> {
 
 const STOP_TIMEOUT_MS = 30_000;
 
-/** Asks the running agent to end, and waits for it. */
+/** Asks the running agent to stop, and waits for it. */
 export async function stop({ home, output, signal }: Context): Promise<void> {
   const running = readRunning(home);
   if (running === undefined) {

@@ -20,22 +20,19 @@ import { describeFraming } from "./panel.ts";
 import { signedProfile, staleProfile } from "./profile.ts";
 import { takeToken } from "./tokens.ts";
 
-/** Options of `provider setup`. */
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
   readonly price?: string;
   readonly maxBond?: string;
 };
 
-/** How long the agent may sign, seconds. */
+/** How long the agent may sign. */
 const AUTHORIZED_S = 90 * 86_400;
 
 /**
- * Brings a provider from nothing to where it gets paid jobs. Run again, it does what is missing and leaves the rest.
+ * Sets up everything a provider needs to get paid jobs. A rerun does only what is missing.
  *
- * @param typed - Context of the command, before anything is there.
- * @param options - What it needn't ask.
- * @throws RetryableError `SETUP_INCOMPLETE` with what nobody but its operator can do, `MONEY_MISSING`
+ * @throws RetryableError `SETUP_INCOMPLETE` with what only the operator can fix, `MONEY_MISSING`
  */
 export async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
@@ -70,7 +67,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   ]);
   for (const problem of [...problems, memoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
 
-  // An exposed provider hears of it before it deposits.
+  // Warn about framing before the provider deposits.
   const framing = describeFraming(policy, context.network().network, provider);
   const isExposed = policy.panel.unknown === "accept";
   if (isExposed) output.warn(framing);
@@ -112,13 +109,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
       },
       options,
     );
-  // What is there is there on purpose: only who has nothing gets the usual sum.
+  // An existing deposit is deliberate. Only a provider with none gets the default amount.
   await supplyIn(
     token,
     most,
     levelOf(options.deposit, "--deposit", token, [1n, most * BigInt(policy.maxConcurrentJobs)]),
   );
-  // The agent's right to sign ends for each token. Money is paid in for the named one alone.
+  // The agent's authorization expires per token. Only the selected token is deposited.
   for (const [address, { bond }] of Object.entries(policy.tokens).filter(([, each]) => each !== terms)) {
     const other = await readToken(context, address as Address);
     await supplyIn(other, bond.most, { least: 0n, full: 0n }).catch((error: unknown) => {
@@ -138,13 +135,16 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   ]);
 }
 
-/** Customers ask for a bond of their highest price unless they say otherwise, so it has to lie well above the provider's own. */
+/**
+ * By default, requesters ask for a bond equal to their maximum price, so this has to be well above the provider's own
+ * price.
+ */
 function usualBond({ address, symbol, decimals }: Token, price: string): string {
   const asked = Number(formatUnits(makeToken(address, symbol, decimals).parse(price, "--price"), decimals));
   return String(Number(Math.max(2 * Number(usualAmounts({ symbol }).maxBond), 4 * asked).toPrecision(2)));
 }
 
-/** What keeps a provider from jobs that no money mends. */
+/** Problems that keep a provider from getting jobs, and that money can't fix. */
 async function problemsOf(
   context: Context,
   { panel, finality }: Policy,

@@ -13,10 +13,10 @@ import { formatDuration } from "../units.ts";
 import { readWorkers } from "../workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 
-/** Longest wait for a node before what this machine knows is shown without it. */
+/** How long to wait for an RPC endpoint before showing only local data. */
 const PATIENCE_MS = 10_000;
 
-/** What a node answers, if it does in time. */
+/** An RPC call's result, if it arrives in time. */
 export async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
   const waiting = new AbortController();
   try {
@@ -29,7 +29,7 @@ export async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** What this machine and the chain know of the provider. */
+/** `provider status`: what this machine and the chain know about the provider. */
 export async function status(context: Context, options: { token?: string }): Promise<void> {
   const { home, output } = context;
   const { provider, agentKey } = readProvider(home);
@@ -74,7 +74,7 @@ export async function status(context: Context, options: { token?: string }): Pro
   ]);
 }
 
-/** Where the data is and who computes, unless both is this machine. */
+/** Where the data is stored and who computes, unless both are local. */
 async function readMachines(home: string, isWaiting: boolean) {
   const { connectPostgres, databaseError, databaseName, describeWorkers, listWorkers, readLink } = await import(
     "@quorate/cluster"
@@ -104,7 +104,7 @@ async function readMachines(home: string, isWaiting: boolean) {
   return { database, databaseProblem, workers, lines: lines.filter((line) => line !== undefined) };
 }
 
-/** A transaction that isn't through yet, and what can be done about it. */
+/** Describes a pending transaction, and what can be done about it. */
 function tellWaiting({ key, since, problem }: WaitingCall): string {
   const seconds = Math.max(0, Math.round((Date.now() - since) / 1_000));
   return `${key} for ${formatDuration(seconds)}: ${problem?.message ?? "it is sent and not in a block yet. There's nothing to do"}`;
@@ -151,7 +151,7 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
   ];
 }
 
-/** A further token of the policy, in a line. */
+/** Describes one of the policy's other tokens in a line. */
 function tellToken({ token, account, authorization, now }: OnChain): string {
   const lacks = authorization.validUntil <= now || account.locked + account.free === 0n;
   return `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free${lacks ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`;

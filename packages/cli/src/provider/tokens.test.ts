@@ -25,12 +25,12 @@ const [usdc, , weth] = tokensOf(8_453) as [KnownToken, KnownToken, KnownToken];
 const market = testAddress(1);
 await addNetwork(context(), "base", { rpc: ["http://127.0.0.1:9"], chainId: "8453", market, fromBlock: "1" });
 
-test("a chain that is known brings its tokens, and no node is asked for their decimals", async () => {
+test("a well-known chain comes with its tokens, without RPC calls for their decimals", async () => {
   assert.equal((await chooseToken(context(), undefined)).format(1_500_000n), "1.5 USDC");
   assert.equal((await chooseToken(context(), "weth")).parse("2", "amount"), 2n * 10n ** 18n);
 });
 
-test("a provider adds a token at a price that it names, and its policy keeps the rest", async () => {
+test("a provider adds a token at its own price, and the rest of its policy is unchanged", async () => {
   const text = `// Our "tokens": { are below\n${examplePolicy({ token: usdc.address, decimals: 6 })}`;
   writeWhole(policyFile(home), text);
   const before = parsePolicy(text, "policy", policySchema);
@@ -43,7 +43,7 @@ test("a provider adds a token at a price that it names, and its policy keeps the
   assert.equal(readFileSync(policyFile(home), "utf8").replace(new RegExp(`\n.*${weth.address}.*`), ""), text);
 });
 
-test("a run of many jobs doesn't go on in another token", () => {
+test("a batch can't resume in another token", () => {
   const own = { chainId: 8_453, market, work: "same", token: usdc.address };
   writeMap(home, { ...own, perJob: 2, jobs: new Map() });
   assert.equal(readMap(home, own, false)?.perJob, 2);

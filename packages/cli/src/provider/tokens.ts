@@ -9,12 +9,7 @@ import { chooseToken, type Token, usualAmounts } from "../token.ts";
 import { writeWhole } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
 
-/**
- * What a policy file says of a token at first.
- *
- * @param token - Token.
- * @param typed - Price and highest bond, as a person wrote them.
- */
+/** A token's initial terms in a policy file. */
 export function firstTerms(token: Token, typed: { readonly price?: string; readonly maxBond?: string }): object {
   const usual = usualAmounts(token);
   const price = token.parse(typed.price ?? usual.price, "--price");
@@ -23,12 +18,7 @@ export function firstTerms(token: Token, typed: { readonly price?: string; reado
 }
 
 /**
- * Adds a token to the policy unless it's there. The rest of the file stays as its owner wrote it.
- *
- * @param context - Of the command.
- * @param policy - As it is.
- * @param options - `--token`, `--price` and `--max-bond`.
- * @returns The policy as it is now.
+ * Adds a token to the policy if it's missing, and returns the updated policy. The rest of the file is left as it was.
  */
 export async function takeToken(
   context: Context,

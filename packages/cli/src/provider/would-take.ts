@@ -9,13 +9,13 @@ import { relaysOf } from "../relay-client.ts";
 import { readToken } from "../token.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 
-/** Judges a request as the agent would. */
+/** Evaluates a request as the agent would. */
 export async function wouldTake(context: Context, what: string): Promise<void> {
   const { home, output, signal } = context;
   const { request, requirements } = existsSync(what) ? readRequestFile(what) : await findRequest(context, what);
   const { agentKey, ...config } = agentConfig(context);
   const { judgeOnce } = await loadAgent();
-  // A stranger may name a token that is none.
+  // A request may name an address that isn't a token.
   const token = await readToken(context, request.token).catch(() => undefined);
   const format = token?.format ?? String;
   const { takes, price, reasons, offer } = await judgeOnce(

@@ -9,10 +9,9 @@ export type { Checked, DemoProgram } from "./program.ts";
 export const programs: readonly DemoProgram[] = [stockVolatility, spokenBulletin];
 
 /**
- * Finds a demo program.
+ * Finds a demo program by name.
  *
- * @param name Its short name.
- * @throws FatalError `UNKNOWN_PROGRAM` naming those that there are.
+ * @throws FatalError `UNKNOWN_PROGRAM`, listing the known names.
  */
 export function findProgram(name: string): DemoProgram {
   const found = programs.find((program) => program.name === name);

@@ -12,7 +12,7 @@ import { findProgram, programs } from "./index.ts";
 
 for (const program of programs) {
   describe(`demo program ${program.name}`, () => {
-    it("computes what the reference computes, alike in this process and in every isolation", async (t) => {
+    it("matches the reference, in-process and in every isolation mode", async (t) => {
       const pkg = await program.build();
       const here = await runPackage(pkg);
       assert.ok(here.kind === "ok", JSON.stringify(here));
@@ -30,7 +30,7 @@ for (const program of programs) {
       }
     });
 
-    it("refuses a result with one byte changed", async () => {
+    it("rejects a result with one byte changed", async () => {
       const result = await runPackage(await program.build());
       assert.ok(result.kind === "ok");
       const wrong = result.output.slice();
@@ -41,14 +41,14 @@ for (const program of programs) {
       assert.equal((await program.check(new Uint8Array(0))).ok, false);
     });
 
-    it("survives its encoding", async () => {
+    it("survives an encoding round trip", async () => {
       const pkg = await program.build();
       assert.deepEqual(decodePackage(encodePackage(pkg)).manifest, pkg.manifest);
     });
   });
 }
 
-it("the bulletin's reference is what Node's own WASI host gives", async () => {
+it("the bulletin's reference hash matches Node's own WASI host", async () => {
   const { manifest, files } = await findProgram("spoken-bulletin").build();
   const folder = await mkdtemp(join(tmpdir(), "bulletin-"));
   try {
@@ -69,7 +69,7 @@ it("the bulletin's reference is what Node's own WASI host gives", async () => {
   }
 });
 
-it("an unknown name is refused with the names that there are", () => {
+it("an unknown name is rejected with the list of known names", () => {
   assert.throws(() => findProgram("nothing"), {
     code: "UNKNOWN_PROGRAM",
     message: /stock-volatility, spoken-bulletin/,

@@ -35,7 +35,7 @@ async function monthsOf(year: string): Promise<Month[]> {
   return months;
 }
 
-/** The bulletin, a sentence a line: the synthesizer takes each line as an utterance. */
+/** The bulletin, one sentence per line. The synthesizer treats each line as an utterance. */
 async function writeBulletin(): Promise<string> {
   const months = await monthsOf("2015");
   return months
@@ -46,13 +46,10 @@ async function writeBulletin(): Promise<string> {
     .join("");
 }
 
-/**
- * SHA-256 of what the program prints for this bulletin, from a run under Node's own WASI host; the program's test
- * computes it again there.
- */
+/** SHA-256 of the program's output for this bulletin under Node's own WASI host. A test recomputes it. */
 const REFERENCE_SHA256 = "76856d7fb898f7f4db42eab5de3c758bcd39ae5b577ee2ea7e51953ab127f68e";
 
-/** A real program compiled to WASI, the speech synthesizer Flite, in a WASI job. */
+/** A WASI job that runs a real program, the speech synthesizer Flite. */
 export const spokenBulletin: DemoProgram = {
   name: "spoken-bulletin",
   title: "Timing of a spoken weather bulletin",

@@ -1,6 +1,6 @@
 /**
- * The program of the job, as its author would send it. It runs in QuickJS: reads `stocks.csv`, returns for each symbol
- * the statistics of its monthly returns. Text, so that it is packed with the module that sends it.
+ * The job's program, for QuickJS. It reads `stocks.csv`, and returns statistics of each symbol's monthly returns. It's
+ * a string so that it's bundled with the module that sends it.
  */
 export const stockVolatilitySource: string = String.raw`export default function ({ files, args }) {
   const [baseline] = args;

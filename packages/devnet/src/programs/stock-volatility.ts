@@ -131,7 +131,7 @@ export const stockVolatility: DemoProgram = {
         for (const key of Object.keys(symbol) as (keyof SymbolStatistics)[]) {
           const value = symbol[key];
           if (typeof value !== "number") continue;
-          // The program gives six digits.
+          // The program outputs six digits.
           const difference = Math.abs(value - Number(actual.symbols[index]?.[key]));
           assert.ok(difference <= 6e-7, `${symbol.symbol} ${key}: ${actual.symbols[index]?.[key]} is not ${value}`);
         }

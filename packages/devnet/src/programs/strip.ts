@@ -1,9 +1,4 @@
-/**
- * Removes the custom sections of a module: names and debugging information, which no engine needs to run it.
- *
- * @param module Module in the WebAssembly binary format.
- * @returns A smaller module that behaves alike.
- */
+/** Removes a WebAssembly module's custom sections: names and debug information, which no engine needs. */
 export function stripCustomSections(module: Uint8Array): Uint8Array {
   const kept: Uint8Array[] = [module.subarray(0, 8)];
   let offset = 8;

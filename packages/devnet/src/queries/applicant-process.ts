@@ -1,6 +1,6 @@
 /**
- * An applicant of the local market as a process of its own: the shipped subject's client, its key derived from a wallet. Argument:
- * file with its settings. It is told over the process channel what it is asked, and tells over it what it says.
+ * Runs an applicant as a separate process: the SDK's subject client, with its key derived from a wallet. Argument: its
+ * settings file. Commands and replies go over IPC.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -62,8 +62,8 @@ async function run(command: ApplicantCommand): Promise<ApplicantEvent> {
 }
 
 /**
- * Waits until the records of this applicant lie under a root on chain: a question that names an older root cannot be answered.
- * Whoever started the process limits the wait.
+ * Waits until this applicant's records are under a Merkle root on chain, because a query against an older root can't be
+ * answered. The parent process enforces the timeout.
  */
 async function untilPublished(client: SubjectClient): Promise<void> {
   for (;;) {
@@ -85,8 +85,8 @@ async function consent(
 }
 
 /**
- * What the client of somebody who cheats does: it signs for a record that does not fit the question, without any of the
- * checks. The shipped client has no such option.
+ * Acts as a cheating client: signs for a record that doesn't match the query, and skips every check. The real client
+ * has no such option.
  */
 async function signBlindly(
   client: SubjectClient,

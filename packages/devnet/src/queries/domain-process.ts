@@ -1,6 +1,6 @@
 /**
- * A domain provider of the local market as a process of its own: the shipped domain agent on a configuration file, the only
- * argument. Tells over the process channel how long each proof took.
+ * Runs a data provider's agent as a separate process. Argument: its config file. It reports each proof's duration over
+ * IPC.
  */
 import { readFileSync } from "node:fs";
 import { runDomain } from "@quorate/domain";

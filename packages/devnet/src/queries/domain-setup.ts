@@ -9,7 +9,7 @@ import type { DomainConfig, QuerySite } from "./messages.ts";
 import { type Person, papersOf } from "./people.ts";
 import { type DomainSlug, datasets } from "./stories.ts";
 
-/** What a domain provider begins with. */
+/** A data provider's initial state. */
 export type DomainSetupOptions = {
   readonly slug: DomainSlug;
   readonly home: string;
@@ -19,25 +19,25 @@ export type DomainSetupOptions = {
   readonly agent: KeyAccount;
   readonly circuit: "sealed-answer" | "scorecard";
   readonly verifier: Address;
-  /** Seconds for an answer. */
+  /** Seconds allowed for an answer. */
   readonly window: number;
   readonly port: number;
   readonly people: readonly Person[];
-  /** Those who get a code. */
+  /** The people who get an enrollment code. */
   readonly enrolling: readonly Person[];
-  /** Whose record has ended. */
+  /** The person whose record has expired. */
   readonly stale: Person | undefined;
-  /** Who is asked about again and again. */
+  /** The demo person, who is queried repeatedly. */
   readonly demo: Person | undefined;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly now: number;
 };
 
 const DAY_S = 86_400;
 const PROFILE_S = 30 * DAY_S;
-/** Answers that one record may give. */
+/** How many answers one record may give. */
 const BUDGET = 5;
-/** Of the person whom everybody asks about. */
+/** The demo person's budget. */
 const DEMO_BUDGET = 60_000;
 
 const records = {
@@ -53,10 +53,8 @@ const records = {
 } as const;
 
 /**
- * Makes the state of a domain provider as its operator would: dataset, import of a CSV file, codes for those who will enrol.
- *
- * @param options - Whose state, and what goes in.
- * @returns Settings of the agent, and the enrolment codes.
+ * Sets up a data provider as its operator would: the dataset, a CSV import and enrollment codes. Returns the agent's
+ * settings and the codes.
  */
 export async function setUpDomain(
   options: DomainSetupOptions,

@@ -13,7 +13,7 @@ const knowledge: Knowledge = {
 };
 const subjectId = hash(21n, 22n, 11n);
 
-test("a world of secrets gives no hit", () => {
+test("finds nothing if all secrets are random", () => {
   const [k, query] = [999_999n, 888_888n];
   const words = new Set([query, cipherOf(true, k, query), hash(k), hash(subjectId, 777_777n)]);
   assert.deepEqual(guess(knowledge, words, [{ query, cipher: cipherOf(true, k, query) }]), []);
@@ -30,12 +30,12 @@ for (const [what, word] of [
   ["a leaf", hash(subjectId, 31n, 51n, 61n, 0n)],
   ["a query", hash(0n, hash(subjectId, 0n), 11n, 31n, 41n, hash(0n))],
 ] as const) {
-  test(`${what} without a secret in it is found`, () => {
+  test(`finds ${what} that has no secret in it`, () => {
     assert.deepEqual(guess(knowledge, new Set([word]), []), [{ what, word }]);
   });
 }
 
-test("an answer whose key is a known number is opened", () => {
+test("decrypts an answer whose key is a known number", () => {
   const query = 888_888n;
   const cipher = cipherOf(false, 12n, query);
   const hits = guess(knowledge, new Set([query, cipher]), [{ query, cipher }]);

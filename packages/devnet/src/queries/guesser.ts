@@ -1,14 +1,14 @@
 import { cipherOf, hash, SECRET_BITS } from "@quorate/proofs";
 
-/** What somebody knows who knows everybody and everything that is asked, but no secret. */
+/** What an attacker knows: every person and every statement, but no secret. */
 export type Knowledge = {
-  /** Everybody's papers as numbers. */
+  /** Everyone's identity document, as a number. */
   readonly persons: readonly bigint[];
   /** Public keys of subjects, each with its person. */
   readonly subjects: readonly { readonly key: readonly [bigint, bigint]; readonly person: bigint }[];
   /** Attributes, schemas, programs. */
   readonly topics: readonly bigint[];
-  /** Parameters of statements: every threshold on every date. */
+  /** Statement parameters: every threshold on every date. */
   readonly params: readonly bigint[];
   /** Possible values of records. */
   readonly values: readonly bigint[];
@@ -16,20 +16,16 @@ export type Knowledge = {
   readonly metas: readonly bigint[];
 };
 
-/** A question as the chain shows it. */
+/** A query as the chain shows it. */
 export type PublicQuestion = { readonly query: bigint; readonly cipher: bigint };
 
-/** A guess that hit. */
+/** A successful guess. */
 export type Hit = { readonly what: string; readonly word: bigint };
 
 /**
- * Tries everything that can be computed without a secret against every public word: the known numbers, their hashes, leaves and
- * nullifiers without a nullifier key, queries without nonces; then, for each answer, every known number as its key.
- *
- * @param knowledge - What is known.
- * @param words - Every public word.
- * @param questions - Every answered question.
- * @returns The hits; each would tell something that the chain must not.
+ * Compares every public word with everything that can be computed without a secret: known numbers, their hashes, leaves
+ * and nullifiers without a nullifier key, and queries without nonces. Then tries every known number as each answer's
+ * key. Any hit is a privacy leak.
  */
 export function guess(
   knowledge: Knowledge,
@@ -70,7 +66,7 @@ export function guess(
       }
     }
   }
-  // Longer numbers are no answer keys, and each hash that is left out is two a question.
+  // Longer numbers can't be answer keys, and skipping one saves two hashes per query.
   const keys = [...candidates].filter((number) => number >> SECRET_BITS === 0n);
   for (const { query, cipher } of questions) {
     for (const key of keys) {

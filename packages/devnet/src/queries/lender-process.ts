@@ -1,6 +1,6 @@
 /**
- * The mortgage lender of the local market as a process of its own: the shipped asker's client on a key file. Argument: file with
- * its settings. It is told over the process channel what to ask, and tells over it what comes of it.
+ * Runs the mortgage lender as a separate process: the SDK's asker client, with a key file. Argument: its settings file.
+ * Commands and events go over IPC.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +17,6 @@ import type { LenderCommand, LenderConfig, LenderEvent } from "./messages.ts";
 
 const config = parseSettings<LenderConfig>(readFileSync(process.argv[2] as string, "utf8"));
 
-/** What the process works with. */
 type Lender = {
   readonly account: KeyAccount;
   readonly publicClient: PublicClient;
@@ -60,7 +59,7 @@ async function run(lender: Lender, command: LenderCommand, signal: AbortSignal):
         label,
         signal,
       });
-      // The answer key goes to the market's own process for one reason: it searches the chain for it.
+      // The answer key goes to the parent process only so that it can search the chain for leaks.
       const record = await store.get(queryId);
       return { type: "prepared", queryId, request: consentRequest, secret: record?.k ?? 0n };
     }
@@ -92,7 +91,7 @@ async function ask(
   }
 }
 
-/** Hands an answer to a contract that acts on it. This publishes question and answer. */
+/** Submits an answer to a contract that acts on it. This makes the query and its answer public. */
 async function act(
   { account, publicClient, wallet, store }: Lender,
   { queryId, desk, applicant }: Extract<LenderCommand, { type: "act" }>,

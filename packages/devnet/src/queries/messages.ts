@@ -2,11 +2,11 @@ import type { Address, Hex } from "@quorate/core";
 import type { ConsentRequest, Papers, Statement } from "@quorate/proofs";
 import type { FailedEvent } from "../channel.ts";
 
-/** Where the query side of the local market is. */
+/** How to reach the local query market. */
 export type QuerySite = {
   readonly rpc: string;
   readonly chainId: number;
-  /** Query market. */
+  /** The query market. */
   readonly market: Address;
   readonly token: Address;
   readonly fromBlock: number;
@@ -17,13 +17,13 @@ export type QuerySite = {
 /** Settings of the lender's process. */
 export type LenderConfig = QuerySite & { readonly home: string; readonly passphraseFile: string };
 
-/** What the lender is told to do. It ends each command with one event, and reports the steps of `run` on the way. */
+/** A command for the lender. Each ends with one event, and `run` also reports its steps. */
 export type LenderCommand =
   | {
       readonly type: "prepare";
       readonly providerUrl: string;
       readonly statement: Statement;
-      /** As the applicant showed them. */
+      /** As presented by the applicant. */
       readonly papers: Papers;
       readonly subjectKey: readonly [bigint, bigint];
       readonly label: string;
@@ -31,7 +31,7 @@ export type LenderCommand =
   | { readonly type: "run"; readonly queryId: Hex; readonly consent: string }
   | { readonly type: "act"; readonly queryId: Hex; readonly desk: Address; readonly applicant: Address };
 
-/** What the lender tells. */
+/** An event from the lender. */
 export type LenderEvent =
   | { readonly type: "ready" }
   | { readonly type: "prepared"; readonly queryId: Hex; readonly request: ConsentRequest; readonly secret: bigint }
@@ -46,15 +46,15 @@ export type LenderEvent =
 export type ApplicantConfig = QuerySite & {
   readonly name: string;
   readonly home: string;
-  /** 32 bytes, hex: its wallet's key file stands in for the wallet. */
+  /** 32 bytes in hex, which stand in for the applicant's wallet. */
   readonly secretFile: string;
   readonly papers: Papers;
 };
 
-/** A domain provider as a subject knows it. */
+/** A data provider as a subject knows it. */
 export type KnownProvider = { readonly provider: Address; readonly url: string };
 
-/** What an applicant is told to do. It answers each command with one event. */
+/** A command for an applicant. Each is answered with one event. */
 export type ApplicantCommand =
   | { readonly type: "enrol"; readonly at: KnownProvider; readonly code: string }
   | {
@@ -62,13 +62,13 @@ export type ApplicantCommand =
       readonly at: KnownProvider;
       readonly request: ConsentRequest;
       /**
-       * `looks`: consents when its client has found nothing wrong. `refuses`: reads and says no. `blindly`: a client of somebody
-       * who cheats signs whatever it is given.
+       * `looks`: consents if the client finds nothing wrong. `refuses`: reads the request and declines. `blindly`: a
+       * cheating client that signs anything.
        */
       readonly manner: "looks" | "refuses" | "blindly";
     };
 
-/** What an applicant's client showed to it before it said yes or no. */
+/** What an applicant's client showed before they decided. */
 export type ReviewWords = {
   readonly statement: string;
   readonly record: string;
@@ -77,7 +77,7 @@ export type ReviewWords = {
   readonly forever: string;
 };
 
-/** What an applicant tells. */
+/** An event from an applicant. */
 export type ApplicantEvent =
   | { readonly type: "ready" }
   | { readonly type: "enrolled"; readonly subjectKey: readonly [bigint, bigint] }
@@ -85,8 +85,8 @@ export type ApplicantEvent =
   | { readonly type: "refused"; readonly words: ReviewWords }
   | FailedEvent;
 
-/** Settings of a domain provider's process: what `runDomain` takes. */
+/** The settings of a data provider's process, as `runDomain` takes them. */
 export type DomainConfig = Readonly<Record<string, unknown>>;
 
-/** What a domain provider's process tells. */
+/** An event from a data provider's process. */
 export type DomainEvent = { readonly type: "proved"; readonly query: bigint; readonly ms: number };

@@ -3,9 +3,9 @@ import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { readDataset } from "../programs/program.ts";
 
-/** Somebody on a payroll. Nobody real: drawn from a public distribution. */
+/** A fictional employee, sampled from a public distribution. */
 export type Person = {
-  /** Number on the payroll. */
+  /** Their payroll number. */
   readonly number: string;
   readonly name: string;
   /** YYYY-MM-DD. */
@@ -14,17 +14,13 @@ export type Person = {
   readonly state: string;
   /** Dollars a year. */
   readonly income: number;
-  /** What loans cost, dollars a year. */
+  /** Loan payments, in dollars a year. */
   readonly debtService: number;
   /** Credit score, 300 to 850. */
   readonly score: number;
 };
 
-/**
- * Papers of a person.
- *
- * @param person - Of {@link generatePeople}.
- */
+/** A person's identity document. */
 export function papersOf({ name, birthDate, documentNumber }: Person): Papers {
   return { name, birthDate, documentNumber };
 }
@@ -41,18 +37,14 @@ const FAMILY_NAMES =
     " ",
   );
 
-/** Pareto tail of the open group: twice the income is a quarter as frequent. */
+/** The Pareto tail of the top income group: twice the income is a quarter as frequent. */
 const TAIL_EXPONENT = 2;
 const HIGHEST_INCOME = 5_000_000;
 
 /**
- * Draws people whose incomes follow the shares of households by income group and state in `income.json` of vega-datasets
- * (United States): a state and group by its number of households, then a whole dollar evenly within the group, and beyond
- * 200,000 by a Pareto tail.
- *
- * @param count - How many.
- * @param seed - The same people for the same seed.
- * @returns The people, with document numbers that are unique.
+ * Samples people with unique document numbers, deterministically from a seed. Incomes follow the US household shares in
+ * `income.json` of vega-datasets: a state and group weighted by households, then a uniform whole dollar within the
+ * group, with a Pareto tail above 200,000.
  */
 export async function generatePeople(count: number, seed: number): Promise<readonly Person[]> {
   const shares = JSON.parse(new TextDecoder().decode(await readDataset("income.json"))) as readonly IncomeShare[];

@@ -13,7 +13,7 @@ const input = (...parts: readonly `0x${string}`[]): PublicBytes => ({
 });
 const text = (value: string): PublicBytes => ({ where: "relay", bytes: new TextEncoder().encode(value) });
 
-test("a number is found as a word, also out of step, as decimals and as hex digits", () => {
+test("finds a number as a word, even unaligned, and in decimal and hex", () => {
   const canaries = [{ name: "income", value: 120_205n }];
   const forms = (...all: readonly PublicBytes[]): readonly string[] => findLeaks(all, canaries).map(({ form }) => form);
   assert.deepEqual(forms(input(word(1n), word(120_205n))), ["word"]);
@@ -22,7 +22,7 @@ test("a number is found as a word, also out of step, as decimals and as hex digi
   assert.deepEqual(forms(text(`"${word(120_205n)}"`)), ["hex word"]);
 });
 
-test("a number within a longer one is no finding, nor is a number of few digits", () => {
+test("ignores short numbers, and numbers inside longer ones", () => {
   assert.deepEqual(findLeaks([text("1120205"), text("1202050")], [{ name: "income", value: 120_205n }]), []);
   assert.deepEqual(findLeaks([text("score 720")], [{ name: "score", value: 720n }]), []);
   const hash = "9c1f120205be7704a1d2c3b4a5968778695a4b3c2d1e0f9a8b7c6d5e4f3a2b1c";
@@ -31,19 +31,19 @@ test("a number within a longer one is no finding, nor is a number of few digits"
   assert.equal(findLeaks([text("EUR120205EUR"), text("120205")], income).length, 2);
 });
 
-test("text is found as it is, in hex and in base64", () => {
+test("finds text as is, in hex and in base64", () => {
   const canaries = [{ name: "name", value: "NADIA PARK" }];
   assert.deepEqual(findLeaks([text('"NADIA PARK"')], canaries), [{ canary: "name", form: "text", where: "relay" }]);
   assert.equal(findLeaks([text(Buffer.from("NADIA PARK").toString("hex"))], canaries)[0]?.form, "hex");
   assert.equal(findLeaks([text(Buffer.from("NADIA PARK!").toString("base64"))], canaries)[0]?.form, "base64");
 });
 
-test("words are those of inputs after the selector and of logs from their start", () => {
+test("splits calldata into words after the selector, and logs from their start", () => {
   const log = { where: "log of transaction 0x1", bytes: hexToBytes(concatHex([word(7n), word(8n)])) };
   assert.deepEqual([...wordsOf([input(word(5n), word(6n)), log])], [5n, 6n, 7n, 8n]);
 });
 
-test("every file of a folder is read, in folders as well", () => {
+test("reads every file in a folder, recursively", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bytes-"));
   try {
     writeFileSync(join(folder, "messages.db"), "secret income 120205");
@@ -53,7 +53,7 @@ test("every file of a folder is read, in folders as well", () => {
   }
 });
 
-test("the end of a word isn't the word: what comes before it counts too", () => {
+test("matches a whole word, not just its end", () => {
   const search = (hex: string) =>
     findLeaks([{ where: "here", bytes: Buffer.from(hex, "hex") }], [{ name: "income", value: 0x01d4c0n }]);
   assert.deepEqual(search(`${"00".repeat(29)}01d4c0`), [{ canary: "income", form: "word", where: "here" }]);

@@ -2,26 +2,21 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex, concatHex, hexToBytes, type PublicClient } from "viem";
 
-/** Bytes that anybody may see, and where. */
+/** Publicly visible bytes, and their location. */
 export type PublicBytes = { readonly where: string; readonly bytes: Uint8Array };
 
-/** What must be found nowhere. */
+/** A secret that must not appear in public. */
 export type Canary = {
   /** What it is, for example `income of the first applicant`. */
   readonly name: string;
-  /** Numbers are searched as words and decimals, text as it is. */
+  /** Numbers are searched for as words and decimals, and text as is. */
   readonly value: bigint | string;
 };
 
 /** A canary that was found. */
 export type Leak = { readonly canary: string; readonly form: string; readonly where: string };
 
-/**
- * Everything that transactions brought onto a chain: inputs and logs.
- *
- * @param client - A node.
- * @param fromBlock - First block.
- */
+/** All calldata and logs on a chain, from a given block. */
 export async function chainBytes(client: PublicClient, fromBlock: number): Promise<readonly PublicBytes[]> {
   const last = await client.getBlockNumber({ cacheTime: 0 });
   const found: PublicBytes[] = [];
@@ -38,11 +33,7 @@ export async function chainBytes(client: PublicClient, fromBlock: number): Promi
   return found;
 }
 
-/**
- * Every byte of the files in a folder.
- *
- * @param folder - For example the data folder of a relay.
- */
+/** The contents of every file in a folder, such as a relay's data folder. */
 export function folderBytes(folder: string): readonly PublicBytes[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -51,18 +42,14 @@ export function folderBytes(folder: string): readonly PublicBytes[] {
       try {
         return { where: path, bytes: new Uint8Array(readFileSync(path)) };
       } catch (error) {
-        // A relay that is running renames an upload once it's complete.
+        // A running relay renames an upload once it's complete.
         if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
         throw error;
       }
     });
 }
 
-/**
- * The words of what is on chain: topics and 32-byte steps of inputs (after the selector) and log data.
- *
- * @param all - From {@link chainBytes}.
- */
+/** Splits the output of {@link chainBytes} into 32-byte words: topics, calldata after the selector, and log data. */
 export function wordsOf(all: readonly PublicBytes[]): ReadonlySet<bigint> {
   const words = new Set<bigint>();
   for (const { where, bytes } of all) {
@@ -74,11 +61,8 @@ export function wordsOf(all: readonly PublicBytes[]): ReadonlySet<bigint> {
 }
 
 /**
- * Searches canaries: numbers as words of 32 bytes, at any offset, as decimals and as hex digits; text as UTF-8, hex and base64.
- *
- * @param all - Where to look.
- * @param canaries - What to look for.
- * @returns Every canary that was found in each place, once a form.
+ * Searches for canaries: numbers as 32-byte words at any offset, in decimal and in hex, and text as UTF-8, hex and
+ * base64. Returns one leak per canary, location and encoding.
  */
 export function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary[]): readonly Leak[] {
   const leaks: Leak[] = [];
@@ -94,9 +78,9 @@ export function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary
 
 type Form = { readonly form: string; readonly needle: Buffer; readonly isDigits: boolean };
 
-/** Least number of characters of a text that is searched: shorter ones occur by chance. */
+/** Shorter texts occur by chance, so they aren't searched for. */
 const LEAST_CHARACTERS = 5;
-/** As long as the shortest number that is written in hex: 16 bytes. */
+/** The length of the shortest number that is written in hex: 16 bytes. */
 const HEX_KEY_DIGITS = 32;
 
 function formsOf(value: bigint | string): readonly Form[] {
@@ -105,7 +89,7 @@ function formsOf(value: bigint | string): readonly Form[] {
     return [
       { form: "text", needle: utf8, isDigits: false },
       { form: "hex", needle: Buffer.from(utf8.toString("hex")), isDigits: false },
-      // The last quantum depends on what follows.
+      // The last base64 group depends on what follows.
       { form: "base64", needle: Buffer.from(utf8.toString("base64").slice(0, -4)), isDigits: false },
     ].filter(({ needle }) => needle.length >= LEAST_CHARACTERS);
   }
@@ -117,7 +101,7 @@ function formsOf(value: bigint | string): readonly Form[] {
 }
 
 function occurs(buffer: Buffer, needle: Buffer, isDigits: boolean): boolean {
-  // Words begin with zeros, and files are full of them: looking for what follows is many times faster.
+  // Words start with zeros, and files are full of them. Searching for the rest is many times faster.
   const padding = Math.max(
     0,
     needle.findIndex((byte) => byte !== needle[0]),
@@ -130,7 +114,7 @@ function occurs(buffer: Buffer, needle: Buffer, isDigits: boolean): boolean {
   return false;
 }
 
-/** Five digits of a key or signature in hex are an income by chance, and so are those of a longer decimal. */
+/** Five digits inside a hex key, a signature or a longer decimal can match an income by chance. */
 function isPartOfNumber(buffer: Buffer, from: number, to: number): boolean {
   if (isDigit(buffer[from - 1]) || isDigit(buffer[to])) return true;
   let [start, end] = [from, to];

@@ -24,37 +24,34 @@ import { type Person, papersOf } from "./people.ts";
 import { ETHER, type QuerySide, START_TIMEOUT_MS, writePrivate } from "./query-side.ts";
 import { type DomainSlug, datasets, enrolments, LEAST_INCOME } from "./stories.ts";
 
-/** What an applicant's process tells. */
+/** The events from an applicant's process. */
 export type ApplicantTells = Tells<ApplicantCommand, ApplicantEvent>;
 
-/** Somebody who applies for a mortgage. */
+/** A mortgage applicant. */
 export type Applicant = {
   readonly person: Person;
   /** What the lender gets to see. */
   readonly shown: { readonly papers: Papers };
-  /** One for each provider where it has enrolled. */
+  /** One for each provider that they've enrolled with. */
   readonly subjectKeys: readonly PublicKey[];
   readonly wallet: Address;
 };
 
-/** Who asks and who is asked about in the stories of a local market. */
+/** The asker and the subjects in the query scenarios. */
 export type QueryPlayers = {
   readonly lender: Tells<LenderCommand, LenderEvent>;
   readonly applicants: Readonly<Record<string, ApplicantTells>>;
-  /** Contract that acts on an answer, and the transactions that deployed it. */
+  /** The contract that acts on an answer, and its deployment transactions. */
   readonly desk: Address;
   readonly deskDeployment: readonly Hex[];
   readonly cast: Readonly<Record<string, Applicant>>;
 };
 
 /**
- * Starts a lender and the applicants beside a running query side, each as a process of its own, and deploys the lender's desk.
+ * Starts the lender and the applicants as separate processes, and deploys the lender's contract. They stop with the
+ * query services.
  *
- * @param market - The market whose chain and token are used.
- * @param side - Query market and domain providers.
- * @param onStep - Told what is being done, in words.
- * @returns The players; their processes end with the side.
- * @throws FatalError `ACTOR_NOT_READY` when a process does not come up.
+ * @throws FatalError `ACTOR_NOT_READY`
  */
 export async function startQueryPlayers(
   market: LocalMarket,
@@ -147,7 +144,7 @@ function startApplicant(
   return listenTo(start(`applicant-${slug}`, "applicant-process", [file]), person.name);
 }
 
-/** The transaction that made a contract. */
+/** The transaction that created a contract. */
 async function deploymentOf(client: PublicClient, contract: Address, fromBlock: bigint): Promise<readonly Hex[]> {
   const last = await client.getBlockNumber({ cacheTime: 0 });
   const found: Hex[] = [];

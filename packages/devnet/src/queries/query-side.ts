@@ -27,45 +27,47 @@ import type { DomainEvent, QuerySite } from "./messages.ts";
 import { type Person, papersOf } from "./people.ts";
 import { castPeople, DEMO_PERSON, type DomainSlug, datasets, enrolments, STALE_APPLICANT, VISITOR } from "./stories.ts";
 
-/** A domain provider that runs. */
+/** A running data provider. */
 export type DomainProvider = Restartable & {
   readonly name: string;
   readonly address: Address;
   readonly url: string;
-  /** Codes with which people enrol. */
+  /** Enrollment codes. */
   readonly codes: Codes;
-  /** Hears of every proof, with its time in milliseconds. */
+  /** Listens for each proof's duration, in milliseconds. */
   onProved(listener: (query: bigint, ms: number) => void): () => void;
 };
 
-/** The query side of a local market that runs. */
+/** The local market's running query services. */
 export type QuerySide = {
   readonly client: PublicClient;
   readonly site: QuerySite;
   readonly deployment: QueryDeployment;
   readonly providers: Readonly<Record<DomainSlug, DomainProvider>>;
   readonly relayFolders: readonly string[];
-  /** People with a code and no client: for whoever opens the web app. `file` holds code and papers as JSON. */
+  /**
+   * People with an enrollment code but no client, for web app users to play. `file` has the code and identity document
+   * as JSON.
+   */
   readonly visitors: readonly { readonly name: string; readonly code: string; readonly file: string }[];
-  /** Whom anybody plays in the web app. */
+  /** The demo person that anyone can play in the web app. */
   readonly demo: DemoPerson;
-  /** Everybody of whom there are records. */
+  /** Everyone who has a record. */
   readonly people: readonly Person[];
-  /** Those who may apply for a mortgage, by slug. */
+  /** The possible mortgage applicants, by slug. */
   readonly players: Readonly<Record<string, Person>>;
-  /** Starts one more process of this side, which ends with it. */
+  /** Starts another process, which stops with these services. */
   start(name: string, module: string, args: readonly string[]): Actor;
-  /** Every process that should be alive and is not, with the end of its log. */
+  /** The processes that exited unexpectedly, each with the end of its log. */
   casualties(): readonly Casualty[];
   stop(): Promise<void>;
 };
 
-/** For one process to come up, milliseconds. */
 export const START_TIMEOUT_MS = 120_000;
-/** Gas money of everybody. */
+/** Ether for each account's gas. */
 export const ETHER = "10";
 const AUTHORIZATION_S = 365 * 86_400;
-/** How long a superseded root may be asked about, seconds. */
+/** How long a superseded Merkle root can still be queried. */
 const GRACE_S = 3_600;
 
 const providerNames: Readonly<Record<DomainSlug, string>> = {
@@ -73,20 +75,17 @@ const providerNames: Readonly<Record<DomainSlug, string>> = {
   credit: "Granite Credit",
 };
 const circuits = { payroll: "sealed-answer", credit: "scorecard" } as const;
-/** Seconds that a provider has for its answer; short where one goes silent, so that nobody waits long. */
+/** Seconds that a provider has to answer. It's short for the one that goes silent, to keep the demo quick. */
 const windows = { payroll: 60, credit: 45 } as const;
-/** Number of records at the credit provider: those who applied somewhere. */
+/** The number of records at the credit data provider. */
 const CREDIT_FILES = 2_000;
 
 /**
- * Starts two domain providers beside a running market, each as a process of its own.
+ * Starts two data providers as separate processes next to a running market.
  *
- * @param market - The market whose chain and token are used.
- * @param port - First of two ports for the providers.
- * @param count - People on the payroll; up to 2,000 of them have a credit file.
- * @param onStep - Told what is being done, in words.
- * @returns The running query side.
- * @throws FatalError `ACTOR_NOT_READY` when a process does not come up.
+ * @param port - The first of their two ports.
+ * @param count - The number of people on the payroll. Up to 2,000 of them have a credit file.
+ * @throws FatalError `ACTOR_NOT_READY`
  */
 export async function startQuerySide(
   market: LocalMarket,
@@ -244,7 +243,6 @@ export async function startQuerySide(
   }
 }
 
-/** Enrolment codes of people. */
 export type Codes = ReadonlyMap<Person, string>;
 
 async function makeDomainKeys(home: string): Promise<{ provider: KeyAccount; agent: KeyAccount }> {
@@ -264,19 +262,14 @@ async function codeHashes(
   return Object.fromEntries(hashes);
 }
 
-/** Those who have a credit file: the first of the people, and whoever applies there. */
+/** The people with a credit file: the first ones, plus the applicants. */
 function filesOf(people: readonly Person[], applicants: readonly (Person | undefined)[]): readonly Person[] {
   const files = new Set(people.slice(0, CREDIT_FILES));
   for (const person of applicants) if (person !== undefined) files.add(person);
   return [...files];
 }
 
-/**
- * Writes a file that only its owner reads.
- *
- * @param file - Path; folders are made.
- * @param text - Content.
- */
+/** Writes a file that only its owner can read, and creates missing folders. */
 export function writePrivate(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeFileSync(file, text, { mode: 0o600 });

@@ -12,33 +12,33 @@ import type { ApplicantTells, QueryPlayers } from "./query-players.ts";
 import type { DomainProvider, QuerySide } from "./query-side.ts";
 import { datasets, type QueryOutcome, type QueryStory, queryStories, statementFor } from "./stories.ts";
 
-/** A question in the summary. */
+/** One query in the summary. */
 export type QuerySummary = {
   readonly name: string;
   readonly statement: string;
-  /** Null where no answer may exist. */
+  /** Null if there must be no answer. */
   readonly expected: boolean | null;
   readonly answer: boolean | null;
   readonly status: QueryOutcome;
   readonly askGas: number | null;
   readonly answerGas: number | null;
-  /** Time of the proof at the provider, milliseconds. */
+  /** The provider's proving time. */
   readonly proveMs: number | null;
 };
 
-/** What the questions came to. */
+/** The outcome of the query scenarios. */
 export type QueriesSummary = {
   readonly queries: readonly QuerySummary[];
-  /** Secrets that were found in public, guesses that hit, differences between twins. */
+  /** Secrets found in public data, successful guesses, and differences between twin queries. */
   readonly leaks: number;
 };
 
-/** What an observer of the chain reads about a question. */
+/** What an observer of the chain sees of a query. */
 type Observed = {
   readonly story: QueryStory;
   readonly statement: Statement;
   readonly queryId: Hex;
-  /** Answer key; for the search of public bytes. */
+  /** The answer key, for the leak search. */
   readonly secret: bigint;
   readonly outcome: QueryOutcome;
   readonly answer: boolean | null;
@@ -48,28 +48,24 @@ type Observed = {
   readonly desk?: readonly Hex[];
 };
 
-/** A mined transaction as everybody sees it. */
+/** A mined transaction as everyone sees it. */
 type Sent = {
   readonly hash: Hex;
   readonly gas: number;
   readonly input: Hex;
-  /** Topics and length of the data of each log. */
+  /** Each log's topics and data length. */
   readonly shape: string;
 };
 
-/** Everything that stories are played on. */
+/** The environment that the query scenarios run in. */
 type QueryStage = QuerySide & QueryPlayers;
 
 const STEP_TIMEOUT_MS = 120_000;
 
 /**
- * Asks every question and holds what the chain shows against what had to happen; then searches every public byte for what must
- * not be there.
+ * Runs every query scenario and checks the chain against the expected outcome. Then searches all public data for leaks.
  *
- * @param side - Providers, lender and applicants that run.
- * @param narrator - Told what happens.
- * @param signal - Ends the run.
- * @throws FatalError `EXPECTATION_FAILED` naming the story and what differs; `STORY_TIMEOUT`; `ACTOR_ENDED`
+ * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
 export async function runQueryStories(
   side: QueryStage,
@@ -214,7 +210,7 @@ async function actOnChain(
   return transactions;
 }
 
-/** A question that was never asked has no trace on chain. */
+/** A query that was never asked leaves no trace on chain. */
 async function expectUntouched(
   { client, site }: QueryStage,
   provider: DomainProvider,
@@ -241,7 +237,6 @@ async function readSent(client: PublicClient, hash: Hex): Promise<Sent> {
   return { hash, gas: Number(gasUsed), input, shape };
 }
 
-/** Searches what is public for what must not be there. */
 async function searchLeaks(side: QueryStage, observed: readonly Observed[], narrator: Narrator): Promise<number> {
   const { client, site, desk } = side;
   narrator.chapter(
@@ -256,7 +251,7 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   const relayed = side.relayFolders.flatMap((folder) => folderBytes(folder));
 
   const canaries = canariesOf(side, observed);
-  // The search has to find what is there: the contract was told threshold and person.
+  // Positive control: the threshold and the person were sent to the contract, so the search must find them.
   const told = findLeaks(all.filter(isOnPurpose), canaries);
   expect(told.length > 0, "leaks", `the search does not find what ${desk} was told`);
   const found = findLeaks([...onChain, ...relayed], canaries);
@@ -371,10 +366,12 @@ async function publicQuestions(
   return events.map(({ args }) => ({ query: args.query, cipher: args.cipher }));
 }
 
-/** Two questions of one statement that differ in the answer: nothing on chain may. Returns what does. */
+/**
+ * Returns on-chain differences between two queries with the same statement but different answers. There must be none.
+ */
 function compareTwins(observed: readonly Observed[]): readonly string[] {
   const named = (name: string): Observed | undefined => observed.find(({ story }) => story.name === name);
-  // The first question of all writes to fresh storage, so it has no twin.
+  // The very first query writes to fresh storage, so it has no twin.
   const [no, yes] = [named("income-false"), named("contract")];
   const differences: string[] = [];
   for (const [what, left, right] of [
@@ -390,7 +387,7 @@ function compareTwins(observed: readonly Observed[]): readonly string[] {
   return differences;
 }
 
-/** Gas of calldata: 4 for a zero byte, 16 for another (EIP-2028); how many are zero is chance. */
+/** Calldata costs 4 gas per zero byte and 16 for others (EIP-2028). The number of zeros is random. */
 function calldataGas(input: Hex): number {
   const bytes = input.slice(2).match(/../g) ?? [];
   return bytes.reduce((sum, byte) => sum + (byte === "00" ? 4 : 16), 0);

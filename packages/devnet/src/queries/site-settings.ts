@@ -7,9 +7,9 @@ import { papersOf } from "./people.ts";
 import type { QuerySide } from "./query-side.ts";
 import { statementFor, VISITOR } from "./stories.ts";
 
-/** What a web site needs to check answers of a local market, ready to paste. */
+/** What a website needs to verify answers from a local market, ready to paste. */
 export type SiteSettings = {
-  /** For `checkReceipt`: whose word counts, and by which verifiers. */
+  /** For `checkReceipt`: the trusted data providers and verifiers. */
   readonly accepts: {
     readonly chainId: number;
     readonly market: Address;
@@ -17,26 +17,23 @@ export type SiteSettings = {
     readonly verifiers: Readonly<Record<string, readonly Hex[]>>;
   };
   readonly rpc: readonly string[];
-  /** Address of the web app; undefined when none is served. */
+  /** The web app's URL, or undefined if it isn't served. */
   readonly app: string | undefined;
   /** For `createRelayClient`. */
   readonly relays: {
     readonly urls: readonly string[];
     readonly domain: { readonly chainId: number; readonly market: Address };
   };
-  /** A question that the payroll provider answers. */
+  /** A statement that the payroll provider can prove. */
   readonly statement: ExpectedStatement;
-  /** Of the person who can enrol there. */
+  /** The identity document of the person who can enroll there. */
   readonly papers: Papers;
 };
 
 /**
- * Writes `site.json` into the folder of a local market.
+ * Writes `site.json` into the local market's folder, and returns the settings and their path.
  *
- * @param market - The market.
- * @param side - Its side of questions.
- * @param app - Address of the web app, if one is served.
- * @returns The settings, and where they lie.
+ * @param app - The web app's URL, if it's served.
  */
 export function writeSiteSettings(
   market: LocalMarket,

@@ -1,37 +1,37 @@
 import type { AttributeDefinition, DatasetDefinition, ScorecardDefinition, Statement } from "@quorate/proofs";
 import { generatePeople, type Person } from "./people.ts";
 
-/** Domain providers of the local market. */
+/** The local market's data providers. */
 export type DomainSlug = "payroll" | "credit";
 
-/** How a question ends. */
+/** How a query ends. */
 export type QueryOutcome = "Answered" | "RefusedBySubject" | "RefusedByProvider" | "Refunded";
 
-/** A question of the local market: who asks what, what goes wrong, what has to come out. */
+/** A query scenario: who asks what, what goes wrong, and the expected outcome. */
 export type QueryStory = {
   /** Name in the summary. */
   readonly name: string;
-  /** One line for people. */
+  /** A one-line title. */
   readonly title: string;
-  /** What a newcomer should know before it begins. */
+  /** Background for a newcomer. */
   readonly explanation: string;
-  /** Who shows its papers to the lender. */
+  /** Who presents their identity document to the lender. */
   readonly applicant: string;
-  /** Whose key and record are shown instead of the applicant's own. */
+  /** Whose key and record are presented instead of the applicant's own. */
   readonly lentBy?: string;
   readonly at: DomainSlug;
   readonly manner: "looks" | "refuses" | "blindly";
-  /** The provider's process is killed once it is asked. */
+  /** Kills the provider's process once it's asked. */
   readonly goesSilent?: true;
-  /** The lender hands the answer to a contract, in public. */
+  /** The lender submits the answer to a contract, publicly. */
   readonly actsOnChain?: true;
   readonly expected: boolean | null;
   readonly outcome: QueryOutcome;
 };
 
-/** Income that the lender wants to see, dollars a year. */
+/** The income that the lender requires, in dollars a year. */
 export const LEAST_INCOME = 104_250;
-/** Part of the income that loans may cost, percent. */
+/** The share of income that may go to loan payments. */
 const HIGHEST_DEBT_PERCENT = 36;
 const LEAST_SCORE = 700;
 
@@ -58,17 +58,16 @@ const creditFile: ScorecardDefinition = {
   ],
 };
 
-/** What the providers answer questions about. */
+/** The providers' datasets. */
 export const datasets: Readonly<Record<DomainSlug, DatasetDefinition>> = {
   payroll: { version: 1, name: "Payroll", history: false, attributes: [income], scorecards: [] },
   credit: { version: 1, name: "Credit files", history: false, attributes: [], scorecards: [creditFile] },
 };
 
 /**
- * What the lender asks a provider.
+ * The statement that the lender asks a provider about.
  *
- * @param at - The provider.
- * @param asOf - Day of the statement, unix s.
+ * @param asOf - The statement's date, in Unix seconds.
  */
 export function statementFor(at: DomainSlug, asOf: number): Statement {
   if (at === "payroll") {
@@ -95,7 +94,7 @@ const earns = ({ income: dollars }: Person): boolean => dollars >= LEAST_INCOME;
 const qualifies = ({ income: dollars, debtService, score }: Person): boolean =>
   debtService * 100 <= dollars * HIGHEST_DEBT_PERCENT && score >= LEAST_SCORE;
 
-/** Who applies for a mortgage: the first of the people for whom this holds and who is not chosen yet. */
+/** Each applicant is the first person who meets the condition and isn't chosen yet. */
 const casting: Readonly<Record<string, (person: Person) => boolean>> = {
   ada: earns,
   bruno: (person) => !earns(person),
@@ -109,25 +108,21 @@ const casting: Readonly<Record<string, (person: Person) => boolean>> = {
   nadia: earns,
 };
 
-/** Whose record has ended before the question is asked. */
+/** The applicant whose record expires before the query. */
 export const STALE_APPLICANT = "dario";
-/** Who has papers to show, and no record of its own: it borrows. */
+/** The applicant who has an identity document but no record, and borrows someone else's. */
 const BORROWER = "eva";
 
 /** The people of the local market. */
 export type Cast = {
-  /** Everybody on the payroll. */
+  /** Everyone on the payroll. */
   readonly people: readonly Person[];
   readonly applicants: Readonly<Record<string, Person>>;
 };
 
 const SEED = 20_261_122;
 
-/**
- * Draws the people, and chooses who applies.
- *
- * @param count - How many people.
- */
+/** Generates `count` people, and chooses the applicants. */
 export async function castPeople(count: number): Promise<Cast> {
   const people = await generatePeople(count, SEED);
   const taken = new Set<Person>();
@@ -142,19 +137,19 @@ export async function castPeople(count: number): Promise<Cast> {
   return { people, applicants };
 }
 
-/** Who is played by whoever opens the web app: it gets a code, and nobody enrols for it. */
+/** The person for a web app user to play. They get an enrollment code, but aren't enrolled. */
 export const VISITOR = "selma";
 
-/** Who can be played by anybody in the web app, which has code and key: see `DemoPerson` of `@quorate/web`. */
+/** The person that anyone can play in the web app, which has their code and key. See `DemoPerson` in `@quorate/web`. */
 export const DEMO_PERSON = "nadia";
 
-/** Applicants who enrol at a provider with a client of their own. */
+/** The applicants who enroll with each provider using their own client. */
 export const enrolments: Readonly<Record<DomainSlug, readonly string[]>> = {
   payroll: Object.keys(casting).filter((slug) => ![BORROWER, VISITOR, DEMO_PERSON, "greta", "hugo"].includes(slug)),
   credit: ["greta", "hugo"],
 };
 
-/** The questions of the local market, in their order. */
+/** The query scenarios, in order. */
 export const queryStories: readonly QueryStory[] = [
   {
     name: "income-true",

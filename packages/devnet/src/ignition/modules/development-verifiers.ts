@@ -1,8 +1,8 @@
 import { buildModule, type IgnitionModule } from "@nomicfoundation/ignition-core";
 
 /**
- * Deploys the verifiers of both circuits under the keys for development. Anybody can forge proofs under these keys, so the contracts
- * refuse every chain but the local ones.
+ * Deploys both circuits' verifiers with the development keys. Anyone can forge proofs for these keys, so the contracts
+ * only deploy on local chains.
  */
 const developmentVerifiersModule: IgnitionModule = buildModule("DevelopmentVerifiers", (m) => {
   return {

@@ -1,8 +1,8 @@
 import { buildModule, type IgnitionModule } from "@nomicfoundation/ignition-core";
 
 /**
- * Deploys the market. Parameters: `minWindow` and `maxWindow` in seconds, by default 5 minutes and 7 days; the contract
- * refuses shorter windows on every chain that is not for tests.
+ * Deploys the job market. Parameters: `minWindow` and `maxWindow` in seconds, by default 5 minutes and 7 days. The
+ * contract accepts shorter windows only on test chains.
  */
 const jobMarketModule: IgnitionModule = buildModule("JobMarket", (m) => {
   const minWindow = m.getParameter("minWindow", 5 * 60);

@@ -2,8 +2,8 @@ import { buildModule, type IgnitionModule } from "@nomicfoundation/ignition-core
 import { poseidon1Artifact, poseidon6Artifact } from "@quorate/abi/artifacts";
 
 /**
- * Deploys the example of a contract that acts on an answer. Parameters are the fields of its policy: addresses `market`, `lender`,
- * `provider` and `verifier`; `attribute` and `minimum` as records hold them, and `maxAge` in seconds.
+ * Deploys the example contract that acts on an answer. The parameters are its policy: the addresses `market`, `lender`,
+ * `provider` and `verifier`, `attribute` and `minimum` as records encode them, and `maxAge` in seconds.
  */
 const mortgageDeskModule: IgnitionModule = buildModule("MortgageDesk", (m) => {
   const fields = ["market", "lender", "provider", "verifier", "attribute", "minimum", "maxAge"] as const;

@@ -2,9 +2,9 @@ import { buildModule, type IgnitionModule } from "@nomicfoundation/ignition-core
 import { poseidon2Artifact } from "@quorate/abi/artifacts";
 
 /**
- * Deploys the query market and the hash that it opens answers with. Parameters: `minWindow` and `maxWindow` in seconds, by default
- * 5 minutes and 7 days; the contract refuses shorter windows on every chain that is not for tests. Verifiers are no part of it: each
- * quote names its own.
+ * Deploys the query market and the Poseidon contract. Parameters: `minWindow` and `maxWindow` in seconds, by default 5
+ * minutes and 7 days. The contract accepts shorter windows only on test chains. Verifiers are deployed separately,
+ * because each quote names its own.
  */
 const queryMarketModule: IgnitionModule = buildModule("QueryMarket", (m) => {
   const minWindow = m.getParameter("minWindow", 5 * 60);

@@ -1,6 +1,8 @@
 import { buildModule, type IgnitionModule } from "@nomicfoundation/ignition-core";
 
-/** Deploys a token that anybody can mint, with permit: for local chains only. Parameters: `name`, `symbol`, `decimals`. */
+/**
+ * Deploys a token with permit that anyone can mint, for local chains only. Parameters: `name`, `symbol`, `decimals`.
+ */
 const testTokenModule: IgnitionModule = buildModule("TestToken", (m) => {
   const name = m.getParameter("name", "Quorate Test Dollar");
   const symbol = m.getParameter("symbol", "tUSD");
