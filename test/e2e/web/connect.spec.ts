@@ -14,15 +14,21 @@ test("a wallet that declines or is on another network is noticed, and can be swi
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByText("Your wallet is on another network.")).toBeVisible();
   // Until then nothing can be signed.
-  await page.getByRole("textbox", { name: "Amount to deposit" }).fill("1");
-  await expect(page.getByRole("button", { name: "Deposit into the job market" })).toBeDisabled();
+  const enterDeposit = async (): Promise<void> => {
+    await page.getByRole("button", { name: "Deposit", exact: true }).click();
+    await page.getByRole("textbox", { name: "Amount" }).fill("1");
+  };
+  await enterDeposit();
+  await expect(page.getByRole("button", { name: "Deposit 1.00 tUSD" })).toBeDisabled();
+  await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await page.getByRole("button", { name: `Switch to ${market.network.name}` }).click();
   await expect(page.getByText("Your wallet is on another network.")).toHaveCount(0);
   expect(await prompts()).toContain("wallet_switchEthereumChain");
 
   // A signature that is declined costs nothing, and is no error.
   await setWalletMode(page, "reject");
-  await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
+  await enterDeposit();
+  await page.getByRole("button", { name: "Deposit 1.00 tUSD", disabled: false }).click();
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
 });
 
@@ -32,7 +38,7 @@ test("a test wallet comes with test dollars", async ({ visit }) => {
   await page.getByRole("button", { name: "Connect a wallet" }).first().click();
   await page.getByRole("button", { name: "Use a test wallet" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
-  await expect(page.getByText("5,000.00 tUSD", { exact: true }).first()).toBeVisible();
+  await expect(page.getByRole("main").getByText("5,000.00 tUSD", { exact: true }).first()).toBeVisible();
 });
 
 test("an RPC endpoint that goes down and comes back is noticed", async ({ visit, market }) => {

@@ -37,8 +37,16 @@ const withJobs: Record<string, (jobs: SampleJobs, market: WebMarket) => View> = 
     user: requester,
     shows: "gets its whole price",
   }),
+  "data-provider": (_, { network }) => ({
+    address: `#/providers/${network.demo?.provider}`,
+    shows: "Registered on chain",
+  }),
   certificate: ({ certificateLink }) => ({ address: certificateLink, shows: "Accepted by 3 of 3 providers" }),
-  account: ({ requester }) => ({ address: "#/account", user: requester, shows: "Deposited" }),
+  account: ({ requester }) => ({
+    address: "#/account",
+    user: requester,
+    shows: "These entries add up to your balance",
+  }),
   trust: ({ requester }) => ({ address: "#/trust", user: requester, shows: "Only the 3 providers on your list" }),
 };
 

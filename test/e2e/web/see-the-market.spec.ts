@@ -2,6 +2,7 @@ import { createRelayClient, signProfile } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
+import { savePicture } from "./support/looks.ts";
 import { holdCalls } from "./support/network.ts";
 import { SITE } from "./support/other-site.ts";
 import { fillInRequest } from "./support/request-form.ts";
@@ -50,13 +51,21 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   // A provider: who it says it is, how it stands, what it was paid and why.
   await open("#/providers");
   // Who answers questions too: by the name that its account signed.
-  const payroll = page.getByRole("region", { name: "Tidewater Payroll" });
+  const payroll = page.getByRole("region", { name: "Data providers" });
   await expect(payroll.getByRole("link", { name: "Tidewater Payroll" })).toBeVisible();
-  await expect(payroll.getByTitle(/The account gave itself this name/)).toBeVisible();
+  await expect(
+    payroll.getByTitle(/The account gave itself this name/).filter({ hasText: "Tidewater Payroll" }),
+  ).toBeVisible();
   await expect(payroll.getByRole("img", { name: "Trusted by you" })).toHaveCount(0);
-  await page.getByRole("link", { name: "Track record" }).first().click();
-  await expect(page.getByRole("heading", { name: "Track record" })).toBeVisible();
-  const history = page.getByRole("region", { name: "Jobs they computed" });
+  const listed = page.getByRole("region", { name: "Providers", exact: true }).locator("tbody tr");
+  await expect(page.getByText(`of ${await listed.count()} online`)).toBeVisible();
+  const row = listed.filter({ has: page.locator(`a[href="#/providers/${market.providers[0]?.provider}" i]`) });
+  await expect(row.getByText(/JavaScript, Lua, Python, Ruby/)).toBeVisible();
+  const record = row.getByRole("link", { name: /^Right in/ });
+  const [words = ""] = /^Right in \d+ of \d+ jobs?/.exec((await record.textContent()) ?? "") ?? [];
+  await record.click();
+  await expect(page.getByRole("region", { name: "Track record" }).getByText(words, { exact: true })).toBeVisible();
+  const history = page.getByRole("region", { name: "Jobs of this provider" });
   await expect(history.getByText(/gets its whole price|gets the standby fee|isn't paid/).first()).toBeVisible();
   await expect(page.getByRole("img", { name: /^Income by / })).toBeVisible();
   await page.getByRole("button", { name: /^Trust / }).click();
@@ -90,33 +99,53 @@ test("money goes into the market and out again, and two tabs agree", async ({ vi
   const second = await tab("#/account");
   await connectWallet(second);
   await expect(second.getByText("300.00 tUSD", { exact: true }).first()).toBeVisible();
-  await page.getByRole("textbox", { name: "Amount to deposit" }).fill("120.5");
+  await page.getByRole("button", { name: "Deposit", exact: true }).click();
+  const amount = page.getByRole("textbox", { name: "Amount" });
+  for (const [typed, problem] of [
+    ["1,205", /^This can mean/],
+    ["0", /above 0/],
+    ["300.01", /^At most 300\.00/],
+  ] as const) {
+    await amount.fill(typed);
+    await expect(page.getByText(problem).first()).toBeVisible();
+    await expect(page.getByRole("button", { name: /^Deposit \d/ })).toBeDisabled();
+  }
+  await amount.fill("120.5");
   // While a slow node keeps the receipt back, nobody is sent to their wallet.
   const release = await holdCalls(page, "eth_getTransactionReceipt");
-  await page.getByRole("button", { name: "Deposit into the job market", disabled: false }).click();
+  await page.getByRole("button", { name: "Deposit 120.50 tUSD", disabled: false }).click();
   await expect(page.getByText("Waiting for the chain")).toBeVisible();
   release();
-  await expect(page.getByText("120.50 tUSD went into the job market.")).toBeVisible();
+  await expect(page.getByText("120.50 tUSD went into your balance.")).toBeVisible();
+  await savePicture(page, "deposit");
+  await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   expect((await prompts()).slice(-2)).toStrictEqual(["eth_signTypedData_v4", "eth_sendTransaction"]);
   for (const place of [page, second]) {
     await expect(place.getByText("179.50 tUSD", { exact: true }).first()).toBeVisible();
-    await expect(place.getByRole("region", { name: "Money in and out" }).getByText("Deposited").first()).toBeVisible();
+    await expect(place.getByRole("region", { name: "Ledger" }).getByText("+120.50 tUSD")).toBeVisible();
   }
   await closeTab(second);
-  await page.getByRole("radio", { name: /^Withdraw/ }).check({ force: true });
+  await page.getByRole("button", { name: "Withdraw", exact: true }).click();
   await page.getByRole("button", { name: "Use the maximum", disabled: false }).click();
-  await page.getByRole("button", { name: "Withdraw from the job market", disabled: false }).click();
+  await page.getByRole("button", { name: "Withdraw 120.50 tUSD", disabled: false }).click();
   await expect(page.getByText("120.50 tUSD went to your wallet.")).toBeVisible();
-  await expect(page.getByText("300.00 tUSD", { exact: true }).first()).toBeVisible();
+  await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
+  await expect(page.getByText("In your wallet").locator("+ *")).toHaveText("300.00 tUSD");
+  await expect(
+    page
+      .getByRole("row", { name: /^Withdrawal/ })
+      .getByRole("cell")
+      .last(),
+  ).toHaveText("0.00 tUSD");
 });
 
 /** A provider that names a website, and never works. Returns its account. */
 async function publishProfile({ network }: WebMarket): Promise<string> {
-  const company = privateKeyToAccount(generatePrivateKey());
+  const account = privateKeyToAccount(generatePrivateKey());
   const domain = { chainId: network.chainId, market: network.market };
   const createdAt = Math.floor(Date.now() / 1_000);
   const body = { name: "Harbor Compute", url: SITE, agents: [], engines: [], endpoints: [] };
-  const profile = await signProfile({ body, createdAt, expiry: createdAt + 3_600 }, company, domain);
+  const profile = await signProfile({ body, createdAt, expiry: createdAt + 3_600 }, account, domain);
   await createRelayClient({ urls: network.relays, domain }).putProfile(profile);
-  return company.address;
+  return account.address;
 }

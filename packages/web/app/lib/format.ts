@@ -29,6 +29,12 @@ export function formatDecimal(decimal: string, minDecimals = 0): string {
 /** A whole number in the reader's language, such as `60,000`. */
 export const formatInteger: (value: number | bigint) => string = integers.format;
 
+/** A share from 0 to 1 as a percentage. */
+export const formatPercent: (share: number) => string = new Intl.NumberFormat(locale, {
+  style: "percent",
+  maximumFractionDigits: 2,
+}).format;
+
 /** An amount in base units for a text field. It reads back as the same amount in every language. */
 export function amountText(amount: bigint, decimals: number): string {
   return writeNumber(formatUnits(amount, decimals));

@@ -126,7 +126,7 @@ test("a trust policy goes through its editor unchanged, and what is wrong is nam
   assert.match(judgeDraft({ ...draft, leastSeats: "9" }, policy).error ?? "", /leastSeats is more than mostSeats/);
   assert.match(
     judgeDraft({ ...draft, limits: [{ ...dai, highestPrice: "many" }] }, policy).error ?? "",
-    /highest price/,
+    /maximum price/,
   );
   const twice = [...draft.allow, { provider: testAddress(6), organization: "", agents: "", note: "" }];
   assert.match(judgeDraft({ ...draft, allow: twice }, policy).error ?? "", /twice/);
@@ -143,6 +143,7 @@ test("a network goes through its editor unchanged, keeps its verifiers, and is r
     verifiers: { "sealed-answer": [testHash(3)] },
     tokens: [{ address: testAddress(2), symbol: "USD", decimals: 6 }],
     relays: ["https://relay.example/"],
+    beaconRelays: ["https://drand.example/"],
     domains: [],
     fromBlock: 7,
     firstVisitBlocks: 20_000,

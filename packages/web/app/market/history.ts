@@ -153,7 +153,7 @@ async function placeLogs(options: HistoryOptions, logs: readonly RawLog[]): Prom
   return logs.map((log) => {
     const header = headers.get(log.blockNumber);
     if (header?.hash !== log.blockHash || !bloomHoldsLog(header.logsBloom, log))
-      throw refused(index, `block ${log.blockNumber} of your nodes does not hold an event that it tells`);
+      throw refused(index, `block ${log.blockNumber} on your RPC endpoints lacks an event the index reported`);
     return { ...log, timestamp: header.timestamp };
   });
 }

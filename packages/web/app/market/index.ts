@@ -1,5 +1,13 @@
 export * from "./figures.ts";
 export { type Head, type HubOptions, type Problem, spending } from "./hub.ts";
-export { MarketProvider, useChainTime, useEachBlock, useHub, useMarket, useMarketIs } from "./market-provider.tsx";
+export {
+  MarketProvider,
+  useChainTime,
+  useEachBlock,
+  useHub,
+  useIsHistoryPartial,
+  useMarket,
+  useMarketIs,
+} from "./market-provider.tsx";
 export * from "./model.ts";
 export * from "./stage.ts";

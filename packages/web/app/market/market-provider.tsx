@@ -80,3 +80,9 @@ export function useChainTime(pace: keyof typeof SECONDS = "exact"): number | und
   useSyncExternalStore(hub.subscribe, () => Math.floor((hub.state().now ?? -1) / SECONDS[pace]));
   return hub.state().now;
 }
+
+/** Whether the model lacks the market's oldest blocks. */
+export function useIsHistoryPartial(): boolean {
+  const { fromBlock } = useHub().options;
+  return useMarketIs(({ since = fromBlock }) => since > fromBlock);
+}

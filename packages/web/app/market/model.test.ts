@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Verdict } from "@quorate/core";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
-import { emptyRecord, incomeOf, lockedBonds, providersOf, seatEndOf } from "../parts/seats.ts";
-import { expensesOf } from "../parts/spending.ts";
+import { describeSeat, listSeatedProviders, listSeats } from "../parts/seats.ts";
 import { bucketFor, countBy, figuresOf, jobOutcomes, moneyOf, payments } from "./figures.ts";
 import { emptyModel, foldLogs } from "./model.ts";
 import { stageOf } from "./stage.ts";
@@ -89,7 +88,7 @@ test("a log of the query market's address is no log of the job market", () => {
   assert.equal(model.datasets.get(dataset)?.provider, testAddress(5));
 });
 
-test("each provider has its places, verdicts and income, and says why it was not paid", () => {
+test("lists a provider's places, and says what became of each bond", () => {
   const results = [
     allAligned[0] as (typeof allAligned)[number],
     { verdict: Verdict.Fault, paid: 0n },
@@ -97,26 +96,21 @@ test("each provider has its places, verdicts and income, and says why it was not
   ] as const;
   const logs = [opened(job, 1), settled(job, 5, results), opened(other, 6)];
   const model = foldLogs(emptyModel, logs, markets);
-  const records = providersOf(model);
-  const aligned = records.get(testAddress(0x1000)) ?? emptyRecord(testAddress(0));
-  const fault = records.get(testAddress(0x1001)) ?? emptyRecord(testAddress(0));
-  assert.deepEqual([aligned.aligned, aligned.open, fault.faults], [1, 1, 1]);
-  assert.equal(lockedBonds(aligned, BEGIN + 60).get(token.toLowerCase()), 500_000n);
-  // It carried the settlement too.
+  assert.deepEqual(listSeatedProviders(model), [0x1000, 0x1001, 0x1002].map(testAddress));
   assert.deepEqual(
-    incomeOf(model, aligned, []).map(({ series, amount }) => [series, amount]),
+    listSeats(model, testAddress(0x1001)).map((seat) => [seat.job.facts.jobId, seat.place, seat.role]),
     [
-      ["jobs", 900_000n],
-      ["carrying", 10_000n],
+      [other, 1, "seat"],
+      [job, 1, "seat"],
     ],
   );
   const facts = model.jobs.get(job)?.facts;
   assert.ok(facts);
-  assert.equal(seatEndOf(facts, 1, BEGIN).bond, "quarantined");
-  const late = seatEndOf(facts, 2, BEGIN);
+  assert.equal(describeSeat(facts, 1, BEGIN).bond, "quarantined");
+  const late = describeSeat(facts, 2, BEGIN);
   assert.equal(late.bond, "returned", "nobody opened anything in these logs: nothing is burnt");
   const someOpened = { ...facts, openings: [{ place: 0, outcome: 1, resultHash: testHash(0x42) }] };
-  assert.equal(seatEndOf(someOpened, 2, BEGIN).bond, "burnt");
+  assert.equal(describeSeat(someOpened, 2, BEGIN).bond, "burnt");
 });
 
 test("the stage of a job follows the time of the chain", () => {
@@ -145,25 +139,4 @@ test("buckets are the finest that leave few bars, and add up by series", () => {
     { at: 0, series: "b", value: 4 },
     { at: 60, series: "a", value: 3 },
   ]);
-});
-
-test("an account has spent what its finished jobs and answered questions cost, newest first", () => {
-  const { requester } = buildRequest();
-  const [stranger, answered] = [testAddress(0x77), { kind: "answered", at: BEGIN + 90 }];
-  const logs = [opened(job, 1), settled(job, 5, allAligned), opened(other, 6)];
-  const { jobs } = foldLogs(emptyModel, logs, markets);
-  const quote = { token, price: 25n, query: 0x42n };
-  const queryId = `0x${"42".padStart(64, "0")}`;
-  const questions = new Map([
-    [testHash(11), { asker: requester, quote, end: answered }],
-    [testHash(12), { asker: requester, quote, end: undefined }],
-    [testHash(13), { asker: stranger, quote, end: answered }],
-  ]) as unknown as typeof emptyModel.questions;
-  const spent = (account: typeof requester) =>
-    expensesOf({ jobs, questions }, account).map(({ kind, id, amount }) => [kind, id, amount]);
-  assert.deepEqual(spent(requester), [
-    ["question", queryId, 25n],
-    ["job", job, 2_713_000n],
-  ]);
-  assert.deepEqual(spent(stranger), [["question", queryId, 25n]]);
 });

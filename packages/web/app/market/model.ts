@@ -16,23 +16,25 @@ export type MarketJob = {
   readonly events: readonly JobMoment[];
 };
 
-/** One event of a job with its place on chain. */
-export type JobMoment = { readonly event: JobEvent; readonly block: number; readonly transaction: Hex };
+/** Where a log is on chain. */
+export type Position = {
+  /** Unix s. */
+  readonly at: number;
+  readonly block: number;
+  readonly logIndex: number;
+  readonly transaction: Hex;
+};
 
-/** Money that came to or left an account of a market, or was moved by a rule. */
-export type Movement = {
-  readonly market: "jobs" | "questions";
+/** One event of a job. */
+export type JobMoment = Position & { readonly event: JobEvent };
+
+/** A deposit, a withdrawal, or a change of a provider's quarantined bonds. */
+export type Movement = Position & {
   readonly kind: "deposited" | "withdrawn" | "quarantined" | "claimed" | "burnt";
   readonly account: Address;
   readonly token: Address;
   /** Base units. */
   readonly amount: bigint;
-  /** Unix s. */
-  readonly at: number;
-  readonly transaction: Hex;
-  /** Of its event among those of its block. */
-  readonly logIndex: number;
-  readonly jobId?: Hex;
 };
 
 /** A question on chain. */
@@ -46,12 +48,8 @@ export type MarketQuestion = {
   /** Unix s. */
   readonly askedAt: number;
   readonly askedIn: Hex;
-  readonly end?: {
-    readonly kind: "answered" | "expired";
-    /** Unix s. */
-    readonly at: number;
-    readonly transaction: Hex;
-  };
+  readonly asked: Position;
+  readonly end?: Position & { readonly kind: "answered" | "expired" };
 };
 
 /** A dataset that a domain provider registered. */
@@ -61,8 +59,6 @@ export type MarketDataset = {
   readonly definition: Hex;
   /** Unix s. */
   readonly registeredAt: number;
-  /** Roots published so far. */
-  readonly roots: number;
 };
 
 /** Probation of a provider, as its events tell. */
@@ -148,36 +144,22 @@ function foldJobs(draft: Draft, event: MarketEvent, log: StoredLog): void {
         : before?.settledIn === undefined
           ? {}
           : { settledIn: before.settledIn }),
-      events: [...(before?.events ?? []), { event: job, block: log.blockNumber, transaction: log.transactionHash }],
+      events: [...(before?.events ?? []), { ...locate(log), event: job }],
     });
     return;
   }
-  const { timestamp: at, transactionHash: transaction, logIndex } = log;
-  const common = { market: "jobs" as const, at, transaction, logIndex };
   switch (event.name) {
     case "Deposited":
     case "Withdrawn":
-      draft.movements.push(transferOf(event, common));
+      draft.movements.push(toTransfer(event, log));
       return;
     case "BondQuarantined":
-      draft.movements.push({
-        ...common,
-        kind: "quarantined",
-        account: event.args.provider,
-        token: event.args.token,
-        amount: event.args.amount,
-        jobId: event.args.jobId,
-      });
+    case "QuarantineClaimed": {
+      const { provider: account, token, amount } = event.args;
+      const kind = event.name === "BondQuarantined" ? "quarantined" : event.args.burnt ? "burnt" : "claimed";
+      draft.movements.push({ ...locate(log), kind, account, token, amount });
       return;
-    case "QuarantineClaimed":
-      draft.movements.push({
-        ...common,
-        kind: event.args.burnt ? "burnt" : "claimed",
-        account: event.args.provider,
-        token: event.args.token,
-        amount: event.args.amount,
-      });
-      return;
+    }
     case "ProbationBegan":
       draft.probations.push({
         provider: event.args.provider,
@@ -199,22 +181,25 @@ function foldJobs(draft: Draft, event: MarketEvent, log: StoredLog): void {
   }
 }
 
-/** Money that came to an account of either market, or left it. */
-function transferOf(
-  { name, args }: Extract<MarketEvent | QueryMarketEvent, { name: "Deposited" | "Withdrawn" }>,
-  common: Pick<Movement, "market" | "at" | "transaction" | "logIndex">,
+function locate({ timestamp, blockNumber, logIndex, transactionHash }: StoredLog): Position {
+  return { at: timestamp, block: blockNumber, logIndex, transaction: transactionHash };
+}
+
+function toTransfer(
+  {
+    name,
+    args: { account, token, amount },
+  }: Extract<MarketEvent | QueryMarketEvent, { name: "Deposited" | "Withdrawn" }>,
+  log: StoredLog,
 ): Movement {
-  const { account, token, amount } = args;
-  return { ...common, kind: name === "Deposited" ? "deposited" : "withdrawn", account, token, amount };
+  return { ...locate(log), kind: name === "Deposited" ? "deposited" : "withdrawn", account, token, amount };
 }
 
 function foldQuestions(draft: Draft, event: QueryMarketEvent, log: StoredLog): void {
-  const { timestamp: at, transactionHash: transaction, logIndex } = log;
-  const common = { market: "questions" as const, at, transaction, logIndex };
   switch (event.name) {
     case "Deposited":
     case "Withdrawn":
-      draft.movements.push(transferOf(event, common));
+      draft.movements.push(toTransfer(event, log));
       return;
     case "QuestionAsked": {
       const { id, asker, provider, quote, deadline } = event.args;
@@ -226,6 +211,7 @@ function foldQuestions(draft: Draft, event: QueryMarketEvent, log: StoredLog): v
         deadline: Number(deadline),
         askedAt: log.timestamp,
         askedIn: log.transactionHash,
+        asked: locate(log),
       });
       return;
     }
@@ -233,24 +219,13 @@ function foldQuestions(draft: Draft, event: QueryMarketEvent, log: StoredLog): v
     case "QuestionExpired": {
       const question = draft.questions.get(event.args.id);
       if (question === undefined) return;
-      draft.questions.set(question.id, {
-        ...question,
-        end: {
-          kind: event.name === "QuestionAnswered" ? "answered" : "expired",
-          at: log.timestamp,
-          transaction: log.transactionHash,
-        },
-      });
+      const kind = event.name === "QuestionAnswered" ? "answered" : "expired";
+      draft.questions.set(question.id, { ...question, end: { ...locate(log), kind } });
       return;
     }
     case "DatasetRegistered": {
       const { dataset, provider, definition } = event.args;
-      draft.datasets.set(dataset, { dataset, provider, definition, registeredAt: log.timestamp, roots: 0 });
-      return;
-    }
-    case "RootPublished": {
-      const dataset = draft.datasets.get(event.args.dataset);
-      if (dataset !== undefined) draft.datasets.set(dataset.dataset, { ...dataset, roots: dataset.roots + 1 });
+      draft.datasets.set(dataset, { dataset, provider, definition, registeredAt: log.timestamp });
       return;
     }
     default:

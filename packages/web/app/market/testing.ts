@@ -77,7 +77,8 @@ export function settled(
       outcome,
       resultHash: testHash(isAccepted ? 0x42 : 0),
       carrier: testAddress(0x1000),
-      refunded: 0n,
+      // The escrow of `opened`, less what the places earned.
+      refunded: results.reduce((rest, { paid }) => rest - paid, 3n * 902_000n),
       burnt: 0n,
       results,
     },

@@ -1,7 +1,7 @@
 import { getJobCost, getJobEscrow } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../connection/index.ts";
-import { count, shortHex } from "../lib/format.ts";
+import { shortHex } from "../lib/format.ts";
 import { type MarketJob, stageOf, useChainTime } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Badge, type Column, Countdown, Relative, Table } from "../ui/index.ts";
@@ -43,21 +43,24 @@ export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode
 
 const jobColumn: Column<MarketJob> = { title: "Job", cell: ({ facts }) => <JobLink jobId={facts.jobId} /> };
 const statusColumn: Column<MarketJob> = { title: "Status", cell: (job) => <JobStatusCell job={job} /> };
+const providersColumn: Column<MarketJob> = { title: "Providers", cell: ({ facts }) => facts.terms.seats };
 
 const columns: readonly Column<MarketJob>[] = [
   jobColumn,
   { title: "Requested by", cell: ({ facts }) => <AddressName address={facts.request.requester} /> },
   statusColumn,
+  providersColumn,
   {
-    title: "Providers",
-    cell: ({ facts: { terms } }) => <span className="small">{count(terms.seats, "provider", "providers")}</span>,
-  },
-  {
-    title: "Paid",
+    title: "Cost",
     isNumber: true,
-    cell: ({ facts }) => (
-      <Amount value={facts.settled === undefined ? getJobEscrow(facts) : getJobCost(facts)} token={facts.terms.token} />
-    ),
+    cell: ({ facts }) =>
+      facts.settled === undefined ? (
+        <span className="soft">
+          up to <Amount value={getJobEscrow(facts)} token={facts.terms.token} />
+        </span>
+      ) : (
+        <Amount value={getJobCost(facts)} token={facts.terms.token} />
+      ),
   },
   { title: "Started", cell: ({ facts }) => <Age at={facts.openedAt} /> },
 ];
@@ -76,7 +79,7 @@ export function JobTable({
   /** Replaces the cells that say more about your own jobs. */
   readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };
 }): ReactNode {
-  const shown = isShort ? columns.filter(({ title }) => title !== "Providers") : columns;
+  const shown = isShort ? columns.filter((column) => column !== providersColumn) : columns;
   const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
     const cell = column === jobColumn ? cells.job : column === statusColumn ? cells.status : undefined;
     return cell === undefined ? column : { ...column, cell };

@@ -1,5 +1,6 @@
 import type { PlotOptions } from "@observablehq/plot";
 import { type ReactNode, useCallback } from "react";
+import { formatMoment } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 import { type Bucket, type Counted, countBy } from "../market/index.ts";
 import { Chart, Legend, type Plot } from "../ui/index.ts";
@@ -50,16 +51,22 @@ export function TimeBars<Name extends string>({
       const start = Math.min(first, Math.min(...times), end - LEAST_BARS * size * 1000);
       return {
         height: HEIGHT,
-        marginLeft: 48,
+        marginLeft: 56,
         x: {
           type: "time",
           domain: [new Date(start), new Date(end)],
           label: null,
           ticks: Math.min(5, Math.floor(width / LABEL_WIDTH)),
-          tickFormat: tickOf(size),
+          tickFormat: getTickFormat(size),
         },
         // A count has no half.
-        y: { grid: true, label: unit, nice: true, ticks: Math.min(4, Math.max(1, highest(bars))), tickFormat: "~s" },
+        y: {
+          grid: true,
+          label: unit,
+          nice: true,
+          ticks: Math.min(4, Math.max(1, highest(bars))),
+          tickFormat: numbers.format,
+        },
         color: { domain: series.map(({ id }) => id), range: series.map(({ colour }) => colour) },
         marks: [
           plot.rectY(bars, {
@@ -71,7 +78,7 @@ export function TimeBars<Name extends string>({
             insetLeft: 1,
             insetRight: 1,
             title: ({ at, series: id, value }: Counted<Name>) =>
-              `${new Date(at * 1000).toLocaleString(locale)}: ${numbers.format(value)} ${unit}, ${id}`,
+              `${formatMoment(at)}: ${numbers.format(value)} ${unit}, ${series.find((each) => each.id === id)?.title}`,
           }),
           plot.ruleY([0]),
         ],
@@ -103,7 +110,7 @@ function highest(bars: readonly { readonly at: number; readonly value: number }[
   return Math.max(0, ...sums.values());
 }
 
-function tickOf(size: number): (date: Date) => string {
+function getTickFormat(size: number): (date: Date) => string {
   const format = size >= DAY_S ? day : size >= 3_600 ? dayAndClock : clock;
   return (date) => format.format(date);
 }

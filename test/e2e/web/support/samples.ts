@@ -39,10 +39,12 @@ export type SampleQuestions = {
 };
 
 /** Seeds {@link SampleQuestions}. */
-export async function seedSampleQuestions(market: WebMarket): Promise<SampleQuestions> {
+export async function seedSampleQuestions(
+  market: WebMarket,
+  privateKey: Hex = generatePrivateKey(),
+): Promise<SampleQuestions> {
   const { url: app, network, site, client } = market;
   assert.ok(network.queryMarket);
-  const privateKey = generatePrivateKey();
   const [subject] = await Promise.all([seedSubject(market), market.fund(privateKeyToAccount(privateKey).address, 100)]);
   const { providerUrl, subjectKey } = await subject.sdk.card();
   const asker = createAsker({

@@ -1,193 +1,119 @@
-import { claimQuarantine, getQuarantine, getStanding } from "@quorate/sdk";
-import { useQuery } from "@tanstack/react-query";
-import { type ReactNode, useMemo, useState } from "react";
-import { type Address, isAddressEqual } from "viem";
-import { AddressName, Amount, type ConnectedAccount, useSession } from "../../connection/index.ts";
-import { count } from "../../lib/format.ts";
-import { type Movement, spending, useMarket } from "../../market/index.ts";
-import { Age, JobLink } from "../../parts/job-table.tsx";
+import type { ReactNode } from "react";
+import { type Address, getAddress, isAddressEqual } from "viem";
+import {
+  AddressName,
+  Amount,
+  type ConnectedAccount,
+  useBalances,
+  useSession,
+  useSpendable,
+  useToken,
+} from "../../connection/index.ts";
+import { useIsHistoryPartial, useMarket } from "../../market/index.ts";
+import { sumEntries } from "../../market/ledger.ts";
 import { TokenChoice, useTokenChoice } from "../../parts/token-choice.tsx";
 import { routes } from "../../routes.ts";
 import { Connect } from "../../shell/connect.tsx";
-import {
-  Button,
-  ButtonLink,
-  Card,
-  type Column,
-  Empty,
-  ErrorNote,
-  Hash,
-  LongTable,
-  Note,
-  Page,
-  Wait,
-} from "../../ui/index.ts";
+import { ButtonLink, Card, Empty, ErrorNote, Page, Stat } from "../../ui/index.ts";
+import styles from "./account.module.css";
+import { Activity } from "./activity.tsx";
 import { BurnerCard } from "./burner-card.tsx";
+import { HeldBonds } from "./held-bonds.tsx";
 import { KeysCard } from "./keys-card.tsx";
-import { MoneyCard } from "./money-card.tsx";
 import { RunMoney } from "./run-money.tsx";
-import { Spending } from "./spending.tsx";
+import { Transfers } from "./transfer.tsx";
+import { useLedger } from "./use-ledger.ts";
 
-/** Money, keys and history of who is connected. */
+/** The connected account's balance and ledger, and the keys in this browser. */
 export default function AccountPage(): ReactNode {
-  const { account } = useSession();
+  const { account, network } = useSession();
+  const { movements } = useMarket("model").model;
+  const choice = useTokenChoice();
+  const listed = network.tokens.map(({ address }) => getAddress(address));
+  const moved = movements.flatMap((each) =>
+    account && isAddressEqual(each.account, account.address) ? each.token : [],
+  );
+  const unlisted = [...new Set(moved)].filter((token) => !listed.includes(getAddress(token)));
   return (
     <Page
       title="Account"
-      lead={
-        account === undefined ? (
-          "Your money, and the keys saved in this browser."
-        ) : (
-          <AddressName address={account.address} isLinked={false} />
-        )
-      }
+      lead={account && <AddressName address={account.address} isLinked={false} />}
       actions={
         <>
-          <ButtonLink href={routes.trust}>Who you trust</ButtonLink>
-          <ButtonLink href={routes.settings}>Settings</ButtonLink>
+          <ButtonLink kind="quiet" href={routes.trust}>
+            Who you trust
+          </ButtonLink>
+          <ButtonLink kind="quiet" href={routes.settings}>
+            Settings
+          </ButtonLink>
         </>
       }
     >
       {account === undefined ? (
         <Empty>
-          <p>Connect a wallet to see and move its money.</p>
+          <p>Connect a wallet to see its balance and activity.</p>
           <Connect kind="primary" />
         </Empty>
       ) : (
-        <Owner account={account} />
+        <>
+          <TokenChoice label="Token" {...choice} />
+          {[choice.token, ...unlisted].map((token) => (
+            <Money key={account.address + token} token={token} account={account} />
+          ))}
+        </>
       )}
-      <KeysCard />
-      {account?.isBurner ? <BurnerCard /> : undefined}
+      <div className="grid-2">
+        <KeysCard />
+        {account?.isBurner ? (
+          <BurnerCard />
+        ) : account === undefined || account.isContract ? undefined : (
+          <RunMoney tokens={[...listed, ...unlisted]} account={account} />
+        )}
+      </div>
     </Page>
   );
 }
 
-function Owner({ account }: { readonly account: ConnectedAccount }): ReactNode {
-  const { model } = useMarket("model");
-  const { network } = useSession();
-  const own = account.address.toLowerCase();
-  const movements = useMemo(
-    () => model.movements.filter((entry) => entry.account.toLowerCase() === own).reverse(),
-    [model.movements, own],
-  );
-  const tokens = useMemo(() => {
-    const all = [...network.tokens.map(({ address }) => address), ...movements.map(({ token }) => token)];
-    return [...new Map(all.map((token) => [token.toLowerCase(), token])).values()];
-  }, [network, movements]);
-  const choice = useTokenChoice();
-  const unlisted = tokens.filter((token) => !network.tokens.some(({ address }) => isAddressEqual(address, token)));
+function Money({ token, account }: { readonly token: Address; readonly account: ConnectedAccount }): ReactNode {
+  const { balances, error } = useBalances(account.address, token);
+  const spendable = useSpendable(token);
+  const ledger = useLedger(account.address, token);
+  const isPartial = useIsHistoryPartial();
+  const { isConfigured } = useToken(token);
+  const show = (value: bigint | undefined) => (value === undefined ? "…" : <Amount value={value} token={token} />);
+  const { wallet, jobs, questions } = balances ?? {};
+  const others = [
+    { label: "Held for running jobs and questions", value: -sumEntries(ledger.entries, "escrow") },
+    { label: "Set aside for runs with many inputs", value: ledger.check?.inBatches },
+    { label: "Locked in bonds", value: jobs && jobs.locked + (questions?.locked ?? 0n) },
+    { label: isPartial ? "Spent recently" : "Spent so far", value: -sumEntries(ledger.entries, "payment", "refund") },
+  ];
   return (
     <>
-      <TokenChoice label="Token" {...choice} />
-      {[choice.token, ...unlisted].map((token) => (
-        <MoneyCard key={token} token={token} account={account} />
-      ))}
-      <Spending account={account.address} />
-      {account.isBurner || account.isContract ? undefined : <RunMoney tokens={tokens} account={account} />}
-      {tokens.map((token) => (
-        <Quarantine key={token} token={token} account={account} />
-      ))}
-
-      <Card title="Money in and out">
-        {movements.length === 0 ? (
-          <Empty>You haven't deposited or withdrawn anything yet.</Empty>
-        ) : (
-          <LongTable
-            label="Money in and out"
-            columns={movementColumns}
-            rows={movements}
-            keyOf={({ transaction, logIndex }) => `${transaction}/${logIndex}`}
-            moreLabel={(_, all) => `Show more of ${count(all, "movement")}`}
-          />
-        )}
+      <Card>
+        <div className="stack-wide">
+          <div className="row-apart">
+            <div className={styles.total}>
+              <Stat
+                label="Available to spend"
+                value={show(spendable)}
+                note={isConfigured ? undefined : "This token isn't on the app's list."}
+              />
+            </div>
+            <Transfers token={token} account={account} />
+          </div>
+          <div className="grid-3">
+            <Stat label="In your wallet" value={show(wallet)} />
+            <Stat label="Market balance" value={show(jobs && jobs.free + (questions?.free ?? 0n))} />
+            {others.map(({ label, value }) =>
+              value ? <Stat key={label} label={label} value={show(value)} /> : undefined,
+            )}
+          </div>
+          {error ? <ErrorNote error={error} /> : undefined}
+        </div>
       </Card>
+      <HeldBonds token={token} provider={account.address} />
+      <Activity ledger={ledger} token={token} />
     </>
-  );
-}
-
-const kinds: Readonly<Record<Movement["kind"], string>> = {
-  deposited: "Deposited",
-  withdrawn: "Withdrawn",
-  quarantined: "Bond put on hold",
-  claimed: "Bond taken back",
-  burnt: "Bond lost",
-};
-
-const movementColumns: readonly Column<Movement>[] = [
-  { title: "What", cell: ({ kind }) => kinds[kind] },
-  { title: "Amount", isNumber: true, cell: ({ amount, token }) => <Amount value={amount} token={token} /> },
-  { title: "For", cell: ({ market }) => (market === "jobs" ? "Jobs" : "Questions") },
-  {
-    title: "Job",
-    cell: ({ jobId }) => (jobId === undefined ? <span className="soft">none</span> : <JobLink jobId={jobId} />),
-  },
-  { title: "When", cell: ({ at }) => <Age at={at} /> },
-  { title: "Transaction", cell: ({ transaction }) => <Hash value={transaction} label="transaction hash" /> },
-];
-
-/** Bonds of faults, once their probation has ended. */
-function Quarantine({ token, account }: { readonly token: Address; readonly account: ConnectedAccount }): ReactNode {
-  const { jobs, networkKey } = useSession();
-  const { model } = useMarket("model");
-  const [isBusy, setBusy] = useState(false);
-  const [error, setError] = useState<unknown>();
-  const provider = account.address;
-  const faults = model.movements.filter(
-    ({ kind, account: owner }) => kind === "quarantined" && owner.toLowerCase() === provider.toLowerCase(),
-  ).length;
-  const { data, refetch } = useQuery({
-    queryKey: ["quarantine-entries", networkKey, provider, token, model.movements.length],
-    enabled: faults > 0,
-    queryFn: async () => {
-      const { probation } = await getStanding(jobs, { provider });
-      const numbers = Array.from({ length: probation }, (_, index) => index + 1);
-      const entries = await Promise.all(
-        numbers.map(async (number) => ({ number, ...(await getQuarantine(jobs, { provider, token, number })) })),
-      );
-      return entries.filter(({ amount }) => amount > 0n);
-    },
-  });
-  if (data === undefined || data.length === 0) return;
-  const claim = async (number: number): Promise<void> => {
-    setBusy(true);
-    setError(undefined);
-    try {
-      await spending(`quarantine-${provider}-${number}`, () => claimQuarantine(jobs, { provider, token, number }));
-      await refetch();
-    } catch (thrown) {
-      setError(thrown);
-    } finally {
-      setBusy(false);
-    }
-  };
-  return (
-    <Card title="Bonds on hold">
-      <ul className="stack-tight" aria-label="Bonds on hold">
-        {data.map(({ number, amount, state }) => (
-          <li key={number} className="row-apart">
-            <span>
-              <Amount value={amount} token={token} /> of probation {number}:{" "}
-              {state === "held"
-                ? "held until the probation ends"
-                : state === "returnable"
-                  ? "the probation ended well, so you can take it back"
-                  : "you gave another wrong answer, so it's lost"}
-            </span>
-            {state === "returnable" ? (
-              <Button isSmall isDisabled={isBusy || jobs.wallet === undefined} onPress={() => void claim(number)}>
-                Take it back
-              </Button>
-            ) : undefined}
-          </li>
-        ))}
-      </ul>
-      {isBusy ? <Wait>Waiting for your wallet, then for the chain</Wait> : undefined}
-      {error ? <ErrorNote error={error} /> : undefined}
-      <Note>
-        <p>
-          How a probation ends: <a href={routes.provider(provider)}>your track record</a>.
-        </p>
-      </Note>
-    </Card>
   );
 }

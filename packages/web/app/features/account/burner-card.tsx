@@ -21,7 +21,7 @@ export function BurnerCard(): ReactNode {
   return (
     <Card title="Test wallet">
       <div className="stack">
-        <p>This browser keeps its key, unprotected. It's for test markets, where nothing is worth anything.</p>
+        <p className="soft">This browser stores its key unencrypted. Use it only with test dollars.</p>
         <div className="row">
           <Button
             isSmall

@@ -14,7 +14,7 @@ import {
   readRecords,
 } from "../../data/backup.ts";
 import { onChange } from "../../data/db.ts";
-import { count } from "../../lib/format.ts";
+import { count, formatInteger } from "../../lib/format.ts";
 import { saveText } from "../../lib/save.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, Disclosure, ErrorNote, Facts, FileDrop, Note, TextField, Wait } from "../../ui/index.ts";
@@ -43,26 +43,17 @@ export function KeysCard(): ReactNode {
   const bad = backedUp.flatMap((store) => (damaged?.[store] ?? []).map((key) => `${titles[store]}: ${key}`));
   return (
     <Card title="Keys in this browser">
-      <div className="stack-wide">
-        <p>
-          The keys to your results and answers are saved in this browser. Anyone who uses it can read them. If you clear
-          its data, you lose them. Your money isn't affected, because it belongs to your wallet.
+      <div className="stack">
+        <p className="soft">
+          They open your results and answers. Anyone who uses this browser can read them, and clearing its data deletes
+          them. Your money stays with your wallet.
         </p>
         {error ? <ErrorNote error={error} /> : undefined}
-        {data === undefined ? (
-          error ? undefined : (
-            <Wait>Reading what is stored</Wait>
-          )
-        ) : (
-          <Facts
-            rows={backedUp.map((store) => [titles[store], count(Object.keys(data[store]).length, "record")] as const)}
-          />
-        )}
         {bad.length === 0 ? undefined : (
           <Note tone="bad">
             <p>
-              {count(bad.length, "entry cannot", "entries cannot")} be read. Restore them from a backup, or you can't
-              open these results.
+              {count(bad.length, "entry", "entries")} can't be read. Restore them from a backup, or you can't open these
+              results.
             </p>
             <ul className="small">
               {bad.map((words) => (
@@ -73,13 +64,18 @@ export function KeysCard(): ReactNode {
             </ul>
           </Note>
         )}
-        <Unlock />
         <Disclosure title="Back them up to an encrypted file">
-          <Export />
+          <div className="stack">
+            {data && (
+              <Facts rows={backedUp.map((store) => [titles[store], formatInteger(Object.keys(data[store]).length)])} />
+            )}
+            <Export />
+          </div>
         </Disclosure>
         <Disclosure title="Restore them from a file">
           <Import />
         </Disclosure>
+        <Unlock />
       </div>
     </Card>
   );
@@ -92,11 +88,9 @@ function Unlock(): ReactNode {
   if (account === undefined || account.isContract === true) return;
   return (
     <div className="stack-tight">
-      <h3>Keys from your wallet</h3>
-      <p className="soft">
-        Did you let your wallet open a job in other browsers? Then you can read its result here too. Your wallet signs
-        the same words twice, for free. Never sign these words on another site: it could read all of these jobs, past
-        and future ones.
+      <p className="soft small">
+        If a job's keys came from your wallet, you can open it here too. Your wallet asks you to sign the same message
+        twice, for free. Never sign it on another site, which could then read all of these jobs.
       </p>
       {secret === undefined ? (
         <div className="row">
@@ -107,7 +101,7 @@ function Unlock(): ReactNode {
           >
             Derive keys from my wallet
           </Button>
-          {isAsking ? <Wait>Waiting for your wallet to sign the same words twice</Wait> : undefined}
+          {isAsking ? <Wait>Waiting for your wallet to sign the same message twice</Wait> : undefined}
         </div>
       ) : (
         <Suspense fallback={<Wait>Looking for your jobs on the chain</Wait>}>
@@ -236,7 +230,7 @@ function Plan({
           ["New here", count(add.length, "record")],
           ["Already here", count(same.length, "record")],
           ["Different here", count(differs.length, "record")],
-          ["Cannot be read", count(damaged.length, "record")],
+          ["Unreadable", count(damaged.length, "record")],
         ]}
       />
       <div className="row">

@@ -43,7 +43,7 @@ export function RunMoney({
   return (
     <Card title="Money left from earlier runs">
       <div className="stack">
-        <p>
+        <p className="soft">
           When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if
           this browser has lost the run. It signs once, for free.
         </p>

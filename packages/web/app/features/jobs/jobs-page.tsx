@@ -2,13 +2,25 @@ import { type ReactNode, useMemo } from "react";
 import type { Address } from "viem";
 import { useNames, useSession } from "../../connection/index.ts";
 import { jobsOf, useTaskRuns } from "../../data/task-runs.ts";
-import { count, shortHex } from "../../lib/format.ts";
+import { count, formatInteger, shortHex } from "../../lib/format.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { useMarket } from "../../market/index.ts";
 import { Age, JobLink, JobTable } from "../../parts/job-table.tsx";
-import { providersOf } from "../../parts/seats.ts";
+import { listSeatedProviders } from "../../parts/seats.ts";
 import { routes } from "../../routes.ts";
-import { Button, ButtonLink, Card, Checkbox, Empty, ErrorNote, Page, Select, TextField, Wait } from "../../ui/index.ts";
+import {
+  Badge,
+  Button,
+  ButtonLink,
+  Card,
+  Checkbox,
+  Empty,
+  ErrorNote,
+  Page,
+  Select,
+  TextField,
+  Wait,
+} from "../../ui/index.ts";
 import { filterJobs, type JobFilter, PAGE_SIZE, readFilter, type StatusFilter, writeFilter } from "./job-list.ts";
 import styles from "./jobs.module.css";
 import { useOwnRequests } from "./use-own-requests.ts";
@@ -39,7 +51,7 @@ export default function JobsPage(): ReactNode {
   return (
     <Page
       title="Jobs"
-      lead="Yours first, then everybody's. Only whoever requested a job can read its result."
+      lead="Anyone can see a job and its price. Only the person who requested it can read the result."
       actions={
         <ButtonLink kind="primary" href={routes.request}>
           New job
@@ -49,13 +61,14 @@ export default function JobsPage(): ReactNode {
       <OwnRuns />
       <OwnRequests />
       <OwnJobs />
-      <Card title="All jobs here">
+      <Card isPlain title="All jobs">
         <div className="stack">
           <Filters filter={filter} onChange={change} />
           <div className="row-apart">
             <span className="soft small" role="status">
-              {count(jobs.length, "job")}
-              {isFiltered ? ` of ${model.jobs.size} match` : " in all"}
+              {isFiltered
+                ? `${formatInteger(jobs.length)} of ${count(model.jobs.size, "job")}`
+                : count(jobs.length, "job")}
             </span>
             {isFiltered ? (
               <Button kind="quiet" isSmall onPress={() => setQuery(new URLSearchParams())}>
@@ -102,14 +115,14 @@ function Filters({
 }): ReactNode {
   const { model } = useMarket("model");
   const { account, network } = useSession();
-  const nameOf = useNames();
-  const providers = useMemo(() => [...providersOf(model).values()].map(({ provider }) => provider), [model]);
+  const getName = useNames();
+  const providers = useMemo(() => listSeatedProviders(model), [model]);
   const tokens = useMemo(() => {
     const seen = [...model.jobs.values()].map(({ facts }) => facts.terms.token);
     return distinct([...network.tokens.map(({ address }) => address), ...seen]);
   }, [model, network]);
   const label = (address: Address): string => {
-    const { name } = nameOf(address);
+    const { name } = getName(address);
     return name === undefined ? shortHex(address) : `${name} (${shortHex(address)})`;
   };
   return (
@@ -145,9 +158,11 @@ function Filters({
         />
       ) : undefined}
       <div className={styles.mine}>
-        <Checkbox isSelected={filter.isMine} onChange={(isMine) => onChange({ isMine })}>
-          {account === undefined ? "Mine (connect a wallet to see them)" : "Only mine"}
-        </Checkbox>
+        {(account !== undefined || filter.isMine) && (
+          <Checkbox isSelected={filter.isMine} onChange={(isMine) => onChange({ isMine })}>
+            Only mine
+          </Checkbox>
+        )}
       </div>
     </div>
   );
@@ -168,7 +183,7 @@ function OwnJobs(): ReactNode {
   const cells = useRunCells();
   if (account === undefined || jobs.length === 0) return;
   return (
-    <Card title="Your jobs" aside={<a href={routes.account}>What you spent</a>}>
+    <Card title="Your jobs" aside={<a href={routes.account}>Payments and refunds</a>}>
       <JobTable isShort label="Your jobs" cells={cells} jobs={jobs.slice(0, MOST_OWN)} />
     </Card>
   );
@@ -191,8 +206,12 @@ function OwnRuns(): ReactNode {
             <li key={run.id} className="row-apart">
               <a href={routes.tasks(run.id)}>{run.label}</a>
               <span className="soft small">
-                {Math.min(Object.keys(run.costs).length * run.perJob, run.count)} of {count(run.count, "result")}
-                {paid < all ? ", waiting for you" : ""}; started <Age at={Math.floor(run.createdAt / 1000)} />
+                {paid < all && <Badge tone="warn">Waiting for you</Badge>}{" "}
+                <span>
+                  {formatInteger(Math.min(Object.keys(run.costs).length * run.perJob, run.count))} of{" "}
+                  {count(run.count, "result")}
+                </span>{" "}
+                · <Age at={Math.floor(run.createdAt / 1000)} />
               </span>
             </li>
           );
@@ -214,7 +233,7 @@ function OwnRequests(): ReactNode {
           <li key={jobId} className="row-apart">
             <JobLink jobId={jobId} />
             <span className="soft small">
-              {publishedAt === undefined ? "didn't reach anybody" : "providers were asked"}{" "}
+              {publishedAt === undefined ? "Didn't reach anybody" : "Providers were asked"} ·{" "}
               <Age at={Math.floor(createdAt / 1000)} />
             </span>
           </li>

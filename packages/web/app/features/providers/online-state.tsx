@@ -7,7 +7,7 @@ import { Badge } from "../../ui/index.ts";
 
 /** Online, last seen, or nothing known. */
 export function OnlineState({ profile }: { readonly profile: ProfileRecord | undefined }): ReactNode {
-  // Signs of life run out while nothing else changes.
+  // A heartbeat can expire while nothing else changes.
   useChainTime("calm");
   if (profile === undefined) return <Badge>No profile</Badge>;
   if (isOnline(profile, Date.now() / 1000)) return <Badge tone="good">Online</Badge>;

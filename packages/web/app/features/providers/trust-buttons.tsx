@@ -1,75 +1,45 @@
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { useTrust } from "../../connection/index.ts";
+import { useTask } from "../../lib/use-task.ts";
 import { Badge, Button, ErrorNote } from "../../ui/index.ts";
 
-/** Whether the visitor's list names a provider. */
-export type TrustState = "allowed" | "denied" | "unknown";
-
-/** How the trust list sees a provider. */
-export function useTrustState(): (provider: Address) => TrustState {
-  const { policy } = useTrust();
-  return (provider) => {
-    const names = (entry: { readonly provider: Address }): boolean => isAddressEqual(entry.provider, provider);
-    if (policy.deny.some(names)) return "denied";
-    return policy.allow.some(names) ? "allowed" : "unknown";
-  };
+function useTrustState(provider: Address): "allowed" | "denied" | undefined {
+  const { allow, deny } = useTrust().policy;
+  const matches = (entry: { readonly provider: Address }): boolean => isAddressEqual(entry.provider, provider);
+  return deny.some(matches) ? "denied" : allow.some(matches) ? "allowed" : undefined;
 }
 
-/** The state in a word. */
-export function TrustBadge({ provider }: { readonly provider: Address }): ReactNode {
-  const state = useTrustState()(provider);
-  if (state === "allowed") return <Badge tone="good">Trusted by you</Badge>;
-  return state === "denied" ? <Badge tone="bad">Blocked by you</Badge> : <Badge>Not on your list</Badge>;
-}
-
-/** Puts a provider on the trust list, or takes it off. */
-export function TrustButtons({
+/** Says so if the visitor trusts or has blocked a provider. */
+export function TrustBadge({
   provider,
-  name,
+  isBlockedOnly = false,
 }: {
   readonly provider: Address;
-  /** For those who hear the page. */
-  readonly name: string;
+  /** For places where the provider's name already has its check mark. */
+  readonly isBlockedOnly?: boolean;
 }): ReactNode {
+  const state = useTrustState(provider);
+  if (state === "denied") return <Badge tone="bad">Blocked by you</Badge>;
+  return state === "allowed" && !isBlockedOnly && <Badge tone="good">Trusted by you</Badge>;
+}
+
+/** Trusts or blocks a provider, or takes it off the visitor's list. */
+export function TrustButtons({ provider, name }: { readonly provider: Address; readonly name: string }): ReactNode {
   const { allow, deny, forget, isLoaded } = useTrust();
-  const state = useTrustState()(provider);
-  const [error, setError] = useState<unknown>();
-  const run = (action: Promise<void>): void => {
-    setError(undefined);
-    action.catch(setError);
-  };
+  const state = useTrustState(provider);
+  const { error, run } = useTask();
+  const button = (action: typeof forget, title: string, label: string): ReactNode => (
+    <Button isSmall isDisabled={!isLoaded} aria-label={label} onPress={() => void run(() => action(provider))}>
+      {title}
+    </Button>
+  );
   return (
-    <div className="stack-tight">
-      <div className="row">
-        {state === "allowed" ? undefined : (
-          <Button isSmall isDisabled={!isLoaded} aria-label={`Trust ${name}`} onPress={() => run(allow(provider))}>
-            Trust
-          </Button>
-        )}
-        {state === "denied" ? undefined : (
-          <Button
-            isSmall
-            isDisabled={!isLoaded}
-            aria-label={`Never choose ${name}`}
-            onPress={() => run(deny(provider))}
-          >
-            Never choose
-          </Button>
-        )}
-        {state === "unknown" ? undefined : (
-          <Button
-            isSmall
-            kind="quiet"
-            isDisabled={!isLoaded}
-            aria-label={`Take off the list: ${name}`}
-            onPress={() => run(forget(provider))}
-          >
-            Take off the list
-          </Button>
-        )}
-      </div>
+    <>
+      {state !== "allowed" && button(allow, "Trust", `Trust ${name}`)}
+      {state !== "denied" && button(deny, "Block", `Block ${name}`)}
+      {state !== undefined && button(forget, "Take off the list", `Take off the list: ${name}`)}
       {error ? <ErrorNote error={error} /> : undefined}
-    </div>
+    </>
   );
 }

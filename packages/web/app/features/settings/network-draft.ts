@@ -76,6 +76,7 @@ export function judgeNetwork(draft: NetworkDraft, base: NetworkConfig | undefine
     base.market !== draft.market.trim()
       ? {}
       : { foundingProviders: base.foundingProviders }),
+    ...(base?.beaconRelays === undefined ? {} : { beaconRelays: base.beaconRelays }),
     ...(base?.demo === undefined ? {} : { demo: base.demo }),
     tokens: lines(draft.tokens).map((line) => {
       const [address, symbol, decimals = ""] = line.split(/[\s,]+/);

@@ -3,10 +3,11 @@ import { type ReactNode, useState } from "react";
 import { createPublicClient, http } from "viem";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
-import { forgetIndex, logsAbove } from "../../data/follower-store.ts";
-import { count, formatBytes } from "../../lib/format.ts";
+import { logsAbove } from "../../data/follower-store.ts";
+import { count, formatBytes, formatInteger } from "../../lib/format.ts";
 import { readShared } from "../../lib/share.ts";
-import { useMarket } from "../../market/index.ts";
+import { useTask } from "../../lib/use-task.ts";
+import { useHub, useMarket } from "../../market/index.ts";
 import { type ThemeChoice, useTheme } from "../../shell/theme.ts";
 import {
   Badge,
@@ -27,10 +28,10 @@ import { judgeNetwork, type NetworkDraft, networkDraftOf } from "./network-draft
 /** Networks, appearance, and what this browser keeps. */
 export default function SettingsPage(): ReactNode {
   return (
-    <Page title="Settings" lead="They stay in this browser.">
+    <Page width="narrow" title="Settings" lead="They stay in this browser.">
+      <Theme />
       <Networks />
       <Endpoints />
-      <Theme />
       <Storage />
     </Page>
   );
@@ -39,22 +40,20 @@ export default function SettingsPage(): ReactNode {
 function Networks(): ReactNode {
   const { networks, networkKey: selected } = useSession();
   const [edited, setEdited] = useState<{ readonly draft: NetworkDraft; readonly base: NetworkConfig | undefined }>();
-  const [error, setError] = useState<unknown>();
-  const run = (task: Promise<void>): void => {
-    setError(undefined);
-    task.catch(setError);
-  };
+  const { error, run } = useTask();
   return (
-    <Card title="Network">
+    <Card isPlain title="Network">
       <div className="stack">
         <Choices
           label="Market to show"
           value={selected}
-          onChange={(key) => run(networks.select(key))}
+          onChange={(key) => run(() => networks.select(key))}
           options={networks.all.map((network) => ({
             id: networkKey(network),
             title: network.name,
-            note: `chain id ${network.chainId}${networks.own.includes(networkKey(network)) ? ", changed in this browser" : ""}`,
+            note: networks.own.includes(networkKey(network))
+              ? `Chain ID ${network.chainId}, changed in this browser`
+              : `Chain ID ${network.chainId}`,
           }))}
         />
         <div className="row">
@@ -68,7 +67,7 @@ function Networks(): ReactNode {
             Add a network
           </Button>
           {networks.own.includes(selected) ? (
-            <Button kind="danger" isSmall onPress={() => run(networks.remove(selected))}>
+            <Button kind="danger" isSmall onPress={() => run(() => networks.remove(selected))}>
               Remove my changes to {networks.selected.name}
             </Button>
           ) : undefined}
@@ -79,12 +78,11 @@ function Networks(): ReactNode {
             key={edited.base === undefined ? "new" : networkKey(edited.base)}
             {...edited}
             onSave={(network) =>
-              run(
-                networks.save(network).then(async () => {
-                  setEdited(undefined);
-                  await networks.select(networkKey(network));
-                }),
-              )
+              run(async () => {
+                await networks.save(network);
+                setEdited(undefined);
+                await networks.select(networkKey(network));
+              })
             }
             onClose={() => setEdited(undefined)}
           />
@@ -124,7 +122,7 @@ function NetworkEditor({
       <h3>{base === undefined ? "Add a network" : `Edit ${base.name}`}</h3>
       <div className="grid-2">
         {field("name", "Name")}
-        {field("chainId", "Chain id")}
+        {field("chainId", "Chain ID")}
         {field("market", "Address of the job market")}
         {field("queryMarket", "Address of the question market", { hint: "Leave it empty if there's none." })}
         {field("fromBlock", "First block", { hint: "The block the market was deployed in. Nothing earlier is read." })}
@@ -133,11 +131,13 @@ function NetworkEditor({
           hint: "The newest ones. What is older comes from an index.",
         })}
         {field("index", "Index", {
-          hint: "Endpoint that answers eth_getLogs for long ranges. Older history is read there. May be empty.",
+          hint: "Optional. An endpoint that answers eth_getLogs for long ranges.",
         })}
       </div>
       {field("rpc", "RPC endpoints", { rows: 2, hint: "One per line, the preferred first." })}
-      {field("rpcBatch", "Calls in one request", { hint: "As many as your nodes take. Empty if you don't know." })}
+      {field("rpcBatch", "Calls in one request", {
+        hint: "As many as your endpoints accept. Leave it empty if you don't know.",
+      })}
       {field("relays", "Relays", { rows: 2, hint: "One per line." })}
       {field("domains", "Data providers", { rows: 2, hint: "One web address per line." })}
       {field("tokens", "Tokens", {
@@ -168,7 +168,7 @@ function NetworkEditor({
   );
 }
 
-type NodeAnswer = { readonly chainId: number; readonly block: bigint; readonly latencyMs: number };
+type EndpointStatus = { readonly chainId: number; readonly block: bigint; readonly latencyMs: number };
 
 function Endpoints(): ReactNode {
   const { network, relays } = useSession();
@@ -177,7 +177,7 @@ function Endpoints(): ReactNode {
       <div className="stack">
         <ul className="stack" aria-label="RPC endpoints">
           {network.rpc.map((url) => (
-            <NodeTest key={url} url={url} />
+            <EndpointTest key={url} url={url} />
           ))}
         </ul>
         <RelayTest key={relays.urls.join()} />
@@ -187,13 +187,13 @@ function Endpoints(): ReactNode {
             [
               "Question market",
               network.queryMarket === undefined ? (
-                "none"
+                "–"
               ) : (
                 <Hash key="q" value={network.queryMarket} label="address of the question market" />
               ),
             ],
             ["Confirmations", count(network.confirmations, "block")],
-            ["Index for older history", network.index === undefined ? "none" : <code key="i">{network.index}</code>],
+            ["Index for older history", network.index === undefined ? "–" : <code key="i">{network.index}</code>],
           ]}
         />
       </div>
@@ -201,13 +201,13 @@ function Endpoints(): ReactNode {
   );
 }
 
-function NodeTest({ url }: { readonly url: string }): ReactNode {
+function EndpointTest({ url }: { readonly url: string }): ReactNode {
   const { network } = useSession();
   const { data, error, isFetching, refetch } = useQuery({
     queryKey: ["node-test", url],
     enabled: false,
     retry: false,
-    queryFn: async (): Promise<NodeAnswer> => {
+    queryFn: async (): Promise<EndpointStatus> => {
       const node = createPublicClient({ transport: http(url, { retryCount: 0, timeout: 5_000 }) });
       const begin = performance.now();
       const chainId = await node.getChainId();
@@ -224,19 +224,19 @@ function NodeTest({ url }: { readonly url: string }): ReactNode {
         </Button>
       </div>
       {isFetching ? (
-        <Wait>Waiting for the node</Wait>
+        <Wait>Waiting for the endpoint</Wait>
       ) : error ? (
         <ErrorNote error={error} />
       ) : data === undefined ? undefined : data.chainId === network.chainId ? (
         <Note tone="good">
           <p>
-            Chain id {data.chainId}, block {data.block.toString()}, answered in {data.latencyMs} ms.
+            Chain ID {data.chainId}, block {formatInteger(data.block)}, answered in {data.latencyMs} ms.
           </p>
         </Note>
       ) : (
         <Note tone="bad">
           <p>
-            This node is on chain {data.chainId}, and {network.name} is chain {network.chainId}. It cannot be used.
+            This endpoint is on chain {data.chainId}, and {network.name} is chain {network.chainId}. It can't be used.
           </p>
         </Note>
       )}
@@ -267,9 +267,9 @@ function RelayTest(): ReactNode {
             <li key={url} className="row-apart">
               <code>{url}</code>
               {state === undefined ? (
-                <span className="soft small">not tested</span>
+                <span className="soft small">Not tested</span>
               ) : state.error === undefined ? (
-                <Badge tone="good">Answers</Badge>
+                <Badge tone="good">Responding</Badge>
               ) : (
                 <span className="small">
                   <Badge tone="bad">Not responding</Badge> {state.error.message}
@@ -290,25 +290,24 @@ function RelayTest(): ReactNode {
 function Theme(): ReactNode {
   const { choice, choose } = useTheme();
   return (
-    <Card title="Appearance">
-      <Choices<ThemeChoice>
-        label="Theme"
-        value={choice}
-        onChange={choose}
-        options={[
-          { id: "system", title: "Match my system" },
-          { id: "light", title: "Light" },
-          { id: "dark", title: "Dark" },
-        ]}
-      />
-    </Card>
+    <Choices<ThemeChoice>
+      label="Theme"
+      value={choice}
+      onChange={choose}
+      options={[
+        { id: "system", title: "Match my system" },
+        { id: "light", title: "Light" },
+        { id: "dark", title: "Dark" },
+      ]}
+    />
   );
 }
 
 function Storage(): ReactNode {
   const { networkKey: key, network } = useSession();
   const { cursor } = useMarket("cursor");
-  const [error, setError] = useState<unknown>();
+  const { restart } = useHub();
+  const { error, run } = useTask();
   const { data } = useQuery({
     queryKey: ["storage", key, cursor],
     placeholderData: (before) => before,
@@ -318,36 +317,27 @@ function Storage(): ReactNode {
       return { logs, usage };
     },
   });
-  const forget = async (): Promise<void> => {
-    try {
-      await forgetIndex(key);
-      location.reload();
-    } catch (thrown) {
-      setError(thrown);
-    }
-  };
   return (
-    <Card title="Storage">
+    <Card isPlain title="Storage">
       <div className="stack">
         {data === undefined ? (
           <Wait>Looking at what is stored</Wait>
         ) : (
           <Facts
             rows={[
-              [`Loaded from ${network.name}`, `${count(data.logs, "event")} up to block ${Math.max(cursor, 0)}`],
               [
-                "This site keeps",
-                data.usage === undefined ? "the browser does not say how much" : formatBytes(data.usage),
+                `Loaded from ${network.name}`,
+                `${count(data.logs, "event")} up to block ${formatInteger(Math.max(cursor, 0))}`,
               ],
+              ["This site keeps", data.usage === undefined ? "–" : formatBytes(data.usage)],
             ]}
           />
         )}
         <p className="soft small">
-          You can clear the market history saved here. The app then loads it again, using the index if there is one.
-          Keys, networks and your trust list stay.
+          If you clear the saved history, the app reads it again. Keys, networks and your trust list stay.
         </p>
         <div>
-          <Button isSmall onPress={() => void forget()}>
+          <Button isSmall onPress={() => void run(restart)}>
             Clear the saved history
           </Button>
         </div>

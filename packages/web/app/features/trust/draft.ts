@@ -2,7 +2,7 @@ import { readAmount, readNumber, type Typed, withoutSpaces, writeNumber } from "
 import { parseTrustPolicy, type ReplicationPlan, type TrustPolicy } from "@quorate/sdk";
 import type { TokenConfig } from "../../../src/config.ts";
 import { explain } from "../../lib/explain.ts";
-import { amountText, count } from "../../lib/format.ts";
+import { amountText, count, formatPercent } from "../../lib/format.ts";
 
 /** An entry of the allow list while somebody edits it. */
 export type AllowDraft = {
@@ -96,7 +96,7 @@ export function judgeDraft(draft: TrustDraft, saved: TrustPolicy): Judged {
     const amountOf = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : readAmount(text, token));
     const [bond, price] = [amountOf(typed.leastBond), amountOf(typed.highestPrice)];
     if (bond.problem !== undefined) return { policy: undefined, error: `The minimum bond ${bond.problem}` };
-    if (price.problem !== undefined) return { policy: undefined, error: `The highest price ${price.problem}` };
+    if (price.problem !== undefined) return { policy: undefined, error: `The maximum price ${price.problem}` };
     const key = token.address.toLowerCase();
     if (key in tokens || bond.value !== leastBond || price.value !== highestPrice)
       tokens[key] = { leastBond: bond.value, highestPrice: price.value };
@@ -166,14 +166,19 @@ function twiceNamed(addresses: readonly string[]): string | undefined {
  * @param policy - The policy.
  */
 export function policyWords({ accept, allow, deny }: TrustPolicy): string {
-  const never = deny.length === 0 ? "" : `, but never the ${count(deny.length, "provider", "providers")} you blocked`;
-  if (accept === "anyone") return `Everybody may run your jobs and read your data${never}.`;
-  if (allow.length === 0 && accept === "allow-list")
-    return "Nobody is on your list yet. You choose providers for each job.";
-  const named = `the ${count(allow.length, "provider", "providers")} on your list`;
-  return accept === "history"
-    ? `Your jobs can go to ${allow.length === 0 ? "" : `${named}, and `}any whose track record meets your rules${never}.`
-    : `Only ${named} may run your jobs${never}.`;
+  const listed = allow.length;
+  const rules = {
+    anyone: "Any provider may run your jobs and read your data.",
+    history:
+      listed === 0
+        ? "Any provider whose track record meets your rules may run your jobs."
+        : `Your jobs can go to the ${count(listed, "provider")} on your list, and any whose track record meets your rules.`,
+    "allow-list":
+      listed === 0
+        ? "Nobody is on your list yet. You choose providers for each job."
+        : `Only the ${count(listed, "provider")} on your list may run your jobs.`,
+  };
+  return [rules[accept], ...(deny.length === 0 ? [] : [`You've blocked ${count(deny.length, "provider")}.`])].join(" ");
 }
 
 /**
@@ -182,9 +187,8 @@ export function policyWords({ accept, allow, deny }: TrustPolicy): string {
  * @param plan - From `planReplication`.
  */
 export function planWords({ seats, quorum, spares, chance, belowTarget }: ReplicationPlan): string {
-  const share = `${(chance * 100).toFixed(1)} %`;
-  const needed = `${count(seats, "provider", "providers")}, of which ${quorum} have to agree, and ${count(spares, "spare")}`;
+  const share = formatPercent(chance);
   return belowTarget
-    ? `Based on track records, your limits are too tight. With ${needed}, the chance of an accepted answer is ${share}.`
-    : `Based on track records, a job needs ${needed}. The chance of an accepted answer is then ${share}.`;
+    ? `Your limits are too tight. With ${count(seats, "provider")} (${quorum} must agree) and ${count(spares, "spare")}, the chance of a result is only ${share}.`
+    : `By their track records, a job needs ${count(seats, "provider")} (${quorum} must agree) and ${count(spares, "spare")}. The chance of a result is then ${share}.`;
 }

@@ -1,18 +1,20 @@
 import { decodeText, withoutSpaces } from "@quorate/core";
 import { parseTrustPolicy, planReplication, type TrustPolicy } from "@quorate/sdk";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
-import { AddressName, trustToJson, useProfiles, useSession, useTrust } from "../../connection/index.ts";
+import { isAddress } from "viem";
+import { AddressName, trustToJson, useNames, useSession, useTrust } from "../../connection/index.ts";
+import { shortHex } from "../../lib/format.ts";
 import { saveText } from "../../lib/save.ts";
 import { readShared } from "../../lib/share.ts";
-import { useChainTime } from "../../market/index.ts";
-import { isOnline } from "../../parts/online.ts";
+import { useTask } from "../../lib/use-task.ts";
+import { ProviderRecord } from "../../parts/provider-record.tsx";
+import { useProviders } from "../../parts/use-providers.ts";
 import {
   Button,
   Card,
   Checkbox,
   Choices,
   Disclosure,
-  Empty,
   ErrorNote,
   FileDrop,
   Note,
@@ -23,12 +25,13 @@ import {
 import { draftOf, emptyEntry, judgeDraft, planWords, policyWords, type TrustDraft } from "./draft.ts";
 import styles from "./trust.module.css";
 
-/** Whom the visitor trusts with its data and with a vote. */
+/** The editor of the visitor's trust policy. */
 export default function TrustPage(): ReactNode {
   const { isLoaded, policy } = useTrust();
 
   return (
     <Page
+      width="narrow"
       title="Who you trust"
       lead="Every provider in your job can read its data. Choose which ones may. Your list stays in this browser."
     >
@@ -42,7 +45,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
   const { tokens } = useSession().network;
   const before = useMemo(() => draftOf(policy, tokens), [policy, tokens]);
   const [draft, setDraft] = useState<TrustDraft>(before);
-  const [error, setError] = useState<unknown>();
+  const { error, run } = useTask();
   const change = (changes: Partial<TrustDraft>): void => setDraft({ ...draft, ...changes });
   const judged = judgeDraft(draft, policy);
   const isChanged = JSON.stringify(draft) !== JSON.stringify(before);
@@ -54,10 +57,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
     addEventListener("beforeunload", warn);
     return () => removeEventListener("beforeunload", warn);
   }, [isChanged]);
-  const store = (next: unknown): void => {
-    setError(undefined);
-    save(next).catch(setError);
-  };
+  const store = (next: unknown): void => void run(() => save(next));
   return (
     <>
       {judged.policy === undefined ? (
@@ -66,36 +66,32 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
         </Note>
       ) : (
         <Note>
-          <p>
-            <strong>{policyWords(judged.policy)}</strong>
-          </p>
-          {plan === undefined ? undefined : <p>{planWords(plan)}</p>}
+          <p>{policyWords(judged.policy)}</p>
+          {plan === undefined ? undefined : <p className="soft small">{planWords(plan)}</p>}
         </Note>
       )}
-      <Card title="Who may run your jobs">
-        <Choices
-          label="Accept offers from"
-          value={draft.accept}
-          onChange={(accept) => change({ accept })}
-          options={[
-            {
-              id: "allow-list",
-              title: "My list only",
-              note: "The safe choice: you know everybody who reads your data.",
-            },
-            {
-              id: "history",
-              title: "Also good track records",
-              note: "Strangers that have agreed with providers you know.",
-            },
-            {
-              id: "anyone",
-              title: "Anyone",
-              note: "For data that may be public. One person could be behind every provider.",
-            },
-          ]}
-        />
-      </Card>
+      <Choices
+        label="Who may run your jobs"
+        value={draft.accept}
+        onChange={(accept) => change({ accept })}
+        options={[
+          {
+            id: "allow-list",
+            title: "My list only",
+            note: "The safe choice: you know everybody who reads your data.",
+          },
+          {
+            id: "history",
+            title: "Also good track records",
+            note: "Strangers that have agreed with providers you know.",
+          },
+          {
+            id: "anyone",
+            title: "Anyone",
+            note: "For data that may be public. One person could be behind every provider.",
+          },
+        ]}
+      />
       <AllowList draft={draft} onChange={change} />
       <DenyList draft={draft} onChange={change} />
       <Disclosure title="Advanced">
@@ -132,50 +128,65 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
 
 type Part = { readonly draft: TrustDraft; readonly onChange: (changes: Partial<TrustDraft>) => void };
 
+/** A row of either list. Its fields are folded away unless it's new. */
+function Entry({
+  provider,
+  name,
+  onRemove,
+  children,
+}: {
+  readonly provider: string;
+  readonly name?: string;
+  readonly onRemove: () => void;
+  readonly children: ReactNode;
+}): ReactNode {
+  const getName = useNames();
+  const address = withoutSpaces(provider);
+  const isValid = isAddress(address, { strict: false });
+  const title = isValid
+    ? [name || getName(address).name, shortHex(address)].filter(Boolean).join(" · ")
+    : "New provider";
+  return (
+    <div className={styles.entry}>
+      <Disclosure title={title} isOpenAtFirst={!isValid}>
+        <div className="stack">{children}</div>
+      </Disclosure>
+      <Button kind="quiet" isSmall aria-label={`Remove ${title}`} onPress={onRemove}>
+        Remove
+      </Button>
+    </div>
+  );
+}
+
 function AllowList({ draft, onChange }: Part): ReactNode {
-  const { profiles } = useProfiles();
-  useChainTime("calm");
+  const { online } = useProviders();
   const { allow, deny } = draft;
   const listed = new Set([...allow, ...deny].map(({ provider }) => withoutSpaces(provider).toLowerCase()));
-  const suggested = [...profiles.values()].filter(
-    (record) => isOnline(record, Date.now() / 1000) && !listed.has(record.profile.provider.toLowerCase()),
-  );
+  const suggested = online.filter(({ profile }) => !listed.has(profile.provider.toLowerCase()));
   const set = (index: number, entry: Partial<TrustDraft["allow"][number]>): void =>
     onChange({ allow: allow.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Trusted providers">
+    <Card isPlain title="Trusted providers">
       <div className="stack">
-        {allow.length === 0 ? <Empty>Your list is empty.</Empty> : undefined}
+        {allow.length === 0 ? <p className="soft">Your list is empty.</p> : undefined}
         {allow.map(({ provider, organization, agents, note }, index) => (
-          // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
-          <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Trusted provider {index + 1}</legend>
-            <TextField
-              label="Account"
-              value={provider}
-              onChange={(value) => set(index, { provider: value })}
-              placeholder="0x…"
-            />
-            <TextField
-              label="Provider name"
-              value={organization}
-              onChange={(value) => set(index, { organization: value })}
-            />
+          <Entry
+            // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
+            key={index}
+            provider={provider}
+            name={organization}
+            onRemove={() => onChange({ allow: allow.toSpliced(index, 1) })}
+          >
+            <TextField label="Account" value={provider} onChange={(provider) => set(index, { provider })} />
+            <TextField label="Name" value={organization} onChange={(organization) => set(index, { organization })} />
             <TextField
               label="Keys that sign for it"
               value={agents}
-              onChange={(value) => set(index, { agents: value })}
-              placeholder="Those it authorized on chain"
+              onChange={(agents) => set(index, { agents })}
+              placeholder="As authorized on chain"
             />
-            <TextField label="Note" value={note} onChange={(value) => set(index, { note: value })} />
-            <Button
-              isSmall
-              aria-label={`Remove trusted provider ${index + 1}`}
-              onPress={() => onChange({ allow: allow.filter((_, at) => at !== index) })}
-            >
-              Remove
-            </Button>
-          </fieldset>
+            <TextField label="Note" value={note} onChange={(note) => set(index, { note })} />
+          </Entry>
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ allow: [...allow, emptyEntry] })}>
@@ -188,7 +199,10 @@ function AllowList({ draft, onChange }: Part): ReactNode {
             <ul className="stack-tight">
               {suggested.map(({ profile }) => (
                 <li key={profile.provider} className="row-apart">
-                  <AddressName address={profile.provider} />
+                  <span className="row">
+                    <AddressName address={profile.provider} />
+                    <ProviderRecord provider={profile.provider} />
+                  </span>
                   <Button
                     isSmall
                     aria-label={`Add ${profile.body.name}`}
@@ -220,28 +234,15 @@ function DenyList({ draft: { deny }, onChange }: Part): ReactNode {
   const set = (index: number, entry: Partial<TrustDraft["deny"][number]>): void =>
     onChange({ deny: deny.map((old, at) => (at === index ? { ...old, ...entry } : old)) });
   return (
-    <Card title="Blocked providers">
+    <Card isPlain title="Blocked providers">
       <div className="stack">
-        {deny.length === 0 ? <p className="soft">Nobody. This list beats every other rule.</p> : undefined}
+        {deny.length === 0 ? <p className="soft">Nobody. This list overrides every other rule.</p> : undefined}
         {deny.map(({ provider, reason }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: entries have no other identity while they are typed
-          <fieldset key={index} className={styles.entry}>
-            <legend className="visually-hidden">Blocked provider {index + 1}</legend>
-            <TextField
-              label="Account"
-              value={provider}
-              onChange={(value) => set(index, { provider: value })}
-              placeholder="0x…"
-            />
-            <TextField label="Reason" value={reason} onChange={(value) => set(index, { reason: value })} />
-            <Button
-              isSmall
-              aria-label={`Remove blocked provider ${index + 1}`}
-              onPress={() => onChange({ deny: deny.filter((_, at) => at !== index) })}
-            >
-              Remove
-            </Button>
-          </fieldset>
+          <Entry key={index} provider={provider} onRemove={() => onChange({ deny: deny.toSpliced(index, 1) })}>
+            <TextField label="Account" value={provider} onChange={(provider) => set(index, { provider })} />
+            <TextField label="Reason" value={reason} onChange={(reason) => set(index, { reason })} />
+          </Entry>
         ))}
         <div>
           <Button isSmall onPress={() => onChange({ deny: [...deny, { provider: "", reason: "" }] })}>
@@ -271,7 +272,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
   return (
     <>
       {draft.accept === "history" ? (
-        <Card title="What counts as a good track record">
+        <Card isPlain title="What counts as a good track record">
           <div className="stack">
             <div className="grid-2">
               {field("leastAligned", "Minimum right answers")}
@@ -282,7 +283,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
               })}
             </div>
             <TextField
-              label="Customers whose jobs always count"
+              label="Requesters whose jobs always count"
               value={draft.knownRequesters}
               onChange={(knownRequesters) => onChange({ knownRequesters })}
               rows={2}
@@ -291,7 +292,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
           </div>
         </Card>
       ) : undefined}
-      <Card title="Limits for each job">
+      <Card isPlain title="Limits for each job">
         <div className="stack">
           <Checkbox
             isSelected={draft.onePlacePerOrganization}
@@ -317,9 +318,9 @@ function Numbers({ draft, onChange }: Part): ReactNode {
               )),
             )}
             {field("target", "Minimum chance of a result", { unit: "%" })}
-            {field("leastSeats", "Fewest providers")}
-            {field("mostSeats", "Most providers")}
-            {field("mostSpares", "Most spare providers")}
+            {field("leastSeats", "Minimum providers")}
+            {field("mostSeats", "Maximum providers")}
+            {field("mostSpares", "Maximum spares")}
           </div>
         </div>
       </Card>
@@ -334,19 +335,14 @@ function Files({
   readonly policy: TrustPolicy;
   readonly onImport: (policy: unknown) => void;
 }): ReactNode {
-  const [error, setError] = useState<unknown>();
+  const { error, run } = useTask();
   const [found, setFound] = useState<TrustPolicy>();
   const read = async (file: File): Promise<void> => {
-    setError(undefined);
     setFound(undefined);
-    try {
-      setFound(parseTrustPolicy(readShared(decodeText(new Uint8Array(await file.arrayBuffer())), "a trust policy")));
-    } catch (thrown) {
-      setError(thrown);
-    }
+    setFound(parseTrustPolicy(readShared(decodeText(new Uint8Array(await file.arrayBuffer())), "a trust policy")));
   };
   return (
-    <Card title="As a file">
+    <Card isPlain title="As a file">
       <div className="stack">
         <p className="soft">The same trust.json that the command line reads.</p>
         <div>
@@ -362,7 +358,7 @@ function Files({
           button="Choose a file"
           accept={[".json", "application/json"]}
           onFiles={([file]) => {
-            if (file !== undefined) void read(file);
+            if (file !== undefined) void run(() => read(file));
           }}
         />
         {error ? <ErrorNote error={error} /> : undefined}

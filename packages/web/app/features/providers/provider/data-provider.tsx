@@ -1,44 +1,71 @@
-import { type DatasetDefinition, datasetDefinitionSchema } from "@quorate/proofs";
+import { datasetDefinitionSchema, definitionHash } from "@quorate/proofs";
+import type { DomainDataset, DomainInfo } from "@quorate/wire";
 import type { ReactNode } from "react";
-import { Amount, type KnownDomain } from "../../../connection/index.ts";
+import { Amount } from "../../../connection/index.ts";
 import { formatDuration } from "../../../lib/format.ts";
+import { useIsHistoryPartial, useMarket } from "../../../market/index.ts";
 import { routes } from "../../../routes.ts";
-import { ButtonLink, Card, Facts } from "../../../ui/index.ts";
+import { Badge, ButtonLink, Card, Facts, Hash } from "../../../ui/index.ts";
+import { AnswerRecord } from "../answer-record.tsx";
 
 /** What a data provider can be asked, and for how much. */
-export function DataProvider({ domain: { info, url } }: { readonly domain: KnownDomain }): ReactNode {
-  return (info?.datasets ?? []).map(({ dataset, definition, offers }) => {
-    const { data } = datasetDefinitionSchema.safeParse(definition);
-    const [offer] = offers;
-    return (
-      <Card key={dataset} title={data?.name ?? "Records"}>
-        <div className="stack">
-          <Facts
-            rows={[
-              ["You can ask about", data === undefined ? "something this version can't read" : topicsOf(data)],
-              ...(offer === undefined
-                ? [["Price", "not for sale right now"] as const]
-                : [
-                    ["Price", <Amount key="p" value={offer.price} token={offer.token} />] as const,
-                    ["Time to answer", formatDuration(offer.window)] as const,
-                  ]),
-              ["Address on the web", <code key="u">{url}</code>],
-            ]}
-          />
-          <div className="row">
-            <ButtonLink kind="primary" href={routes.ask}>
-              Ask a question
-            </ButtonLink>
-          </div>
-        </div>
-      </Card>
-    );
-  });
+export default function DataProvider({ info, url }: { readonly info: DomainInfo; readonly url: string }): ReactNode {
+  return (
+    <>
+      <div className="row-apart">
+        <p className="soft">
+          <AnswerRecord provider={info.provider} /> · <code>{url}</code>
+        </p>
+        <ButtonLink kind="primary" href={routes.ask}>
+          Ask a question
+        </ButtonLink>
+      </div>
+      {info.datasets.map((dataset) => (
+        <Dataset key={dataset.dataset} {...dataset} />
+      ))}
+    </>
+  );
 }
 
-function topicsOf({ attributes, scorecards }: DatasetDefinition): string {
-  return [
-    ...attributes.map(({ name }) => name),
-    ...scorecards.map(({ name, fields }) => `${name} (${fields.map((field) => field.name).join(", ")})`),
-  ].join(", ");
+function Dataset({ dataset, definition, offers }: DomainDataset): ReactNode {
+  const { model, isCurrent } = useMarket("model", "isCurrent");
+  const isPartial = useIsHistoryPartial();
+  const { data } = datasetDefinitionSchema.safeParse(definition);
+  const registered = model.datasets.get(dataset)?.definition.toLowerCase();
+  const topics = data ? [...data.attributes, ...data.scorecards] : [];
+  const prices = offers.map(({ circuit, price, bond, token, window }) => (
+    <p key={circuit}>
+      <Amount value={price} token={token} /> per answer. It loses a bond of <Amount value={bond} token={token} /> if it
+      doesn't answer within {formatDuration(window)}.
+    </p>
+  ));
+  return (
+    <Card
+      title={data?.name ?? "Records that this version can't describe"}
+      aside={
+        // The registration may be in blocks that weren't read.
+        registered === undefined && (isPartial || !isCurrent) ? undefined : data &&
+          registered === definitionHash(data) ? (
+          <Badge tone="good">Registered on chain</Badge>
+        ) : (
+          <Badge tone="warn">Not as registered on chain</Badge>
+        )
+      }
+    >
+      <Facts
+        rows={[
+          [
+            "You can ask about",
+            topics.map(({ name, description }) => (
+              <p key={name}>
+                {name} <span className="soft">{description}</span>
+              </p>
+            )),
+          ],
+          ["Price", offers.length === 0 ? "Not for sale right now" : prices],
+          ["Dataset ID", <Hash key="id" value={dataset} label="dataset ID" />],
+        ]}
+      />
+    </Card>
+  );
 }

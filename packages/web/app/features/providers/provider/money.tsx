@@ -1,92 +1,62 @@
-import { type GetStandingReturnType, getQuarantine } from "@quorate/sdk";
-import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo } from "react";
 import type { Address } from "viem";
-import { Amount, useSession, useToken } from "../../../connection/index.ts";
+import { Amount, useBalances, useToken } from "../../../connection/index.ts";
 import { count, formatAmount } from "../../../lib/format.ts";
-import { bucketFor, useChainTime, useMarket } from "../../../market/index.ts";
-import { type emptyRecord, incomeOf, lockedBonds } from "../../../parts/seats.ts";
+import { bucketFor, useIsHistoryPartial, useMarket } from "../../../market/index.ts";
+import { getLedger, sumEntries } from "../../../market/ledger.ts";
 import { type Series, TimeBars } from "../../../parts/time-bars.tsx";
 import { TokenChoice, useTokenChoice } from "../../../parts/token-choice.tsx";
-import { Card, Empty, ErrorNote, Stat } from "../../../ui/index.ts";
+import { useHeldBonds } from "../../../parts/use-held-bonds.ts";
+import { Card, ErrorNote, Stat } from "../../../ui/index.ts";
 
-const incomeSeries: readonly Series<"jobs" | "answers" | "carrying">[] = [
-  { id: "jobs", title: "for jobs", colour: "var(--chart-1)" },
-  { id: "answers", title: "for answers", colour: "var(--chart-3)" },
-  { id: "carrying", title: "for finishing jobs", colour: "var(--chart-5)" },
+const incomeSeries: readonly Series<string>[] = [
+  { id: "job", title: "for jobs", colour: "var(--chart-1)" },
+  { id: "question", title: "for answers", colour: "var(--chart-3)" },
+  { id: "fee", title: "for finishing jobs", colour: "var(--chart-5)" },
 ];
 
-/** What a provider earned, and what it has at stake. */
+/** What a provider earned, including the settlement fees of its agents, and what it has at stake. */
 export function Money({
   provider,
-  record,
   agents,
-  standing,
 }: {
   readonly provider: Address;
-  readonly record: ReturnType<typeof emptyRecord>;
-  readonly agents: readonly Address[];
-  readonly standing: GetStandingReturnType | undefined;
+  readonly agents: readonly Address[] | undefined;
 }): ReactNode {
   const { model } = useMarket("model");
-  const { jobs, networkKey } = useSession();
-  const now = useChainTime("calm") ?? 0;
+  const isPartial = useIsHistoryPartial();
   const { token, onChange } = useTokenChoice();
   const unit = useToken(token);
-  const income = useMemo(() => incomeOf(model, record, agents), [model, record, agents]);
-  const events = useMemo(
-    () =>
-      income
-        .filter((entry) => entry.token.toLowerCase() === token.toLowerCase())
-        .map(({ at, series, amount }) => ({ at, series, value: Number(amount) / 10 ** unit.decimals })),
-    [income, token, unit.decimals],
-  );
+  const { balances } = useBalances(provider, token);
+  const held = useHeldBonds(provider, token);
+  const { total, events } = useMemo(() => {
+    const entries = getLedger(model, [provider, ...(agents ?? [])], token);
+    const income = entries.filter(({ kind }) => kind === "earning" || kind === "fee");
+    return {
+      total: sumEntries(income),
+      events: income.map(({ at, kind, subject, amount }) => ({
+        at,
+        series: kind === "fee" ? kind : String(subject?.kind),
+        value: Number(amount) / 10 ** unit.decimals,
+      })),
+    };
+  }, [model, provider, agents, token, unit.decimals]);
   const bucket = useMemo(() => bucketFor(events), [events]);
-  const number = standing?.probation ?? 0;
-  const quarantine = useQuery({
-    queryKey: ["quarantine", networkKey, provider, token, number, model.movements.length],
-    enabled: number > 0,
-    placeholderData: (before, query) => (query?.queryKey.includes(token) ? before : undefined),
-    queryFn: async () => {
-      let sum = 0n;
-      for (let entry = 1; entry <= number; entry += 1)
-        sum += (await getQuarantine(jobs, { provider, token, number: entry })).amount;
-      return sum;
-    },
-  });
-
-  const total = income
-    .filter((entry) => entry.token.toLowerCase() === token.toLowerCase())
-    .reduce((sum, { amount }) => sum + amount, 0n);
+  const show = (value: bigint | undefined) => (value === undefined ? "…" : <Amount value={value} token={token} />);
   return (
-    <Card title="Income and bonds">
+    <Card isPlain title="Income and bonds">
       <div className="stack">
         <TokenChoice label="Show amounts in" token={token} onChange={onChange} />
         <div className="grid-3">
-          <Stat label="Earned" value={<Amount value={total} token={token} />} note={count(events.length, "payment")} />
+          <Stat label={isPartial ? "Earned recently" : "Earned"} value={show(total)} />
           <Stat
-            label="Bonds locked now"
-            value={<Amount value={lockedBonds(record, now).get(token.toLowerCase()) ?? 0n} token={token} />}
-            note={`in ${count(record.open, "running job")}`}
+            label="Locked in bonds"
+            value={show(balances && balances.jobs.locked + (balances.questions?.locked ?? 0n))}
           />
-          <Stat
-            label="Bonds on hold"
-            value={
-              number === 0 ? (
-                <Amount value={0n} token={token} />
-              ) : quarantine.data === undefined ? (
-                "–"
-              ) : (
-                <Amount value={quarantine.data} token={token} />
-              )
-            }
-            note={number === 0 ? "never on probation" : "after wrong answers"}
-          />
+          <Stat label="Bonds on hold" value={show(held.data?.reduce((sum, { amount }) => sum + amount, 0n))} />
         </div>
-        {quarantine.error ? <ErrorNote error={quarantine.error} /> : undefined}
-        {events.length === 0 ? (
-          <Empty>No income in {unit.symbol} yet.</Empty>
-        ) : (
+        {held.error ? <ErrorNote error={held.error} /> : undefined}
+        {events.length === 0 ? undefined : (
           <TimeBars
             events={events}
             series={incomeSeries}

@@ -1,9 +1,10 @@
 import { type Profile, type ProfileUrlVerdict, verifyProfileUrl } from "@quorate/wire";
 import { type ReactNode, useState } from "react";
-import { Amount, useSession } from "../../../connection/index.ts";
-import { engineTitle } from "../../../parts/online.ts";
+import { useSession } from "../../../connection/index.ts";
+import { useTask } from "../../../lib/use-task.ts";
 import { Term } from "../../../parts/term.tsx";
 import { Button, Disclosure, ErrorNote, Facts, Hash, Moment, Note, Wait } from "../../../ui/index.ts";
+import { Languages, StartingPrices } from "../offering.tsx";
 
 /** What a provider says of itself. */
 export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactNode {
@@ -12,49 +13,32 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
     <div className="stack">
       <Facts
         rows={[
-          ["Name", <strong key="n">{body.name}</strong>],
           [
             "Website",
             body.url === undefined ? (
-              "not given"
+              "–"
             ) : (
               <a key="u" href={body.url} target="_blank" rel="noreferrer nofollow">
                 {body.url}
               </a>
             ),
           ],
-          [
-            "Starting price",
-            (body.prices ?? []).length === 0
-              ? "not given"
-              : (body.prices ?? []).map(({ token, from }) => (
-                  <div key={token}>
-                    <Amount value={from} token={token} />
-                  </div>
-                )),
-          ],
+          ["Runs", <Languages key="l" profile={profile} />],
+          ["Starting price", <StartingPrices key="p" profile={profile} />],
         ]}
       />
       {body.url === undefined ? undefined : <SiteProof key={profile.provider} profile={profile} />}
       <Disclosure title="Details">
         <Facts
           rows={[
-            [
-              "Signed",
-              <span key="s">
-                by this account, <Moment at={profile.createdAt} />
-              </span>,
-            ],
-            [
-              "Engines",
-              body.engines.map(({ name, version }) => `${engineTitle(name)} (${name} ${version})`).join(", ") || "none",
-            ],
+            ["Signed", <Moment key="s" at={profile.createdAt} />],
+            ["Engines", body.engines.map(({ name, version }) => `${name} ${version}`).join(", ") || "–"],
             [
               <Term key="name" of="provider">
                 Agents
               </Term>,
               body.agents.length === 0
-                ? "none"
+                ? "–"
                 : body.agents.map((agent) => (
                     <div key={agent}>
                       <Hash value={agent} label="address of the agent" />
@@ -65,7 +49,7 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
               <Term key="name" of="relay">
                 Relays
               </Term>,
-              body.endpoints.join(", ") || "not given",
+              body.endpoints.join(", ") || "–",
             ],
           ]}
         />
@@ -74,23 +58,13 @@ export function ProfileFacts({ profile }: { readonly profile: Profile }): ReactN
   );
 }
 
-/** A profile may name any site: whether the site names the provider is asked there, and only when somebody wants to know. */
+/** A profile can name any site, and only the site can confirm it. Asking reveals the visitor's IP address, so it's on request. */
 function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
   const { network, isLocal } = useSession();
   const [verdict, setVerdict] = useState<ProfileUrlVerdict>();
-  const [isAsking, setAsking] = useState(false);
-  const [error, setError] = useState<unknown>();
-  const ask = async (): Promise<void> => {
-    setAsking(true);
-    setError(undefined);
-    try {
-      setVerdict(await verifyProfileUrl(profile, { chainId: network.chainId, allowLocal: isLocal }));
-    } catch (thrown) {
-      setError(thrown);
-    } finally {
-      setAsking(false);
-    }
-  };
+  const { isBusy, error, run } = useTask();
+  const ask = () =>
+    run(async () => setVerdict(await verifyProfileUrl(profile, { chainId: network.chainId, allowLocal: isLocal })));
   return (
     <div className="stack-tight">
       <p className="soft small">
@@ -98,10 +72,10 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
         address.
       </p>
       <div className="row">
-        <Button isSmall isDisabled={isAsking} onPress={() => void ask()}>
+        <Button isSmall isDisabled={isBusy} onPress={() => void ask()}>
           Ask the site
         </Button>
-        {isAsking ? <Wait>Waiting for {profile.body.url}</Wait> : undefined}
+        {isBusy ? <Wait>Waiting for {profile.body.url}</Wait> : undefined}
       </div>
       {verdict === undefined ? undefined : verdict.proved ? (
         <Note tone="good">

@@ -1,71 +1,72 @@
-import { PROBATION_ALIGNMENTS, PROBATION_SECONDS } from "@quorate/core";
-import type { GetStandingReturnType } from "@quorate/sdk";
+import { PROBATION_ALIGNMENTS, PROBATION_SECONDS, Verdict } from "@quorate/core";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
-import { count } from "../../../lib/format.ts";
-import { useMarket } from "../../../market/index.ts";
+import { count, formatInteger } from "../../../lib/format.ts";
+import { useIsHistoryPartial, useMarket } from "../../../market/index.ts";
 import { JobLink } from "../../../parts/job-table.tsx";
+import { useStanding } from "../../../parts/provider-record.tsx";
+import { describeRecord } from "../../../parts/record-words.ts";
+import type { ProviderSeat } from "../../../parts/seats.ts";
 import { Term } from "../../../parts/term.tsx";
-import { Moment, Note, Stat } from "../../../ui/index.ts";
+import { ErrorNote, Facts, Moment, Note, Stat, Wait } from "../../../ui/index.ts";
 
-/** What the chain counts of a provider. */
+/** A provider's track record, the jobs that don't count in it, and its probations. */
 export function Standing({
   provider,
-  standing,
+  seats,
 }: {
   readonly provider: Address;
-  readonly standing: GetStandingReturnType;
+  readonly seats: readonly ProviderSeat[];
 }): ReactNode {
   const { model } = useMarket("model");
+  const isPartial = useIsHistoryPartial();
+  const { data: standing, error } = useStanding(provider);
+  if (standing === undefined) return error ? <ErrorNote error={error} /> : <Wait>Reading it from the chain</Wait>;
+  const { text, problems } = describeRecord(standing);
   const probations = model.probations.filter((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
+  const asSpare = seats.filter(({ job, place }) => job.facts.settled?.results[place]?.verdict === Verdict.Standby);
+  const uncounted = [
+    { label: isPartial ? "Waited as a spare recently" : "Waited as a spare", jobs: asSpare.length },
+    { label: "Declined in time", jobs: standing.declined },
+    { label: "Couldn't run the program", jobs: standing.reported },
+    { label: "Too few agreed", jobs: standing.undecided },
+  ].filter(({ jobs }) => jobs > 0);
   return (
     <div className="stack">
-      {standing.onProbation ? <ProbationNote standing={standing} /> : undefined}
-      <div className="grid-3">
-        <Stat label="Right" value={standing.aligned} note="gave the accepted answer" />
-        <Stat label="Wrong" value={standing.faults} note="most others disagreed" />
-        <Stat label="Late" value={standing.late} note="missed a deadline" />
-        <Stat label="Gave up" value={standing.reported} note="couldn't compute" />
-        <Stat label="Said no" value={standing.declined} note="in time" />
-        <Stat label="Undecided" value={standing.undecided} note="too few agreed" />
-      </div>
-      <p className="soft small">
-        Anybody can request jobs from themselves and be right each time. So look at who asked, and who else computed.
-      </p>
-      {probations.length === 0 ? undefined : (
-        <ul className="stack-tight small" aria-label="Probations">
-          {probations.map(({ jobId, beganAt, ended }) => (
-            <li key={`${jobId}${beganAt}`}>
-              On probation from <Moment at={beganAt} /> with job <JobLink jobId={jobId} />,{" "}
-              {ended === undefined ? (
-                "no end was recorded"
-              ) : (
-                <>
-                  ended {ended.well ? "well" : "with another wrong answer"} <Moment at={ended.at} />
-                </>
-              )}
-            </li>
-          ))}
-        </ul>
+      <Stat label="Counted by the contract" value={text} note={problems || undefined} />
+      {standing.onProbation ? (
+        <Note tone="warn">
+          <p>
+            <Term of="probation">On probation</Term> since <Moment at={standing.probationSince} />, after a wrong
+            answer. Its bond is on hold, and it only gets jobs that allow this.
+          </p>
+          <p>
+            It gets the bond back after {formatInteger(PROBATION_ALIGNMENTS)} right answers in a row (
+            {formatInteger(standing.alignedInRow)} so far), or on{" "}
+            <Moment at={standing.lastFaultAt + PROBATION_SECONDS} />. Being late resets the count, and another wrong
+            answer loses the bond.
+          </p>
+        </Note>
+      ) : undefined}
+      {uncounted.length === 0 ? undefined : (
+        <div className="stack-tight">
+          <h3>Not counted</h3>
+          <Facts rows={uncounted.map(({ label, jobs }) => [label, count(jobs, "job")])} />
+        </div>
       )}
+      {probations.map(({ jobId, beganAt, ended }) => (
+        <p key={`${jobId}${beganAt}`} className="small">
+          A probation began on <Moment at={beganAt} />, after <JobLink jobId={jobId} />.{" "}
+          {ended && (
+            <span>
+              It ended on <Moment at={ended.at} />.
+            </span>
+          )}
+        </p>
+      ))}
+      <p className="soft small">
+        A provider can hire itself and be right every time. Check who requested its jobs, and who else ran them.
+      </p>
     </div>
-  );
-}
-
-function ProbationNote({ standing }: { readonly standing: GetStandingReturnType }): ReactNode {
-  const left = PROBATION_ALIGNMENTS - standing.alignedInRow;
-  return (
-    <Note tone="warn">
-      <p>
-        <Term of="probation">On probation</Term> since <Moment at={standing.probationSince} />, after a wrong answer.
-        Its bond is on hold, and it gets only jobs that allow this.
-      </p>
-      <p>
-        It ends after {count(left, "more right answer")} in a row ({standing.alignedInRow} of {PROBATION_ALIGNMENTS} so
-        far, and being late starts over), or without a wrong answer until{" "}
-        <Moment at={standing.lastFaultAt + PROBATION_SECONDS} />. Then it gets the bond back. Another wrong answer loses
-        it.
-      </p>
-    </Note>
   );
 }

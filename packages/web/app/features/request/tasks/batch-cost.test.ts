@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Address, Verdict } from "@quorate/core";
-import { testAddress, testHash } from "@quorate/testkit";
+import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { getPayer, type TaskRun } from "../../../data/task-runs.ts";
+import { getLedger } from "../../../market/ledger.ts";
 import { emptyModel, foldLogs, type MarketModel } from "../../../market/model.ts";
 import { markets, opened, settled } from "../../../market/testing.ts";
-import { expensesOf } from "../../../parts/spending.ts";
 import { getBatchCost } from "./batch-cost.ts";
 
 const owner = testAddress(2);
@@ -55,8 +55,10 @@ test("finds what a release replaced by the account that paid, and the owner's sp
   const model = createModel(getPayer(run));
   assert.deepEqual(getBatchCost(run, model, nothing), expected);
   assert.deepEqual(
-    expensesOf(model, owner, [getPayer(run)]).map(({ id }) => id),
-    [OTHER, GOOD, LOST],
+    getLedger(model, [owner, getPayer(run)], buildRequest().token).flatMap(({ kind, subject }) =>
+      kind === "payment" ? subject?.id : [],
+    ),
+    [LOST, GOOD, OTHER],
   );
 });
 
