@@ -168,9 +168,7 @@ async function startOf(
     ended.push((await sandbox.runIsolated(pkg, { isolation, keep, started, onStart })).usage.elapsedMs);
   }
   rmSync(keep, { recursive: true, force: true });
-  // Whatever else the machine does makes a start longer, never shorter.
-  const best = (times: readonly number[]): number => Math.round(Math.min(...times.slice(1)));
-  return { answeredMs: best(answered), endedMs: best(ended) };
+  return { answeredMs: Math.round(median(answered.slice(1))), endedMs: Math.round(median(ended.slice(1))) };
 }
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
