@@ -52,20 +52,20 @@ export function renderPage(
 
 ${headings.get(theme)}
 
-| attack | what it is | what the market does | succeeds against a market that |
+| Test | Attack | Defense | Succeeds against a market that |
 |---|---|---|---|
 ${rows.join("")}`;
   });
-  return `# Attacks
+  return `# Attack tests
 
 <!-- Written by node scripts/check-attacks.ts --write from the tests and patches. Do not edit. -->
 
-${attacks.length} attacks on the contracts. Each is a test, \`test_attack_<name>\`, that passes while the market fends it off, and a patch
-of a few lines that weakens the real source so that the attack succeeds. \`npm test\` runs the tests;
-\`node scripts/verify/attacks.ts\` also compiles each weakened market and requires that the test of its attack fails there.
+Each of these ${attacks.length} attacks on the smart contracts has a test, \`test_attack_<name>\`, and a small patch
+that weakens the contract. \`npm test\` runs the tests. \`node scripts/verify/attacks.ts\` also applies each patch, and
+requires the test to fail.
 
-What the contracts cannot see is attacked elsewhere: proofs and circuits in \`test/circuits\`, consents, borrowed records and receipts in
-\`test/integration/queries\`, agents and relays in \`test/integration/attacks\`.
+Off-chain attacks are tested in \`test/circuits\` (proofs), \`test/integration/queries\` (consents, records, receipts)
+and \`test/integration/attacks\` (agents, relays).
 ${themes.join("")}`;
 }
 

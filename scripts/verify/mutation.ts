@@ -16,21 +16,21 @@ const MARKETS = [solidity.JOB_MARKET, solidity.QUERY_MARKET];
 
 /** Why a mutant that survives is no fault: it does the same as the original, in all that anybody can see. */
 const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
-  "It does nothing: it names a parameter for the ABI.": ["JobMarket.announce: (request) → nothing"],
-  "What is written or copied beyond is overwritten before it is read, or never read.": [
+  "The statement is a no-op that names a parameter for the ABI.": ["JobMarket.announce: (request) → nothing"],
+  "The extra memory is overwritten before it is read, or never read.": [
     "JobMarket._runRequests: 0x00 → 0x1 in delegatecall(gas(), code, free, calldatasize(), 0x00, 0x00)",
     "QueryMarket._requireYes: 0x20 → 0x21 in staticcall(gas(), verifier, add(data, 0x20), mload(data), 0x00, 0x20)",
     "Panels.termsHash: 0xe0 → 0xe1 in mcopy(add(free, 0x100), add(request, 0x1a0), 0xe0)",
     "Panels.create: 0x20 → 0x21 in add(0x20, shl(6, places))",
   ],
-  "The variable holds this value already, the first of its enumeration.": [
+  "The variable already holds this value, the enum's default.": [
     "JobMarket._openAll: fault = OpeningFault.NoSuchPlace → nothing",
   ],
-  "The result hash of a report is 0, and nobody looks at that of a malformed opening.": [
+  "A report's result hash is 0, and a malformed opening's is never read.": [
     "JobMarket._openAll: TallyLib.isComputed(class) → true",
   ],
-  "The cause of a fault is not looked at where there is no fault.": ["SignedOffers._judgeSignature: !good → true"],
-  "Only an answered question keeps anything there.": [
+  "The cause is only read if there is a fault.": ["SignedOffers._judgeSignature: !good → true"],
+  "That field is only set for answered questions.": [
     "QueryMarket.questionOf: status == QuestionStatus.Answered → true",
   ],
 };
@@ -154,11 +154,15 @@ export function renderPage(code: string, found: number, judged: readonly Judged[
     );
   });
   return `<!-- Written by node scripts/verify/mutation.ts. Do not edit. Code: ${code} -->
-# Mutation of the contracts
+# Mutation testing
 
-A mutant is the contract with one small fault planted on purpose. Tests that don't notice it wouldn't have noticed it if one of us had written it. \`scripts/verify/mutants.ts\` knows ${found} such faults in \`contracts/*.sol\`, \`contracts/base\` and \`contracts/types\`. ${judged.length} of them, drawn at random but the same every time, were planted one by one, and the unit tests, attacks and fuzz tests in Solidity ran against each.
+A mutant is a contract with one injected bug, which a failing test kills.
+\`scripts/verify/mutants.ts\` generates ${found} mutants of
+\`contracts/*.sol\`, \`contracts/base\` and \`contracts/types\`. ${judged.length} of them, a fixed random sample,
+ran against the Solidity unit, attack and fuzz tests.
 
-**${judged.length - survivors.length} of ${judged.length} are noticed. ${survivors.length} survive, and each does the same as the original.**
+**${judged.length - survivors.length} of ${judged.length} are killed.
+${survivors.length} survive, all equivalent to the original.**
 
 ## Survivors
 

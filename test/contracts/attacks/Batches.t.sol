@@ -5,7 +5,7 @@ import {QueryMarketTest} from "../support/QueryMarketTest.sol";
 import {ProofVectors} from "../support/ProofVectors.sol";
 import {IAnswerVerifier} from "../../../contracts/interfaces/IAnswerVerifier.sol";
 
-/// @notice Attacks on the verifier of real proofs.
+/// @notice Attacks on the Groth16 verifier, with real proofs.
 contract BatchesAttacks is QueryMarketTest {
     IAnswerVerifier private _real;
 
@@ -13,8 +13,8 @@ contract BatchesAttacks is QueryMarketTest {
         _real = IAnswerVerifier(create(vm.getCode("SealedAnswerVerifier.sol:SealedAnswerVerifier")));
     }
 
-    /// Attack: Two wrong proofs whose errors cancel are sent as a batch.
-    /// Market: Their equations are raised to coefficients that nobody can choose, and only then multiplied.
+    /// Attack: A batch contains two invalid proofs whose errors cancel.
+    /// Market: Each equation is raised to an unpredictable coefficient before they are multiplied.
     function test_attack_BatchWhoseErrorsCancel() public view {
         uint256[8][] memory proofs = new uint256[8][](2);
         uint256[4][] memory signals = new uint256[4][](2);
@@ -27,8 +27,8 @@ contract BatchesAttacks is QueryMarketTest {
         check(!_real.verifyProofs(proofs, signals), "errors that cancel");
     }
 
-    /// Attack: The modulus is added to a signal, for a second form of a proven statement.
-    /// Market: Signals are below the modulus.
+    /// Attack: The modulus is added to a signal to alias a proven statement.
+    /// Market: Signals must be below the modulus.
     function test_attack_SignalPlusModulus() public view {
         (uint256[4] memory signals, uint256[8] memory proof) = ProofVectors.proven(0);
         check(verifies(proof, signals), "good proof");

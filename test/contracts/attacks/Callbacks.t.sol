@@ -6,7 +6,7 @@ import {MoodyCallback, ReenteringAccount} from "../support/Callbacks.sol";
 import {IJobMarket} from "../../../contracts/interfaces/IJobMarket.sol";
 import {BadOffer, MAX_CALLBACK_GAS, JobStatus, OfferFault, Request} from "../../../contracts/types/Job.sol";
 
-/// @notice Attacks by and on the callback of a request.
+/// @notice Attacks by and on a request's callback.
 contract CallbacksAttacks is AttackTest {
     uint32 private constant GAS = 200_000;
     MoodyCallback private _target;
@@ -45,8 +45,8 @@ contract CallbacksAttacks is AttackTest {
         same(lockedOf(provider(0)), 0, "bond returned");
     }
 
-    /// Attack: A callback reverts, so that a job that does not suit it is never settled.
-    /// Market: A failure is marked, and changes nothing else.
+    /// Attack: A callback reverts to block an unwanted settlement.
+    /// Market: The failure only sets a flag.
     function test_attack_CallbackReverts() public {
         _target.set(MoodyCallback.Mood.Reverts);
         Case memory job = withCallback(GAS);
@@ -55,8 +55,8 @@ contract CallbacksAttacks is AttackTest {
         check(market.jobState(job.id).callbackPending, "marked");
     }
 
-    /// Attack: A callback burns all gas that it is given.
-    /// Market: It has the gas of the request and no more.
+    /// Attack: A callback burns all its gas.
+    /// Market: It gets only the requested gas.
     function test_attack_CallbackBurnsGas() public {
         _target.set(MoodyCallback.Mood.BurnsGas);
         Case memory job = withCallback(GAS);
@@ -66,8 +66,8 @@ contract CallbacksAttacks is AttackTest {
         paid(job);
     }
 
-    /// Attack: A callback answers with a memory so large that copying it fails the settlement.
-    /// Market: Nothing of what comes back is copied.
+    /// Attack: A callback returns so much data that copying it fails the settlement.
+    /// Market: Return data isn't copied.
     function test_attack_CallbackReturnBomb() public {
         _target.set(MoodyCallback.Mood.Reverts);
         cost();
@@ -77,8 +77,8 @@ contract CallbacksAttacks is AttackTest {
         check(cost() < plain + 35_000, "the settlement does not pay for it a second time");
     }
 
-    /// Attack: A carrier gives so little gas that the callback fails and the settlement does not.
-    /// Market: A settling call has gas for the whole promise, or fails as a whole.
+    /// Attack: A caller supplies enough gas to settle, but not for the callback.
+    /// Market: The whole call reverts.
     function test_attack_CallbackStarved() public {
         Case memory job = withCallback(1_000_000);
         for (uint256 gas_ = 500_000; gas_ < 1_500_000; gas_ += 50_000) {
@@ -91,8 +91,8 @@ contract CallbacksAttacks is AttackTest {
         check(_target.gasGiven() > 990_000, "with all its gas");
     }
 
-    /// Attack: A request promises a callback more gas than a block has, and nobody can settle.
-    /// Market: The promise is bounded.
+    /// Attack: A request asks for more callback gas than fits in a block.
+    /// Market: Callback gas is capped.
     function test_attack_CallbackWithTooMuchGas() public {
         Request memory request = requestFor(2, 2, 0, 0);
         (request.callback, request.callbackGas) = (address(_target), MAX_CALLBACK_GAS + 1);
@@ -109,8 +109,8 @@ contract CallbacksAttacks is AttackTest {
         market.open(request, 0, job.offers);
     }
 
-    /// Attack: A stranger tells a contract of a settlement again and again.
-    /// Market: A callback that succeeded is over.
+    /// Attack: Someone replays a settlement's callback.
+    /// Market: A successful callback can't be retried.
     function test_attack_CallbackTwice() public {
         Case memory job = withCallback(GAS);
         check(settles(job, 5_000_000), "it settles");
@@ -126,8 +126,8 @@ contract CallbacksAttacks is AttackTest {
         market.retryCallback(job.request);
     }
 
-    /// Attack: A callback that is tried again calls for another try from within, to be told many times.
-    /// Market: The mark is gone before the call.
+    /// Attack: A retried callback reenters to trigger more retries.
+    /// Market: The flag is cleared before the call.
     function test_attack_CallbackReenters() public {
         _target.set(MoodyCallback.Mood.Reverts);
         Case memory job = withCallback(1_000_000);
@@ -142,8 +142,8 @@ contract CallbacksAttacks is AttackTest {
         );
     }
 
-    /// Attack: A callback is an account that has no code yet: a call to it succeeds, and tells nobody.
-    /// Market: A callback has code when the job is opened.
+    /// Attack: The callback has no code, so calling it silently succeeds.
+    /// Market: It must have code when the job opens.
     function test_attack_CallbackWithoutCode() public {
         Request memory request = requestFor(2, 2, 0, 0);
         (request.callback, request.callbackGas) = (attacker, GAS);
@@ -153,8 +153,8 @@ contract CallbacksAttacks is AttackTest {
         market.open(request, 0, job.offers);
     }
 
-    /// Attack: A callback opens another job from within, with a provider that this settlement is about to convict, as a seat.
-    /// Market: Every verdict of a job is on record before its callback is called.
+    /// Attack: A callback opens a job with a provider that is about to be convicted.
+    /// Market: All verdicts are recorded before the callback.
     function test_attack_CallbackOpensBeforeTheVerdict() public {
         ReenteringAccount puppet = new ReenteringAccount();
         fund(address(puppet), FUNDS);

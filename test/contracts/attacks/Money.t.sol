@@ -9,8 +9,8 @@ import {Phase} from "../../../contracts/types/JobState.sol";
 
 /// @notice Attacks on escrow, bonds and fees.
 contract MoneyAttacks is AttackTest {
-    /// Attack: A requester keeps honest seats from the chain, and lives on their late bonds.
-    /// Market: Late bonds are burnt: no account of the job gains by a penalty.
+    /// Attack: A requester censors honest seats to collect their bonds.
+    /// Market: Late bonds are burned.
     function test_attack_LateBondsAsIncome() public {
         Case memory job = opened(3, 2, 0, 0);
         // The requester owns providers 0 and 1, and settles by itself.
@@ -27,8 +27,8 @@ contract MoneyAttacks is AttackTest {
         same(market.burnt(address(token)), BOND, "it is burnt");
     }
 
-    /// Attack: A builder keeps everybody from the chain, so that all bonds are burnt.
-    /// Market: If nobody opened anything the chain failed, not the panel: every bond returns.
+    /// Attack: A builder censors everyone to burn all bonds.
+    /// Market: If nobody revealed, all bonds are returned.
     function test_attack_HaltedChainBurnsBonds() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -38,8 +38,8 @@ contract MoneyAttacks is AttackTest {
         same(market.burnt(address(token)), 0, "nothing is burnt");
     }
 
-    /// Attack: One bond stands for seats in many jobs, most of which have nothing at stake then.
-    /// Market: A bond is taken from the free balance.
+    /// Attack: A provider backs many seats with one bond.
+    /// Market: Each bond leaves the available balance.
     function test_attack_OneBondForManyJobs() public {
         vm.prank(provider(0));
         market.withdraw(address(token), provider(0), FUNDS - BOND);
@@ -49,8 +49,8 @@ contract MoneyAttacks is AttackTest {
         same(market.checkOffers(second.request, 0, second.offers).length, 1, "there is none for another job");
     }
 
-    /// Attack: A provider withdraws its bond while the job runs.
-    /// Market: What is locked stays.
+    /// Attack: A provider withdraws its bond during the job.
+    /// Market: Locked funds can't be withdrawn.
     function test_attack_BondWithdrawnWhileLocked() public {
         opened(2, 2, 0, 0);
         vm.prank(provider(0));
@@ -60,8 +60,8 @@ contract MoneyAttacks is AttackTest {
         market.withdraw(address(token), provider(0), FUNDS);
     }
 
-    /// Attack: A provider that has committed declines, has its bond back, and still votes.
-    /// Market: A place with a commitment cannot decline.
+    /// Attack: A provider commits, declines to recover its bond, and still votes.
+    /// Market: A committed place can't decline.
     function test_attack_BondBackAfterCommitment() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -70,8 +70,8 @@ contract MoneyAttacks is AttackTest {
         market.decline(job.id, job.terms, 0);
     }
 
-    /// Attack: A provider declines twice, and has the bond of another job back.
-    /// Market: A place declines once.
+    /// Attack: A provider declines twice to release another job's bond.
+    /// Market: A place can decline only once.
     function test_attack_DeclineTwice() public {
         opened(2, 2, 0, 0);
         Case memory job = opened(2, 2, 0, 0);
@@ -82,8 +82,8 @@ contract MoneyAttacks is AttackTest {
         same(lockedOf(provider(0)), BOND, "the other bond is locked");
     }
 
-    /// Attack: The bond of a place that declined is returned once more by the settlement.
-    /// Market: A declined place has had its bond.
+    /// Attack: A decliner collects its bond again at settlement.
+    /// Market: The bond is returned only once.
     function test_attack_DeclinedBondReturnedTwice() public {
         opened(2, 2, 0, 0);
         Case memory job = opened(2, 2, 0, 0);
@@ -94,8 +94,8 @@ contract MoneyAttacks is AttackTest {
         same(wealth(provider(0)), FUNDS, "not a unit more");
     }
 
-    /// Attack: A spare declines and has its standby fee all the same.
-    /// Market: A fee is for standing by to the end.
+    /// Attack: A spare declines and still collects the standby fee.
+    /// Market: The fee requires standing by to the end.
     function test_attack_DecliningSpareKeepsItsFee() public {
         opened(2, 2, 1, 0);
         Case memory job = opened(2, 2, 1, 0);
@@ -105,8 +105,8 @@ contract MoneyAttacks is AttackTest {
         same(lockedOf(provider(2)), BOND, "the bond of the other job alone is locked");
     }
 
-    /// Attack: A provider never computes and reports in every job, to live on call-out fees.
-    /// Market: Reports are paid when a majority reports, and not otherwise.
+    /// Attack: A provider always reports, to collect no-result fees without computing.
+    /// Market: Reports are paid only if they are accepted.
     function test_attack_LazyReporter() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -117,8 +117,8 @@ contract MoneyAttacks is AttackTest {
         same(wealth(provider(0)), FUNDS + PRICE / 10, "a fee for the answer");
     }
 
-    /// Attack: Puppets mark a third in a job without bonds, which costs them nothing.
-    /// Market: Without a stake there is no fault.
+    /// Attack: Sybils convict a provider in a job without bonds.
+    /// Market: A fault requires a bond.
     function test_attack_ConvictionWithoutStake() public {
         Request memory request = requestFor(3, 2, 0, 0);
         request.bond = 0;
@@ -129,8 +129,8 @@ contract MoneyAttacks is AttackTest {
         same(market.standingOf(provider(2)).faults, 0, "no mark");
     }
 
-    /// Attack: A spare is dearer than every seat, and its promotion leaves the escrow short: nobody can settle.
-    /// Market: The escrow covers the highest price among seats and spares.
+    /// Attack: Promoting an expensive spare leaves too little escrow to settle.
+    /// Market: Escrow covers the highest price among seats and spares.
     function test_attack_DearSpareUnderfunds() public {
         Case memory job = caseOf(requestFor(2, 2, 2, 0));
         for (uint256 i = 2; i < 4; ++i) job.offers[i] = offerBy(job.id, i, 2 * PRICE);
@@ -146,8 +146,8 @@ contract MoneyAttacks is AttackTest {
         for (uint256 i = 2; i < 4; ++i) same(wealth(provider(i)), FUNDS + 2 * PRICE, "and pays");
     }
 
-    /// Attack: Shadows that align are paid out of an escrow that did not count them: nobody can settle.
-    /// Market: The escrow covers the price of each shadow.
+    /// Attack: Paying shadows leaves too little escrow to settle.
+    /// Market: Escrow covers each shadow's price.
     function test_attack_ShadowsUnderfund() public {
         Case memory job = opened(2, 2, 0, 2);
         commit(job, 2, 1, ANSWER);
@@ -163,8 +163,8 @@ contract MoneyAttacks is AttackTest {
         revealAll(job);
     }
 
-    /// Attack: Prices are chosen so that each share is rounded up, and the last unit is taken from others.
-    /// Market: Shares are rounded down, the dust returns to the requester.
+    /// Attack: Prices are chosen so that rounding takes funds from others.
+    /// Market: Fees round down, and the dust is refunded.
     function test_attack_DustAndRounding() public {
         Request memory request = requestFor(2, 2, 2, 0);
         (request.calloutBps, request.standbyBps) = (3333, 1);
@@ -181,8 +181,8 @@ contract MoneyAttacks is AttackTest {
         same(total, 5 * uint256(FUNDS), "to the unit");
     }
 
-    /// Attack: Amounts so high that their sum wraps let a job open with next to no escrow.
-    /// Market: Sums are wider than amounts.
+    /// Attack: Prices overflow, so a job opens with almost no escrow.
+    /// Market: Sums use a wider type than amounts.
     function test_attack_HugeAmounts() public {
         Request memory request = requestFor(2, 2, 0, 0);
         request.priceCeiling = type(uint96).max;
@@ -196,7 +196,7 @@ contract MoneyAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: Everybody settles at once, and each of them has the carrier fee.
+    /// Attack: Several callers settle, and each collects the settlement fee.
     /// Market: A job settles once.
     function test_attack_SettleByEveryoneAtOnce() public {
         opened(2, 2, 0, 0);
@@ -210,8 +210,8 @@ contract MoneyAttacks is AttackTest {
         same(freeOf(carrier), FEE, "one fee");
     }
 
-    /// Attack: A carrier settles early, so that whoever has not opened yet is late.
-    /// Market: The reveal window is everybody's to its last second.
+    /// Attack: A caller settles early to make unrevealed seats late.
+    /// Market: The reveal window stays open to its last second.
     function test_attack_SettleTooEarly() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);

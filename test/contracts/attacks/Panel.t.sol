@@ -6,10 +6,10 @@ import {IJobMarket} from "../../../contracts/interfaces/IJobMarket.sol";
 import {IWindows} from "../../../contracts/interfaces/IWindows.sol";
 import {JobStatus, OfferFault, Opening, Request, SignedOffer} from "../../../contracts/types/Job.sol";
 
-/// @notice Attacks by the choice of a panel and by its members together.
+/// @notice Attacks through panel selection and collusion.
 contract PanelAttacks is AttackTest {
-    /// Attack: A requester with two puppets convicts an honest third, to have its bond.
-    /// Market: The bond goes to quarantine, nobody gains a unit; three alignments bring it back.
+    /// Attack: A requester with two Sybils frames a third provider for its bond.
+    /// Market: The bond is quarantined, and returned after three aligned jobs.
     function test_attack_PuppetRequesterFramesThird() public {
         Case memory job = opened(3, 2, 0, 0);
         uint256 before = wealth(requester) + wealth(provider(0)) + wealth(provider(1)) + escrowOf(job.terms);
@@ -32,8 +32,8 @@ contract PanelAttacks is AttackTest {
         market.reveal(job.id, job.terms, placed[job.id], openings);
     }
 
-    /// Attack: The requester gives one provider the right key and the others garbage, to have the honest one convicted.
-    /// Market: A computed answer is held against computed answers only, never against reports.
+    /// Attack: A requester gives only one provider a valid key, so that reports outvote it.
+    /// Market: Reports never convict a computed vote.
     function test_attack_GarbageKeysFrameTheHonest() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -44,8 +44,8 @@ contract PanelAttacks is AttackTest {
         same(market.standingOf(provider(0)).faults, 0, "no mark");
     }
 
-    /// Attack: Puppets block the decision, so that the requester reads the results of the others for free.
-    /// Market: Whoever computed has its call-out fee, and nothing is accepted that could be shown.
+    /// Attack: Sybils block the quorum, so that the requester gets the work for free.
+    /// Market: Computed votes earn the no-result fee, and no result is accepted.
     function test_attack_PuppetsForceInconclusive() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -57,8 +57,8 @@ contract PanelAttacks is AttackTest {
         check(wealth(requester) <= FUNDS - PRICE / 10, "the requester paid it");
     }
 
-    /// Attack: With a quorum above the majority, a puppet blocks by a wrong answer and risks nothing.
-    /// Market: Against more than half of the seats it is at fault, decided or not.
+    /// Attack: A Sybil blocks a supermajority quorum with a wrong vote.
+    /// Market: Voting against a majority is a fault, even without a quorum.
     function test_attack_BlockingPuppetRisksNothing() public {
         Case memory job = opened(3, 3, 0, 0);
         play(job, answers(ANSWER, ANSWER, OTHER));
@@ -68,7 +68,7 @@ contract PanelAttacks is AttackTest {
     }
 
     /// Attack: One provider takes two seats through two agents.
-    /// Market: A provider holds one place of a job.
+    /// Market: A provider gets one place per job.
     function test_attack_DuplicateProviderThroughTwoAgents() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         authorize(0, BOND, WINDOW, type(uint40).max);
@@ -80,15 +80,15 @@ contract PanelAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.DuplicateProvider);
     }
 
-    /// Attack: The requester sits on its own panel.
-    /// Market: It is refused by name.
+    /// Attack: The requester joins its own panel.
+    /// Market: Its offer is rejected.
     function test_attack_RequesterOnItsOwnPanel() public {
         Request memory request = requestFor(2, 2, 0, 0);
         request.requester = provider(0);
         namesBadOffer(caseOf(request), 0, OfferFault.ProviderIsRequester);
     }
 
-    /// Attack: A shadow's vote decides what the seats did not.
+    /// Attack: A shadow casts the deciding vote.
     /// Market: Shadows have no weight.
     function test_attack_ShadowOutvotesSeats() public {
         Case memory job = opened(2, 2, 0, 1);
@@ -100,8 +100,8 @@ contract PanelAttacks is AttackTest {
         same(market.standingOf(provider(1)).faults, 0, "nobody is convicted by a shadow");
     }
 
-    /// Attack: Two of five convict the third after the other two were kept from the chain.
-    /// Market: The majority is one of all seats, not of those who came.
+    /// Attack: Two of five seats convict a third while the others are censored.
+    /// Market: A majority is counted over all seats.
     function test_attack_MinorityConvicts() public {
         Case memory job = opened(5, 3, 0, 0);
         commit(job, 0, 1, OTHER);
@@ -114,7 +114,7 @@ contract PanelAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS + (PRICE + 2) / 10, "bond and call-out fee");
     }
 
-    /// Attack: A bare majority passes where the requester asked for more.
+    /// Attack: A bare majority is accepted despite a higher quorum.
     /// Market: Nothing is accepted below the quorum.
     function test_attack_MajorityBelowQuorum() public {
         Case memory job = opened(3, 3, 0, 0);
@@ -125,8 +125,8 @@ contract PanelAttacks is AttackTest {
         sameStatus(status(job), JobStatus.Inconclusive, "two of the three that are needed");
     }
 
-    /// Attack: A request asks for a quorum of one, or of half of the seats, so that each side can win.
-    /// Market: A quorum is a majority of two or more.
+    /// Attack: A request sets a quorum of one, or of half the seats.
+    /// Market: A quorum must be a majority of at least two.
     function test_attack_QuorumOfAMinority() public {
         Case memory job = caseOf(requestFor(4, 2, 0, 0));
         vm.prank(requester);
@@ -134,8 +134,8 @@ contract PanelAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: The requester puts a provider that offered to be a shadow on a seat with weight.
-    /// Market: The roles are signed.
+    /// Attack: A requester seats a provider that only offered to be a shadow.
+    /// Market: Offers sign their roles.
     function test_attack_RoleForcedOnProvider() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         job.offers[1].roles = 4;
@@ -143,8 +143,8 @@ contract PanelAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.RoleNotAccepted);
     }
 
-    /// Attack: Somebody opens a job in the name, and with the money, of another.
-    /// Market: Only the requester opens.
+    /// Attack: Someone opens a job with another account's funds.
+    /// Market: Only the requester can open.
     function test_attack_StrangerOpensWithMyMoney() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         vm.prank(attacker);
@@ -152,8 +152,8 @@ contract PanelAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: A requester opens the same signed offers again after the settlement, to lock their bonds once more.
-    /// Market: A job id opens once for ever.
+    /// Attack: A requester replays a settled job's offers to lock their bonds again.
+    /// Market: A job ID can be opened only once.
     function test_attack_JobOpenedAgain() public {
         Case memory job = opened(2, 2, 0, 0);
         play(job, answers(ANSWER, ANSWER));
@@ -162,8 +162,8 @@ contract PanelAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: A request with bits beyond its fields has a second id, under which its offers are opened twice.
-    /// Market: Such calldata is refused.
+    /// Attack: Dirty high bits give a request a second job ID.
+    /// Market: Such calldata is rejected.
     function test_attack_DirtyRequestWords() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         bytes memory words = abi.encode(job.request);
@@ -180,8 +180,8 @@ contract PanelAttacks is AttackTest {
         open(job);
     }
 
-    /// Attack: A requester gives seconds for hours of work, so that honest seats are late.
-    /// Market: Windows have a least length, the same for everybody.
+    /// Attack: A requester sets windows so short that honest seats are late.
+    /// Market: Windows have a minimum length.
     function test_attack_TinyWindows() public {
         Request memory request = requestFor(2, 2, 0, 0);
         request.commitWindow = 299;
@@ -191,8 +191,8 @@ contract PanelAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: A panel so large that no block has the gas to settle it, and all its money is stuck.
-    /// Market: At most sixteen places.
+    /// Attack: A panel is too large to settle in a block, which freezes its funds.
+    /// Market: Panels have at most 16 places.
     function test_attack_PanelTooLargeToSettle() public {
         Request memory request = requestFor(9, 5, 4, 4);
         Case memory job;
@@ -206,16 +206,16 @@ contract PanelAttacks is AttackTest {
         market.open(job.request, 4, job.offers);
     }
 
-    /// Attack: A provider on probation takes a seat with weight.
-    /// Market: It is a shadow until its probation ends, unless the request accepts it.
+    /// Attack: A provider on probation takes a seat.
+    /// Market: It can only be a shadow, unless the request accepts probation.
     function test_attack_ProbationerTakesASeat() public {
         fault();
         skip(1);
         namesBadOffer(caseOf(requestFor(3, 2, 0, 0)), 2, OfferFault.OnProbation);
     }
 
-    /// Attack: Whoever settles brings other terms, with itself as the requester or at other prices.
-    /// Market: The terms are compared with the hash on record.
+    /// Attack: A caller settles with forged terms.
+    /// Market: Terms must match the stored hash.
     function test_attack_ForeignTerms() public {
         Case memory job = opened(2, 2, 0, 0);
         // The terms of a job are on record in one place until somebody commits, and in another from then on.

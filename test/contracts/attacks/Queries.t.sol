@@ -9,8 +9,7 @@ import {IQueryMarket} from "../../../contracts/interfaces/IQueryMarket.sol";
 import {SignerFault} from "../../../contracts/types/Agent.sol";
 import {Answer, AnswerFault, QuestionStatus, Quote} from "../../../contracts/types/Question.sol";
 
-/// @notice Attacks on the query market. What a proof says is the matter of circuits and verifiers; here a verifier says what it is
-/// told to.
+/// @notice Attacks on the query market, with a mock verifier.
 contract QueriesAttacks is QueryMarketTest {
     function refusesAsk(Quote memory quote, bytes memory error_) private {
         bytes memory signed = signature(PROVIDER_KEY, quote);
@@ -51,8 +50,8 @@ contract QueriesAttacks is QueryMarketTest {
 
     // Who asks, and by which quote
 
-    /// Attack: Somebody asks by the quote, and with the money, of another.
-    /// Market: Only the asker of a quote asks.
+    /// Attack: Someone asks with another account's quote and funds.
+    /// Market: Only the quote's asker can ask.
     function test_attack_StrangerAsksWithMyMoney() public {
         Quote memory quote = quoteFor(freshQuery());
         bytes memory signed = signature(PROVIDER_KEY, quote);
@@ -61,23 +60,23 @@ contract QueriesAttacks is QueryMarketTest {
         market.ask(quote, signed);
     }
 
-    /// Attack: A provider asks itself, to count answers that nobody wanted.
-    /// Market: It is refused.
+    /// Attack: A provider asks itself to inflate its answer count.
+    /// Market: The question is rejected.
     function test_attack_ProviderAsksItself() public {
         Quote memory quote = quoteFor(freshQuery());
         quote.asker = provider;
         refusesAsk(quote, abi.encodeWithSelector(IQueryMarket.ProviderIsAsker.selector, provider));
     }
 
-    /// Attack: The asker makes a quote itself.
-    /// Market: The provider, or its agent, has signed it.
+    /// Attack: The asker forges a quote.
+    /// Market: The provider or its agent must sign it.
     function test_attack_QuoteSignedByTheAsker() public {
         Quote memory quote = quoteFor(freshQuery());
         notSigned(quote, signature(0xB0B, quote));
     }
 
-    /// Attack: After a fork of the chain, a quote signed on one side is asked on the other.
-    /// Market: The domain names the chain as it is now.
+    /// Attack: A quote is replayed across a chain fork.
+    /// Market: The signing domain uses the current chain ID.
     function test_attack_QuoteReplayedOnAnotherChain() public {
         Quote memory quote = quoteFor(freshQuery());
         bytes memory signed = signature(PROVIDER_KEY, quote);
@@ -85,8 +84,8 @@ contract QueriesAttacks is QueryMarketTest {
         notSigned(quote, signed);
     }
 
-    /// Attack: A quote signed for one market is asked in another.
-    /// Market: The domain names the contract; a signature that names none fits none.
+    /// Attack: A quote is replayed in another market.
+    /// Market: The signing domain includes the contract.
     function test_attack_QuoteReplayedInAnotherMarket() public {
         Quote memory quote = quoteFor(freshQuery());
         IQueryMarket here = market;
@@ -96,8 +95,8 @@ contract QueriesAttacks is QueryMarketTest {
         notSigned(quote, universal);
     }
 
-    /// Attack: An old quote is asked when its root or its price has long changed.
-    /// Market: A quote ends at its expiry.
+    /// Attack: An outdated quote is used.
+    /// Market: Quotes expire.
     function test_attack_ExpiredQuote() public {
         Quote memory quote = quoteFor(freshQuery());
         goTo(quote.expiry);
@@ -106,8 +105,8 @@ contract QueriesAttacks is QueryMarketTest {
         ask(quote);
     }
 
-    /// Attack: A rival asks itself the query of another, so that the other cannot be asked.
-    /// Market: Questions are kept by provider and query.
+    /// Attack: A rival front-runs a query to block it.
+    /// Market: Questions are keyed by provider and query.
     function test_attack_QuerySquatted() public {
         uint256 query = freshQuery();
         askBy(RIVAL_KEY, rivalQuote(query));
@@ -119,8 +118,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(statusOf(ours), QuestionStatus.Pending, "pending");
     }
 
-    /// Attack: A question that was answered is asked again, and its answer overwritten.
-    /// Market: A query is asked once at a provider.
+    /// Attack: An answered question is asked again to overwrite its answer.
+    /// Market: A query can be asked once per provider.
     function test_attack_AnswerOverwritten() public {
         Quote memory quote = asked();
         answer(quote, 77, 1);
@@ -132,8 +131,8 @@ contract QueriesAttacks is QueryMarketTest {
         );
     }
 
-    /// Attack: The modulus is added to a query, to ask the same thing twice.
-    /// Market: A query is below the modulus.
+    /// Attack: The modulus is added to a query to ask it twice.
+    /// Market: Queries must be below the modulus.
     function test_attack_QueryPlusModulus() public {
         Quote memory quote = asked();
         Quote memory again = quoteFor(quote.query + P);
@@ -142,8 +141,8 @@ contract QueriesAttacks is QueryMarketTest {
 
     // Roots and datasets
 
-    /// Attack: A provider quotes for the dataset of another.
-    /// Market: The provider of a quote is that of its dataset.
+    /// Attack: A provider quotes on another provider's dataset.
+    /// Market: The dataset must belong to the quote's provider.
     function test_attack_ForeignDataset() public {
         Quote memory quote = quoteFor(freshQuery());
         quote.provider = rival;
@@ -153,24 +152,24 @@ contract QueriesAttacks is QueryMarketTest {
         market.ask(quote, signed);
     }
 
-    /// Attack: A stranger publishes a root of records of its own making.
-    /// Market: Only the provider and its publisher publish.
+    /// Attack: A third party publishes a Merkle root of fake records.
+    /// Market: Only the provider and its publisher can publish.
     function test_attack_StrangerPublishesRoot() public {
         vm.prank(stranger);
         vm.expectRevert(abi.encodeWithSelector(IQueryMarket.NotPublisher.selector, dataset, stranger));
         market.publishRoot(dataset, 666);
     }
 
-    /// Attack: A stranger who stole the publisher's key names itself publisher for ever.
-    /// Market: The publisher is named by the provider alone.
+    /// Attack: The thief of a publisher key makes itself the publisher.
+    /// Market: Only the provider can set the publisher.
     function test_attack_PublisherNamesItself() public {
         vm.prank(publisher);
         vm.expectRevert(abi.encodeWithSelector(IQueryMarket.NotDatasetProvider.selector, dataset, publisher, provider));
         market.setPublisher(dataset, stranger);
     }
 
-    /// Attack: A question about records of long ago, which say something else than those of today.
-    /// Market: A superseded root ends with its grace.
+    /// Attack: A question uses outdated records.
+    /// Market: A superseded root expires after its grace period.
     function test_attack_StaleRoot() public {
         uint40 at = uint40(clock);
         vm.prank(provider);
@@ -184,8 +183,8 @@ contract QueriesAttacks is QueryMarketTest {
         ask(quoteFor(freshQuery()));
     }
 
-    /// Attack: A question about records that were revoked.
-    /// Market: A revoked root is asked no more, in no grace.
+    /// Attack: A question uses revoked records.
+    /// Market: A revoked root has no grace period.
     function test_attack_RevokedRoot() public {
         uint40 at = uint40(clock);
         vm.prank(publisher);
@@ -196,8 +195,8 @@ contract QueriesAttacks is QueryMarketTest {
         );
     }
 
-    /// Attack: A revoked root is published once more.
-    /// Market: Revoked is for ever.
+    /// Attack: A revoked root is republished.
+    /// Market: Revocation is permanent.
     function test_attack_RevokedRootPublishedAgain() public {
         vm.prank(publisher);
         market.revokeRoot(dataset, ROOT);
@@ -206,8 +205,8 @@ contract QueriesAttacks is QueryMarketTest {
         market.publishRoot(dataset, ROOT);
     }
 
-    /// Attack: After the question the provider swaps the root, to prove about other records.
-    /// Market: What was asked is pinned by the digest of its quote; another quote answers nothing.
+    /// Attack: A provider answers against a different root.
+    /// Market: The quote's digest pins the root.
     function test_attack_RootSwappedAfterTheQuestion() public {
         Quote memory quote = asked();
         vm.prank(provider);
@@ -218,8 +217,8 @@ contract QueriesAttacks is QueryMarketTest {
 
     // Verifiers
 
-    /// Attack: The verifier of a quote is replaced by one that always says yes.
-    /// Market: Its code hash is pinned: other code answers nothing.
+    /// Attack: The verifier is replaced by one that accepts everything.
+    /// Market: The quote pins its code hash.
     function test_attack_VerifierThatAlwaysSaysYes() public {
         MoodyVerifier strict = new MoodyVerifier();
         Quote memory quote = quoteFor(freshQuery());
@@ -239,8 +238,8 @@ contract QueriesAttacks is QueryMarketTest {
         );
     }
 
-    /// Attack: A quote names the code hash of a good verifier and the address of another.
-    /// Market: The hash is compared when it is asked.
+    /// Attack: A quote pairs a trusted code hash with another verifier's address.
+    /// Market: The code hash is checked when asking.
     function test_attack_VerifierUnderAnotherHash() public {
         address yes = address(new YesVerifier());
         Quote memory quote = quoteFor(freshQuery());
@@ -251,8 +250,8 @@ contract QueriesAttacks is QueryMarketTest {
         );
     }
 
-    /// Attack: An account without code is the verifier: a call to it never fails.
-    /// Market: A verifier has code.
+    /// Attack: The verifier has no code, so calls to it always succeed.
+    /// Market: A verifier must have code.
     function test_attack_VerifierWithoutCode() public {
         Quote memory quote = quoteFor(freshQuery());
         quote.verifier = stranger;
@@ -260,8 +259,8 @@ contract QueriesAttacks is QueryMarketTest {
         refusesAsk(quote, abi.encodeWithSelector(IQueryMarket.VerifierWithoutCode.selector, stranger));
     }
 
-    /// Attack: An answer passes since its verifier says something that is not no.
-    /// Market: Yes is one word of one; everything else pays nothing.
+    /// Attack: A verifier returns something other than true or false.
+    /// Market: Only a word equal to 1 counts as true.
     function test_attack_VerifierThatSaysNothing() public {
         Quote memory quote = asked();
         for (uint256 mood = 2; mood <= uint256(type(MoodyVerifier.Mood).max); ++mood) {
@@ -272,16 +271,16 @@ contract QueriesAttacks is QueryMarketTest {
         same(lockedOf(provider), BOND, "still locked");
     }
 
-    /// Attack: A proof that its verifier refuses is paid all the same.
-    /// Market: No is no.
+    /// Attack: A provider claims payment for an invalid proof.
+    /// Market: The verifier must accept it.
     function test_attack_WrongProof() public {
         Quote memory quote = asked();
         verifier.set(MoodyVerifier.Mood.No);
         refusesAnswer(quote, 1, 1, abi.encodeWithSelector(IQueryMarket.ProofRefused.selector, verifier));
     }
 
-    /// Attack: A batch begins with a question of a verifier that says yes, which then speaks for those of a strict one.
-    /// Market: A batch has one verifier; questions of others are skipped.
+    /// Attack: A batch starts with a rigged verifier, to vouch for the other items.
+    /// Market: Items with a different verifier are skipped.
     function test_attack_YesManLeadsTheBatch() public {
         YesVerifier yes = new YesVerifier();
         verifier.set(MoodyVerifier.Mood.No);
@@ -298,8 +297,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(statusOf(strict), QuestionStatus.Pending, "not answered by the other");
     }
 
-    /// Attack: Somebody answers one question of a batch first, so that the batch fails for all.
-    /// Market: What is not open is skipped.
+    /// Attack: Someone front-runs one item to make a batch revert.
+    /// Market: Items that aren't pending are skipped.
     function test_attack_PoisonedBatch() public {
         Quote memory first = asked();
         Quote memory second = asked();
@@ -312,8 +311,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(statusOf(second), QuestionStatus.Answered, "the other is answered");
     }
 
-    /// Attack: Two answers of one batch use one nullifier, before either is on record.
-    /// Market: Each is on record before the next is looked at.
+    /// Attack: Two answers in one batch share a nullifier.
+    /// Market: Each is recorded before the next is checked.
     function test_attack_NullifierTwiceInABatch() public {
         Quote memory first = asked();
         Quote memory second = asked();
@@ -325,8 +324,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(statusOf(second), QuestionStatus.Pending, "not the second");
     }
 
-    /// Attack: A market is deployed with a hash of the deployer's making, which opens every cipher as it likes.
-    /// Market: The hash is tried when the market is deployed.
+    /// Attack: A deployer supplies a rigged hash function.
+    /// Market: The constructor checks a Poseidon test vector.
     function test_attack_FakePoseidon() public {
         address fake = address(new FakeHash());
         bytes memory code = bytes.concat(
@@ -342,8 +341,8 @@ contract QueriesAttacks is QueryMarketTest {
 
     // Nullifiers and ciphers
 
-    /// Attack: A stranger answers itself from a dataset of its own, to use up the nullifiers of another.
-    /// Market: Nullifiers are kept by provider.
+    /// Attack: A provider spends another provider's nullifiers on its own dataset.
+    /// Market: Nullifiers are kept per provider.
     function test_attack_NullifierBurntByAStranger() public {
         Quote memory theirs = rivalQuote(freshQuery());
         askBy(RIVAL_KEY, theirs);
@@ -354,27 +353,27 @@ contract QueriesAttacks is QueryMarketTest {
     }
 
     /// Attack: Two quotes are answered with one use of a record's budget.
-    /// Market: A nullifier is used once; the second question is not paid.
+    /// Market: A nullifier can be used once.
     function test_attack_TwoQuotesForOneUse() public {
         answer(asked(), 1, 5);
         refusesAnswer(asked(), 1, 5, abi.encodeWithSelector(IQueryMarket.NullifierUsed.selector, provider, 5));
     }
 
-    /// Attack: The modulus is added to a nullifier, to use it twice.
-    /// Market: A nullifier is below the modulus.
+    /// Attack: The modulus is added to a nullifier to reuse it.
+    /// Market: Nullifiers must be below the modulus.
     function test_attack_NullifierPlusModulus() public {
         answer(asked(), 1, 5);
         refusesAnswer(asked(), 1, 5 + P, abi.encodeWithSelector(IQueryMarket.NullifierOutOfRange.selector, 5 + P));
     }
 
-    /// Attack: A cipher beyond the field spills into the status of its question, or opens to another answer.
-    /// Market: A cipher is below the modulus.
+    /// Attack: An oversized cipher corrupts the status bits or changes the answer.
+    /// Market: Ciphers must be below the modulus.
     function test_attack_CipherPlusModulus() public {
         refusesAnswer(asked(), P + 1, 1, abi.encodeWithSelector(IQueryMarket.CipherOutOfRange.selector, P + 1));
     }
 
-    /// Attack: Somebody without the key reads the bit, or shows another one.
-    /// Market: Only the key opens the answer; every other one is refused, and so is the key plus the modulus.
+    /// Attack: Someone reads or flips an answer with the wrong key.
+    /// Market: Any other key is rejected, including the key plus the modulus.
     function test_attack_AnswerReadWithoutTheKey() public {
         Quote memory quote = asked();
         answer(quote, 77, 1);
@@ -397,8 +396,8 @@ contract QueriesAttacks is QueryMarketTest {
         answer(quote, cipher, 1);
     }
 
-    /// Attack: The thief of an agent's key answers the query of another asker by a verifier that says yes to everything, and a contract reads it.
-    /// Market: Whoever reads an answer names the quote; it is that of no other asker and no other verifier.
+    /// Attack: A stolen agent key answers another asker's query with a rigged verifier.
+    /// Market: Readers pass the quote, which binds the asker and verifier.
     function test_attack_AnswerOfAnotherVerifier() public {
         (Quote memory quote, ) = forged();
         check(market.answerTo(quote, 1, 42), "under its own name it is what it is");
@@ -407,8 +406,8 @@ contract QueriesAttacks is QueryMarketTest {
         market.answerTo(quote, 1, 42);
     }
 
-    /// Attack: The same answer is read without a quote, as contracts for the first version do.
-    /// Market: It is not told.
+    /// Attack: A contract reads the same answer without a quote.
+    /// Market: The call reverts.
     function test_attack_AnswerOfNobody() public {
         (Quote memory quote, ) = forged();
         vm.expectRevert(abi.encodeWithSelector(IQueryMarket.UseAnswerTo.selector, provider, quote.query));
@@ -417,8 +416,8 @@ contract QueriesAttacks is QueryMarketTest {
 
     // Time and money
 
-    /// Attack: An answer comes after the deadline, when the asker relies on its money.
-    /// Market: The deadline is the last second.
+    /// Attack: A provider answers after the deadline.
+    /// Market: Late answers are rejected.
     function test_attack_LateAnswer() public {
         Quote memory quote = asked();
         goTo(clock + WINDOW + 1);
@@ -433,8 +432,8 @@ contract QueriesAttacks is QueryMarketTest {
         answer(quote, 1, 1);
     }
 
-    /// Attack: The asker ends its question early, so that the bond of the provider burns.
-    /// Market: Before the deadline is over only the provider can give up.
+    /// Attack: An asker expires its question early to burn the bond.
+    /// Market: Only the provider can give up before the deadline has passed.
     function test_attack_AskerTakesTheBondEarly() public {
         Quote memory quote = asked();
         goTo(clock + WINDOW);
@@ -443,8 +442,8 @@ contract QueriesAttacks is QueryMarketTest {
         market.expire(quote);
     }
 
-    /// Attack: An asker keeps the answer from the chain for one window, by a builder or a flood, for the bond.
-    /// Market: The asker has its price back and nothing more: the bond is burnt.
+    /// Attack: An asker censors the answer to collect the bond.
+    /// Market: The asker gets only a refund, and the bond is burned.
     function test_attack_LatenessPaysTheAsker() public {
         Quote memory quote = asked();
         skip(WINDOW + 1);
@@ -455,8 +454,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(market.burnt(address(token)), BOND, "for everybody");
     }
 
-    /// Attack: The author of a verifier with a switch in its storage makes it say no, for the bonds of those who answer.
-    /// Market: Nobody earns by an answer that is missing.
+    /// Attack: A verifier's author switches it off to collect providers' bonds.
+    /// Market: Nobody profits from a missing answer.
     function test_attack_VerifierWithASwitch() public {
         Quote memory quote = asked();
         verifier.set(MoodyVerifier.Mood.No);
@@ -481,8 +480,8 @@ contract QueriesAttacks is QueryMarketTest {
         }
     }
 
-    /// Attack: The thief of an agent's key quotes to itself, asks, gives up and withdraws, until the provider's balance is its own.
-    /// Market: No bond goes to an asker.
+    /// Attack: The thief of an agent key repeatedly quotes to itself, asks and gives up.
+    /// Market: Bonds never go to askers.
     function test_attack_StolenAgentKeyTakesTheWholeBalance() public {
         vm.prank(provider);
         market.authorize(agent, address(token), FUNDS / 4, WINDOW, type(uint40).max);
@@ -491,8 +490,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(market.burnt(address(token)), FUNDS, "it could only destroy");
     }
 
-    /// Attack: The thief of an agent's key burns one bond after the other, each within its limit, until nothing is left.
-    /// Market: The reserve that the provider set is out of reach of all its signatures together.
+    /// Attack: The thief of an agent key burns bonds until the balance is gone.
+    /// Market: The agent can't lock the reserve.
     function test_attack_StolenAgentKeyBurnsAll() public {
         vm.prank(provider);
         market.setReserve(agent, address(token), uint88(FUNDS / 2 + 1));
@@ -504,8 +503,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(freeOf(provider), FUNDS / 2 + 1, "the reserve is whole");
     }
 
-    /// Attack: A question is ended again and again, with the price each time.
-    /// Market: An ended question is not pending.
+    /// Attack: A question is expired repeatedly for multiple refunds.
+    /// Market: Only pending questions can expire.
     function test_attack_ExpiredTwice() public {
         Quote memory quote = asked();
         asked();
@@ -517,8 +516,8 @@ contract QueriesAttacks is QueryMarketTest {
         market.expire(quote);
     }
 
-    /// Attack: A question is ended under another quote for the same query, with a higher price and bond.
-    /// Market: The quote is the one that was asked.
+    /// Attack: A question is expired under a quote with a higher price and bond.
+    /// Market: The quote must be the original one.
     function test_attack_ExpiredUnderAnotherQuote() public {
         Quote memory quote = asked();
         goTo(clock + WINDOW + 1);
@@ -527,8 +526,8 @@ contract QueriesAttacks is QueryMarketTest {
         market.expire(quote);
     }
 
-    /// Attack: A provider takes back a quote for free when the answer does not suit it, and so tells the answer.
-    /// Market: After `ask` the only ways out are the answer, or the loss of the bond.
+    /// Attack: A provider backs out of an unwelcome answer, and so leaks it.
+    /// Market: After `ask`, backing out costs the bond.
     function test_attack_FreeRefusal() public {
         Quote memory quote = asked();
         vm.prank(provider);
@@ -537,8 +536,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(wealth(asker), FUNDS, "the price is back");
     }
 
-    /// Attack: A provider quotes more questions than it has bonds for, and leaves them all.
-    /// Market: A bond is taken from the free balance.
+    /// Attack: A provider backs many questions with one bond, and abandons them.
+    /// Market: Each bond leaves the available balance.
     function test_attack_OneBondForManyQuestions() public {
         vm.prank(provider);
         market.withdraw(address(token), provider, FUNDS - BOND);
@@ -549,8 +548,8 @@ contract QueriesAttacks is QueryMarketTest {
         );
     }
 
-    /// Attack: The asker withdraws the price before the answer comes.
-    /// Market: It is in escrow.
+    /// Attack: The asker withdraws the price before the answer arrives.
+    /// Market: The price is in escrow.
     function test_attack_PriceWithdrawn() public {
         Quote memory quote = asked();
         vm.prank(asker);
@@ -560,8 +559,8 @@ contract QueriesAttacks is QueryMarketTest {
         same(wealth(provider), FUNDS + PRICE, "paid");
     }
 
-    /// Attack: Whoever copies an answer from the pool and sends it first is paid for it.
-    /// Market: The quote says who is paid, not the sender.
+    /// Attack: Someone front-runs an answer from the mempool for its payment.
+    /// Market: The quote's provider is paid, not the sender.
     function test_attack_CopiedAnswer() public {
         Quote memory quote = asked();
         answer(quote, 1, 1);

@@ -15,8 +15,7 @@ import {
 } from "../../../contracts/types/Job.sol";
 import {TestToken} from "../tokens/TestToken.sol";
 
-/// @notice Attacks on votes by a set that all seats signed. Openings are public before the set lands: whoever signed it, or might
-/// commit beside it, knows the answer of the others.
+/// @notice Attacks on set votes, whose openings are public before the set lands.
 contract SetsAttacks is AttackTest {
     /// @dev The set of three seats of which the last one guessed.
     function guessedSet(Case memory job) private returns (bytes32[] memory set) {
@@ -42,8 +41,8 @@ contract SetsAttacks is AttackTest {
         for (uint256 i; i < places.length; ++i) rest[places[i]] = 0;
     }
 
-    /// Attack: A seat signs the set with a guess, reads the openings of the others, and commits to what they say on chain.
-    /// Market: Two commitments of one member are none: it can open neither, and its bond is burnt.
+    /// Attack: A seat signs a guess, reads the openings, and commits a copy on chain.
+    /// Market: A member with two commitments can open neither, and loses its bond.
     function test_attack_SetEquivocation() public {
         Case memory job = openedForSets(3, 2, 0, 0);
         bytes32[] memory set = guessedSet(job);
@@ -61,8 +60,8 @@ contract SetsAttacks is AttackTest {
         same(wealth(provider(0)), FUNDS + PRICE, "the others are paid");
     }
 
-    /// Attack: A member signs the set, and declines when the openings of the others show that its guess was wrong.
-    /// Market: A signature on a set binds: there is no way back that costs nothing.
+    /// Attack: A member signs a guess, and declines when the openings prove it wrong.
+    /// Market: A member that declined is late.
     function test_attack_DeclineAfterSigningTheSet() public {
         Case memory job = openedForSets(3, 2, 0, 0);
         bytes32[] memory set = guessedSet(job);
@@ -75,8 +74,8 @@ contract SetsAttacks is AttackTest {
         same(market.standingOf(provider(2)).late, 1, "it is late");
     }
 
-    /// Attack: In a job that may have sets, the bond of a seat that declined and signed nothing is kept.
-    /// Market: It is released by the settlement, without a mark.
+    /// Attack: A seat that declined without signing never gets its bond back.
+    /// Market: Settlement releases the bond without penalty.
     function test_attack_DeclinerLosesItsBond() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         decline(job, 0);
@@ -86,8 +85,8 @@ contract SetsAttacks is AttackTest {
         same(market.standingOf(provider(0)).late, 0, "no mark");
     }
 
-    /// Attack: A shadow that signed nothing reads the openings, and commits the same on chain in front of the set.
-    /// Market: Where sets may come it commits in the first quarter of the window. Openings are not shown before that, or before it decided.
+    /// Attack: A nonmember shadow copies the openings and commits ahead of the set.
+    /// Market: Shadows must commit in the first quarter, and openings wait for them.
     function test_attack_SetCopiedByShadow() public {
         Case memory job = openedForSets(2, 2, 0, 1);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -99,8 +98,8 @@ contract SetsAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS, "the copier is not paid");
     }
 
-    /// Attack: The seats agree on a set at once, and leave out a shadow that is still at work.
-    /// Market: Such a set has to wait for the end of the first quarter.
+    /// Attack: The seats immediately submit a set that omits a working shadow.
+    /// Market: Such a set must wait for the first quarter to end.
     function test_attack_ShadowCutOutInSecondZero() public {
         Case memory job = openedForSets(2, 2, 0, 1);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -110,8 +109,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: A shadow is on chain in time with the right answer, and the seats bring a set that leaves it out.
-    /// Market: What was on chain before the set stands beside it, and is paid.
+    /// Attack: The seats submit a set that omits a shadow's timely commitment.
+    /// Market: Earlier on-chain commitments still count.
     function test_attack_ShadowCutOutByASet() public {
         Case memory job = openedForSets(2, 2, 0, 1);
         commit(job, 2, 1, ANSWER);
@@ -123,8 +122,8 @@ contract SetsAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS + PRICE + 2, "and is paid");
     }
 
-    /// Attack: Two of three seats are the requester's. When a quorum is open and the result delivered, it brings an old set that has no quorum.
-    /// Market: A set comes before the first opening or never.
+    /// Attack: After delivery, a Sybil requester submits an old set without a quorum.
+    /// Market: A set must precede the first opening.
     function test_attack_QuorumUndoneByASet() public {
         Case memory job = openedForSets(3, 2, 1, 0);
         bytes32[] memory set = setOf(job, list(0), ANSWER);
@@ -144,8 +143,8 @@ contract SetsAttacks is AttackTest {
         same(wealth(provider(3)), FUNDS + PRICE + 3, "and the honest spare");
     }
 
-    /// Attack: A puppet signs the set and declines, an honest spare does its work, and the set sends the spare back to standby.
-    /// Market: A promoted spare that has committed keeps the seat; the puppet is late.
+    /// Attack: A Sybil signs and declines, then uses the set to demote the spare that did its work.
+    /// Market: A promoted spare that committed keeps the seat, and the Sybil is late.
     function test_attack_PromotedSpareSentBack() public {
         Case memory job = openedForSets(3, 2, 1, 0);
         bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
@@ -161,8 +160,8 @@ contract SetsAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS - BOND, "the puppet lost its bond");
     }
 
-    /// Attack: A seat signs the set by an agent, reads the openings, revokes the agent so that the set is void, and commits what it read.
-    /// Market: Who was in force when the job was opened signs sets of it: a revocation does not undo what others relied on.
+    /// Attack: A seat reads the openings, revokes its agent to void the set, and commits a copy.
+    /// Market: An agent that was authorized when the job opened can sign its set.
     function test_attack_AgentRevokedAfterSigningTheSet() public {
         authorize(2, BOND, 0, type(uint40).max);
         skip(1);
@@ -193,8 +192,8 @@ contract SetsAttacks is AttackTest {
         );
     }
 
-    /// Attack: A carrier brings a set without the signature of a member, with a vote that it never cast.
-    /// Market: Every member has signed, in its own place.
+    /// Attack: A caller submits a set with a forged vote.
+    /// Market: Every member must sign for its own place.
     function test_attack_SetWithoutASignature() public {
         Case memory job = openedForSets(3, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
@@ -209,8 +208,8 @@ contract SetsAttacks is AttackTest {
         market.revealSet(job.id, job.terms, placed[job.id], closed, new Opening[](0), signatures);
     }
 
-    /// Attack: A seat is left out of the set, so that it counts as absent while its commitment is on chain.
-    /// Market: A set has a commitment of every seat.
+    /// Attack: A set omits a seat to make it look absent.
+    /// Market: A set must include every seat.
     function test_attack_SetWithoutASeat() public {
         Case memory job = openedForSets(3, 2, 0, 0);
         commit(job, 2, 1, ANSWER);
@@ -220,8 +219,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: A spare signs the set, and votes beside the seats.
-    /// Market: Spares take no part in a set.
+    /// Attack: A spare signs the set to get a vote.
+    /// Market: Spares can't be members.
     function test_attack_SetWithASpare() public {
         Case memory job = openedForSets(2, 2, 1, 0);
         bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
@@ -230,8 +229,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: The members of a set sign another one, when they know the openings under the first.
-    /// Market: A set is placed once.
+    /// Attack: The members sign a new set after seeing the openings.
+    /// Market: Only one set can be placed.
     function test_attack_SecondSet() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -244,8 +243,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, other, signatures);
     }
 
-    /// Attack: A set comes after the commit window, and brings back a seat that missed its deadline.
-    /// Market: A set counts in the first commit window, like the commitments that it stands for.
+    /// Attack: A late set restores a seat that missed its deadline.
+    /// Market: A set is valid only in the first commit window.
     function test_attack_LateSet() public {
         Case memory job = openedForSets(2, 2, 1, 0);
         commit(job, 0, 1, ANSWER);
@@ -257,8 +256,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: A member reads the openings under a set, declines, and has its own spare promoted, which commits to a copy before the set lands.
-    /// Market: The spare is paid like any other, and the member's bond is burnt: with a bond of the highest price that is no gain.
+    /// Attack: A member reads the openings, declines, and has its own spare commit a copy.
+    /// Market: The member's bond is burned, so a bond of the maximum price removes the profit.
     function test_attack_PromotedCopyist() public {
         Request memory request = requestFor(3, 3, 1, 0);
         (request.flags, request.bond) = (SET_VOTES, request.priceCeiling);
@@ -276,8 +275,8 @@ contract SetsAttacks is AttackTest {
         check(wealth(provider(2)) + wealth(provider(3)) < before, "the two lose more than they earn");
     }
 
-    /// Attack: A set moves the beginning of revealing, to gain time for openings that are late.
-    /// Market: What has passed does not move.
+    /// Attack: A set restarts the reveal window to admit late openings.
+    /// Market: A window that has started never moves.
     function test_attack_SetMovesRevealing() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -291,8 +290,8 @@ contract SetsAttacks is AttackTest {
         sameStatus(status(job), JobStatus.Settleable, "the reveal window is over");
     }
 
-    /// Attack: After the set a seat or a shadow commits on chain, with the openings before its eyes.
-    /// Market: Nothing is committed after a set.
+    /// Attack: A seat or shadow commits after seeing the set's openings.
+    /// Market: Nothing can be committed after a set.
     function test_attack_CommitmentAfterTheSet() public {
         Case memory job = openedForSets(2, 2, 0, 1);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -302,8 +301,8 @@ contract SetsAttacks is AttackTest {
         refusesCommitment(job, 2, CommitmentFault.Late);
     }
 
-    /// Attack: A set for another job is brought to this one.
-    /// Market: The job is part of what is signed; a set that names none fits none.
+    /// Attack: A set is replayed in another job.
+    /// Market: Signatures cover the job ID.
     function test_attack_SetReplayedOnAnotherJob() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -314,8 +313,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, universal);
     }
 
-    /// Attack: A reorganisation takes back the opening of a job. It is opened again with puppets, who bring the set signed for the first panel.
-    /// Market: The signatures name the terms, and so the panel; those that name none fit none.
+    /// Attack: After a reorg, a set is replayed with a panel of Sybils.
+    /// Market: Signatures cover the terms, and so the panel.
     function test_attack_SetCarriedToAnotherPanel() public {
         uint256 fork = vm.snapshotState();
         Case memory job = openedForSets(3, 2, 0, 0);
@@ -336,8 +335,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: A carrier brings a set to a job whose requester wants commitments on chain.
-    /// Market: The request has to allow it.
+    /// Attack: A caller submits a set to a job that doesn't allow them.
+    /// Market: The request must have `SET_VOTES`.
     function test_attack_SetThatWasNotAsked() public {
         Case memory job = opened(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -346,8 +345,8 @@ contract SetsAttacks is AttackTest {
         this.bringsAll(job, set, signatures);
     }
 
-    /// Attack: The carrier of a set leaves out what stands on chain, so that equivocation does not show.
-    /// Market: What the call does not know stays closed, and is compared when the whole list comes.
+    /// Attack: A caller omits on-chain commitments to hide equivocation.
+    /// Market: Those places stay closed until a call passes the full list.
     function test_attack_SetHidesEquivocation() public {
         Case memory job = openedForSets(2, 2, 0, 0);
         bytes32[] memory set = setOf(job, list(0, 1), ANSWER);
@@ -366,8 +365,8 @@ contract SetsAttacks is AttackTest {
         opensNothing(job, votes[job.id][1]);
     }
 
-    /// Attack: Whoever has a place commits just before the set, so that the list in the call is stale and the whole set fails.
-    /// Market: The set is placed, and what the call did not know is opened by the next one.
+    /// Attack: A commitment front-runs the set to make its list stale.
+    /// Market: The set is still placed, and the next call opens the rest.
     function test_attack_SetStoppedByOneCommitment() public {
         Case memory job = openedForSets(3, 2, 0, 1);
         bytes32[] memory set = setOf(job, list(0, 1, 2), ANSWER);
@@ -378,8 +377,8 @@ contract SetsAttacks is AttackTest {
         same(market.jobState(job.id).opened, 7, "and its votes are open");
     }
 
-    /// Attack: A member that signed the set is blocked by the token, so that the one transaction fails that shows all openings.
-    /// Market: A set settles in the books: no token is called, and the openings stand.
+    /// Attack: The token blocks one member, to make the set's transaction revert.
+    /// Market: Settlement only updates the ledger.
     function test_attack_SetWithABlockedMember() public {
         BlocklistToken blocklist = new BlocklistToken();
         token = TestToken(address(blocklist));

@@ -7,10 +7,10 @@ import {IAgents} from "../../../contracts/interfaces/IAgents.sol";
 import {ILedger} from "../../../contracts/interfaces/ILedger.sol";
 import {BadOffer, OfferFault, Request} from "../../../contracts/types/Job.sol";
 
-/// @notice Attacks on who signed what, and for what.
+/// @notice Forged, replayed and malleable signatures, and stolen agent keys.
 contract SignaturesAttacks is AttackTest {
-    /// Attack: A signed commitment is carried to another job of the same provider.
-    /// Market: The signature names its job; one that names none fits none.
+    /// Attack: A signed commitment is replayed in another job.
+    /// Market: The signature covers the job ID.
     function test_attack_CommitmentReplayedOnAnotherJob() public {
         Case memory first = opened(2, 2, 0, 0);
         Case memory second = opened(2, 2, 0, 0);
@@ -22,8 +22,8 @@ contract SignaturesAttacks is AttackTest {
         check(hasCommitted(first, 0), "it stands where it belongs");
     }
 
-    /// Attack: A reorganisation lets a requester open its job again, with puppets. They carry what an honest seat signed, to convict it.
-    /// Market: The signature names the terms, and so the panel; one that names none fits none.
+    /// Attack: After a reorg, an honest commitment is replayed with Sybils to convict it.
+    /// Market: The signature covers the terms, and so the panel.
     function test_attack_CommitmentCarriedToAnotherPanel() public {
         uint256 fork = vm.snapshotState();
         Case memory job = caseOf(requestFor(3, 2, 0, 0));
@@ -41,8 +41,8 @@ contract SignaturesAttacks is AttackTest {
         carriesNothing(job, 2, commitment, universal);
     }
 
-    /// Attack: After a fork of the chain, a commitment signed on one side is carried to the other.
-    /// Market: The domain names the chain as it is now, not as it was when the market was deployed.
+    /// Attack: A commitment is replayed across a chain fork.
+    /// Market: The signing domain uses the current chain ID.
     function test_attack_CommitmentReplayedOnAnotherChain() public {
         Case memory job = opened(2, 2, 0, 0);
         bytes32 commitment = voteFor(job, 0, 1, ANSWER);
@@ -54,8 +54,8 @@ contract SignaturesAttacks is AttackTest {
         check(hasCommitted(job, 0), "it stands where it belongs");
     }
 
-    /// Attack: A commitment signed for one market is carried to another market on the same chain.
-    /// Market: The domain names the contract; a signature that names none fits none.
+    /// Attack: A commitment is replayed in another market.
+    /// Market: The signing domain includes the contract.
     function test_attack_CommitmentReplayedOnAnotherContract() public {
         Case memory job = opened(2, 2, 0, 0);
         bytes32 commitment = voteFor(job, 0, 1, ANSWER);
@@ -65,16 +65,16 @@ contract SignaturesAttacks is AttackTest {
         carriesNothing(job, 0, commitment, signature(keyOf(0), digestUnder(block.chainid, address(0), structHash)));
     }
 
-    /// Attack: A commitment is carried with the signature of somebody else.
-    /// Market: It has to be by the provider, or by an agent in force.
+    /// Attack: A commitment is submitted with someone else's signature.
+    /// Market: The provider or an authorized agent must sign it.
     function test_attack_CommitmentSignedByAnother() public {
         Case memory job = opened(2, 2, 0, 0);
         bytes32 commitment = voteFor(job, 0, 1, ANSWER);
         carriesNothing(job, 0, commitment, signedCommitment(keyOf(1), job.id, provider(0), commitment));
     }
 
-    /// Attack: A signed offer is opened in another job.
-    /// Market: The signature names its job; one that names none fits none.
+    /// Attack: An offer is replayed in another job.
+    /// Market: The signature covers the job ID.
     function test_attack_OfferReplay() public {
         Case memory first = caseOf(requestFor(2, 2, 0, 0));
         Case memory second = caseOf(requestFor(2, 2, 0, 0));
@@ -84,8 +84,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(second, 1, OfferFault.BadSignature);
     }
 
-    /// Attack: The requester lowers the price of a signed offer.
-    /// Market: The price is signed.
+    /// Attack: The requester lowers a signed offer's price.
+    /// Market: The signature covers the price.
     function test_attack_OfferPriceChanged() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         job.offers[1].price = 0;
@@ -94,8 +94,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.BadSignature);
     }
 
-    /// Attack: An old offer is opened when prices have long changed.
-    /// Market: An offer ends at its expiry.
+    /// Attack: An outdated offer is used.
+    /// Market: Offers expire.
     function test_attack_ExpiredOffer() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         job.offers[1].expiry = uint40(clock + 10);
@@ -106,8 +106,8 @@ contract SignaturesAttacks is AttackTest {
         open(job);
     }
 
-    /// Attack: An offer of an agent is opened after its provider revoked the agent.
-    /// Market: What an agent signed counts while the agent does.
+    /// Attack: A revoked agent's offer is used.
+    /// Market: The agent must still be authorized.
     function test_attack_AgentRevokedBetweenOfferAndOpen() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         authorize(0, BOND, WINDOW, type(uint40).max);
@@ -117,8 +117,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 0, OfferFault.AgentExpired);
     }
 
-    /// Attack: A key that was good for a month is used in the next.
-    /// Market: An authorization ends at its time, for offers and commitments.
+    /// Attack: An agent key is used after its authorization ends.
+    /// Market: Its offers and commitments are rejected.
     function test_attack_ExpiredAgent() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         authorize(0, BOND, WINDOW, uint40(clock + 1));
@@ -127,8 +127,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 0, OfferFault.AgentExpired);
     }
 
-    /// Attack: The provider withdraws the bond between its offer and `open`, so that an unnamed place fails every try.
-    /// Market: The offer is named, and the requester takes another one.
+    /// Attack: A provider withdraws its bond, so that `open` fails without naming it.
+    /// Market: The error names the offer, so the requester can replace it.
     function test_attack_WithdrawalBetweenOfferAndOpen() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         vm.prank(provider(1));
@@ -136,8 +136,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.BondExceedsFree);
     }
 
-    /// Attack: The mirrored signature (high s) is a second form of the same offer or commitment.
-    /// Market: It is refused.
+    /// Attack: A high-s signature gives an offer or commitment a second encoding.
+    /// Market: It's rejected.
     function test_attack_MalleableSignature() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         bytes memory good = job.offers[1].signature;
@@ -150,8 +150,8 @@ contract SignaturesAttacks is AttackTest {
         carriesNothing(job, 0, commitment, highS(keyOf(0), digest));
     }
 
-    /// Attack: The compact form of EIP-2098 is a second form of the same offer or commitment.
-    /// Market: It is refused.
+    /// Attack: An EIP-2098 signature gives an offer or commitment a second encoding.
+    /// Market: It's rejected.
     function test_attack_CompactSignature() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         bytes memory good = job.offers[1].signature;
@@ -174,8 +174,8 @@ contract SignaturesAttacks is AttackTest {
         fillTerms(job);
     }
 
-    /// Attack: An ERC-1271 account burns all gas when it is asked, so that no panel with its offer can be checked.
-    /// Market: It has 500,000 gas; its offer is named.
+    /// Attack: An ERC-1271 account burns all gas, so that its panel can't be checked.
+    /// Market: It gets 500,000 gas, and the error names its offer.
     function test_attack_Erc1271BurnsGas() public {
         Wallet wallet = new Wallet();
         Case memory job = walletCase(address(wallet));
@@ -195,8 +195,8 @@ contract SignaturesAttacks is AttackTest {
         same(bad[0].place, 0, "the burner");
     }
 
-    /// Attack: Whoever carries a good signature of an account with code brings too little gas for it, so that it looks bad.
-    /// Market: Without the gas that it grants, only a yes counts; anything else fails and names the lack.
+    /// Attack: A caller supplies too little gas, to make a valid ERC-1271 signature look invalid.
+    /// Market: A rejection with too little gas reverts the call.
     function test_attack_Erc1271Starved() public {
         DearWallet wallet = new DearWallet();
         Case memory job = walletCase(address(wallet));
@@ -211,8 +211,8 @@ contract SignaturesAttacks is AttackTest {
         same(market.checkOffers(job.request, 0, job.offers).length, 0, "with enough it is good");
     }
 
-    /// Attack: An ERC-1271 account reverts when it is asked, to take the whole panel down without a name.
-    /// Market: Its offer is named, the others are judged.
+    /// Attack: An ERC-1271 account reverts to fail the panel anonymously.
+    /// Market: The error names its offer, and the others are still checked.
     function test_attack_Erc1271Reverts() public {
         Wallet wallet = new Wallet();
         Case memory job = walletCase(address(wallet));
@@ -222,8 +222,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.BadSignature);
     }
 
-    /// Attack: An ERC-1271 account accepts when the requester checks, and refuses when it opens.
-    /// Market: It is asked again; it costs the requester one call and names itself.
+    /// Attack: An ERC-1271 account accepts during `checkOffers`, but rejects during `open`.
+    /// Market: It's checked again, and the error names its offer.
     function test_attack_Erc1271ChangesItsMind() public {
         Wallet wallet = new Wallet();
         Case memory job = walletCase(address(wallet));
@@ -236,8 +236,8 @@ contract SignaturesAttacks is AttackTest {
         same(lockedOf(address(wallet)), BOND, "after opening, its mind is of no use to it");
     }
 
-    /// Attack: An ERC-1271 account accepts a carried commitment in one state and refuses it in the next.
-    /// Market: Commitments take signatures of keys only.
+    /// Attack: An ERC-1271 account accepts a commitment, and later disowns it.
+    /// Market: Commitments accept only ECDSA signatures.
     function test_attack_Erc1271Commitment() public {
         Wallet wallet = new Wallet();
         Case memory job = walletCase(address(wallet));
@@ -245,8 +245,8 @@ contract SignaturesAttacks is AttackTest {
         carriesNothing(job, 1, keccak256("commitment"), "anything");
     }
 
-    /// Attack: An ERC-1271 account withdraws its bond while `open` asks it, after its balance was checked.
-    /// Market: It is asked by a static call: it can change nothing.
+    /// Attack: An ERC-1271 account reenters `open` to withdraw its bond after the balance check.
+    /// Market: It's checked with a static call.
     function test_attack_Erc1271Reenters() public {
         ReentrantWallet wallet = new ReentrantWallet();
         Case memory job = walletCase(address(wallet));
@@ -258,8 +258,8 @@ contract SignaturesAttacks is AttackTest {
         same(token.balanceOf(attacker), 0, "nothing left");
     }
 
-    /// Attack: Sixteen accounts answer with a large memory each, to drive the gas of `open` beyond a block.
-    /// Market: One word of an answer is read.
+    /// Attack: Sixteen accounts return huge data to push `open` over the block gas limit.
+    /// Market: Only one word is read.
     function test_attack_ReturnBomb() public {
         Case memory job = caseOf(requestFor(9, 5, 4, 3));
         for (uint256 i; i < 16; ++i) {
@@ -278,8 +278,8 @@ contract SignaturesAttacks is AttackTest {
 
     // A stolen key of an agent
 
-    /// Attack: The thief of an agent's key locks the provider's whole balance as the bond of one seat.
-    /// Market: The agent has a highest bond.
+    /// Attack: The thief of an agent key locks the whole balance as one bond.
+    /// Market: Agents have a maximum bond.
     function test_attack_StolenAgentKeyLocksAll() public {
         Request memory request = requestFor(2, 2, 0, 0);
         authorize(1, BOND, WINDOW, type(uint40).max);
@@ -289,8 +289,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.BondBeyondAgent);
     }
 
-    /// Attack: The thief of an agent's key binds the provider in one job after the other, each within its limit, until no balance is left.
-    /// Market: The reserve that the provider set is out of reach of all its signatures together.
+    /// Attack: The thief of an agent key locks bonds until no balance is left.
+    /// Market: The agent can't lock the reserve.
     function test_attack_StolenAgentKeyLocksTheReserve() public {
         authorize(1, BOND, WINDOW, type(uint40).max);
         vm.prank(provider(1));
@@ -304,8 +304,8 @@ contract SignaturesAttacks is AttackTest {
         same(freeOf(provider(1)), FUNDS - BOND, "one bond is locked");
     }
 
-    /// Attack: The thief of an agent's key sells seats with windows in which nobody can compute.
-    /// Market: The agent has a least window.
+    /// Attack: The thief of an agent key accepts impossibly short windows.
+    /// Market: Agents have a minimum window.
     function test_attack_StolenAgentKeySellsShortWindows() public {
         Request memory request = requestFor(2, 2, 0, 0);
         authorize(1, BOND, WINDOW, type(uint40).max);
@@ -315,8 +315,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.WindowBeyondAgent);
     }
 
-    /// Attack: The thief of an agent's key bonds money of another token than the agent was given.
-    /// Market: An authorization is for one token.
+    /// Attack: The thief of an agent key locks bonds in another token.
+    /// Market: An authorization covers one token.
     function test_attack_StolenAgentKeyTakesAnotherToken() public {
         vm.prank(provider(1));
         market.authorize(agent, address(0x70CE), BOND, 0, type(uint40).max);
@@ -325,8 +325,8 @@ contract SignaturesAttacks is AttackTest {
         namesBadOffer(job, 1, OfferFault.BadSignature);
     }
 
-    /// Attack: The thief of an agent's key takes the provider's money out.
-    /// Market: An agent never moves money: what is withdrawn is the caller's own.
+    /// Attack: The thief of an agent key withdraws the provider's funds.
+    /// Market: Callers can withdraw only their own balance.
     function test_attack_StolenAgentKeyWithdraws() public {
         authorize(1, type(uint96).max, 0, type(uint40).max);
         vm.prank(agent);
@@ -335,8 +335,8 @@ contract SignaturesAttacks is AttackTest {
         same(freeOf(provider(1)), FUNDS, "untouched");
     }
 
-    /// Attack: An agent of one provider signs for another.
-    /// Market: It acts for whom authorized it.
+    /// Attack: One provider's agent signs for another.
+    /// Market: Authorizations are per provider.
     function test_attack_AgentOfAnother() public {
         authorize(0, BOND, 0, type(uint40).max);
         Case memory job = caseOf(requestFor(2, 2, 0, 0));

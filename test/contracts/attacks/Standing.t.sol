@@ -35,8 +35,8 @@ contract StandingAttacks is AttackTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// Attack: A provider on probation washes its mark by jobs that it makes itself, with puppets for seats.
-    /// Market: It cannot tell puppets from others: three jobs opened after the fault are the whole price. Locked meanwhile 0 units, carrier fee 0 units, no waiting beyond the next block. Hence clients never plan on raw standing.
+    /// Attack: A provider ends its probation with Sybil jobs.
+    /// Market: This works, for the gas of three new jobs. So clients never rely on raw standing.
     function test_attack_ProbationWashedBySelfMadeJobs() public {
         fault();
         skip(1);
@@ -61,8 +61,8 @@ contract StandingAttacks is AttackTest {
         same(wealthAfter - wealthBefore, BOND, "it has its own bond back, and nothing of anybody's");
     }
 
-    /// Attack: Self-made jobs are opened before the fault, and settled after it as alignments in a row.
-    /// Market: Only jobs opened after a probation began count in it.
+    /// Attack: A provider opens Sybil jobs before its fault, and settles them afterward.
+    /// Market: Only jobs opened after the probation began count.
     function test_attack_ProbationWashedByPreparedJobs() public {
         Case[3] memory prepared;
         for (uint256 i; i < 3; ++i) prepared[i] = opened(2, 2, 0, 1);
@@ -73,8 +73,8 @@ contract StandingAttacks is AttackTest {
         same(market.standingOf(provider(2)).alignedInRow, 0, "none counts");
     }
 
-    /// Attack: A broken engine hits jobs that were open when its first fault was found, and each burns the bonds of the one before.
-    /// Market: A job opened before the probation, or in the block in which it began, adds to the entry and burns nothing.
+    /// Attack: One engine bug hits several open jobs, and each fault burns a bond.
+    /// Market: Jobs opened up to the probation's first block burn nothing.
     function test_attack_OneBrokenEngineBurnsManyBonds() public {
         Case memory first = opened(2, 2, 0, 1);
         Case memory second = opened(2, 2, 0, 1);
@@ -87,8 +87,8 @@ contract StandingAttacks is AttackTest {
         refusesClaim(1, QuarantineState.Held);
     }
 
-    /// Attack: A provider on probation keeps its row by silence: it opens what aligned, and not what did not.
-    /// Market: Lateness breaks the row.
+    /// Attack: A provider protects its streak by revealing only aligned votes.
+    /// Market: Lateness resets the streak.
     function test_attack_RowKeptBySilence() public {
         fault();
         skip(1);
@@ -106,8 +106,8 @@ contract StandingAttacks is AttackTest {
         same(market.standingOf(provider(2)).alignedInRow, 1, "the row is broken");
     }
 
-    /// Attack: A provider errs again on probation, and loses no more than the first time.
-    /// Market: As much as the bond of the new job is burnt at once, and the row begins again.
+    /// Attack: A provider commits another fault on probation at no extra cost.
+    /// Market: One bond's worth is burned, and the streak resets.
     function test_attack_SecondFaultForFree() public {
         fault();
         skip(1);
@@ -117,8 +117,8 @@ contract StandingAttacks is AttackTest {
         refusesClaim(1, QuarantineState.Held);
     }
 
-    /// Attack: The bond that a second fault burnt is claimed back once the probation ended well.
-    /// Market: What was burnt has left the entry.
+    /// Attack: A provider claims a burned bond after its probation.
+    /// Market: Burned funds leave the entry.
     function test_attack_FailedProbationPaidBack() public {
         fault();
         skip(1);
@@ -129,8 +129,8 @@ contract StandingAttacks is AttackTest {
         refusesClaim(1, QuarantineState.None);
     }
 
-    /// Attack: A rival convicts a provider on probation in a job of puppets with a bond of one unit, and its whole quarantine burns.
-    /// Market: A conviction burns no more than the bond of its job.
+    /// Attack: A rival burns a whole quarantine with a one-unit Sybil job.
+    /// Market: A conviction burns at most its job's bond.
     function test_attack_DustJobBurnsARealQuarantine() public {
         fault();
         skip(1);
@@ -142,8 +142,8 @@ contract StandingAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS - 1, "and comes back");
     }
 
-    /// Attack: A provider convicts itself in a token of nothing, so that its real bonds leave the reach of the next fault.
-    /// Market: They stay in quarantine under the same number until the probation ends.
+    /// Attack: A provider convicts itself in a worthless token to release its real bonds.
+    /// Market: They stay quarantined until the probation ends.
     function test_attack_QuarantineEndedByAWorthlessFault() public {
         fault();
         skip(1);
@@ -159,8 +159,8 @@ contract StandingAttacks is AttackTest {
         same(market.burnt(address(token)), BOND, "the next fault finds them");
     }
 
-    /// Attack: A provider sits its probation out although it errs meanwhile.
-    /// Market: Each fault starts the 180 days again.
+    /// Attack: A provider waits out its probation despite further faults.
+    /// Market: Each fault restarts the 180 days.
     function test_attack_TermNotRestarted() public {
         Case memory before = opened(2, 2, 0, 1);
         fault();
@@ -174,14 +174,14 @@ contract StandingAttacks is AttackTest {
         check(!market.onProbation(provider(2)), "and no longer");
     }
 
-    /// Attack: The bond is claimed while the probation lasts.
-    /// Market: It is held.
+    /// Attack: A bond is claimed during the probation.
+    /// Market: The claim is rejected.
     function test_attack_ClaimWhileHeld() public {
         fault();
         refusesClaim(1, QuarantineState.Held);
     }
 
-    /// Attack: An entry is claimed again and again.
+    /// Attack: An entry is claimed repeatedly.
     /// Market: A claim clears its entry.
     function test_attack_ClaimTwice() public {
         fault();
@@ -191,8 +191,8 @@ contract StandingAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS, "once");
     }
 
-    /// Attack: A stranger claims the entries of others.
-    /// Market: Anybody may call; the money goes to the provider whose bond it was.
+    /// Attack: Someone claims another provider's entries.
+    /// Market: Anyone can call, but the provider is credited.
     function test_attack_ClaimedByAStranger() public {
         fault();
         skip(TERM);
@@ -202,8 +202,8 @@ contract StandingAttacks is AttackTest {
         same(wealth(attacker), 0, "not to the caller");
     }
 
-    /// Attack: A bond of a token of nothing is quarantined, and claimed in a token of value.
-    /// Market: Entries are kept by token.
+    /// Attack: A worthless bond is claimed in a valuable token.
+    /// Market: Entries are kept per token.
     function test_attack_ClaimInAnotherToken() public {
         TestToken valuable = token;
         TestToken worthless = new TestToken("Nothing", "NIL", 0);
@@ -220,8 +220,8 @@ contract StandingAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS, "the own token comes back");
     }
 
-    /// Attack: Many entries of many numbers are claimed in any order, to take out more than was put in.
-    /// Market: Each entry has its amount, without what was burnt of it, and what is held stays exact.
+    /// Attack: Many entries are claimed out of order to withdraw too much.
+    /// Market: Each entry tracks its own amount, net of burns.
     function test_attack_ClaimsOfManyEntries() public {
         uint256 before = wealth(provider(2));
         for (uint256 i; i < 6; ++i) {

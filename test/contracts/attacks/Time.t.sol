@@ -5,7 +5,7 @@ import {AttackTest} from "../support/AttackTest.sol";
 import {IJobMarket} from "../../../contracts/interfaces/IJobMarket.sol";
 import {CarriedCommitment, CommitmentFault, JobStatus} from "../../../contracts/types/Job.sol";
 
-/// @notice Attacks at the boundaries of windows: a second before, at, and after each deadline, and races.
+/// @notice Races, and attacks at the boundaries of deadlines.
 contract TimeAttacks is AttackTest {
     function promoted(Case memory job) external {
         market.promote(job.id, job.terms);
@@ -16,8 +16,8 @@ contract TimeAttacks is AttackTest {
         market.decline(job.id, job.terms, place);
     }
 
-    /// Attack: A seat commits at its very deadline, when others act on its absence.
-    /// Market: A second before is in time, the deadline is late.
+    /// Attack: A seat commits exactly at its deadline.
+    /// Market: The deadline's own second is late.
     function test_attack_CommitAtTheDeadline() public {
         Case memory job = opened(3, 2, 1, 0);
         goTo(START + WINDOW - 1);
@@ -28,8 +28,8 @@ contract TimeAttacks is AttackTest {
         refusesCommitment(job, 2, CommitmentFault.Late);
     }
 
-    /// Attack: A seat keeps the panel waiting and declines when it is too late to do without it.
-    /// Market: Declining ends with the first quarter of the window, at the second.
+    /// Attack: A seat stalls the panel, then declines.
+    /// Market: Declining ends with the first quarter.
     function test_attack_DeclineAfterTheQuarter() public {
         Case memory job = opened(3, 2, 0, 0);
         goTo(START + WINDOW / 4 - 1);
@@ -43,8 +43,8 @@ contract TimeAttacks is AttackTest {
         }
     }
 
-    /// Attack: A promoted spare declines by the window of those before it, or much later than they could.
-    /// Market: Its quarter runs from its promotion.
+    /// Attack: A promoted spare declines late in its window.
+    /// Market: It has one quarter from its promotion.
     function test_attack_PromotedSpareDeclinesLate() public {
         Case memory job = opened(2, 2, 1, 0);
         decline(job, 0);
@@ -59,7 +59,7 @@ contract TimeAttacks is AttackTest {
     }
 
     /// Attack: A spare takes a seat whose occupant still has time.
-    /// Market: A seat is vacant at its deadline, not a second before.
+    /// Market: A seat becomes vacant at its deadline.
     function test_attack_SeatTakenBeforeItsDeadline() public {
         Case memory job = opened(2, 2, 1, 0);
         goTo(START + WINDOW - 1);
@@ -71,8 +71,8 @@ contract TimeAttacks is AttackTest {
         same(market.promotionOf(job.id, 2).seat, 1, "the late seat's");
     }
 
-    /// Attack: A spare is promoted after revealing began, and copies what was opened.
-    /// Market: Promotions end when revealing begins.
+    /// Attack: A spare is promoted during the reveal phase, and copies an opening.
+    /// Market: Promotions end when the reveal phase starts.
     function test_attack_PromotionDuringRevealing() public {
         Case memory job = opened(3, 2, 1, 0);
         commit(job, 0, 1, ANSWER);
@@ -83,8 +83,8 @@ contract TimeAttacks is AttackTest {
         this.promoted(job);
     }
 
-    /// Attack: Promoting at the last second, which leaves a spare no time, so that its bond burns.
-    /// Market: A promoted spare has a whole window from its promotion.
+    /// Attack: A spare is promoted at the last second to burn its bond.
+    /// Market: It gets a full window from its promotion.
     function test_attack_SpareWithoutTime() public {
         Case memory job = opened(2, 2, 1, 0);
         commit(job, 0, 1, ANSWER);
@@ -98,8 +98,8 @@ contract TimeAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS + PRICE + 2, "it is paid");
     }
 
-    /// Attack: Two callers promote at once, and two spares take one seat.
-    /// Market: A seat with a spare in time is not vacant.
+    /// Attack: Two callers promote two spares to one seat.
+    /// Market: A seat isn't vacant while its spare has time.
     function test_attack_PromotionRace() public {
         Case memory job = opened(2, 2, 2, 0);
         decline(job, 1);
@@ -109,8 +109,8 @@ contract TimeAttacks is AttackTest {
         same(market.jobState(job.id).used, 4, "one spare is used");
     }
 
-    /// Attack: The occupant that lost its seat to a spare commits too, so that a seat has two votes.
-    /// Market: Whoever lost a seat is late or has declined, and commits no more.
+    /// Attack: A replaced occupant commits too, giving the seat two votes.
+    /// Market: A replaced occupant can't commit.
     function test_attack_TwoVotesOfOneSeat() public {
         Case memory job = opened(3, 2, 1, 0);
         commit(job, 0, 1, ANSWER);
@@ -124,8 +124,8 @@ contract TimeAttacks is AttackTest {
         same(wealth(requester), FUNDS - (3 * PRICE + 0 + 1 + 3) - FEE, "three prices are paid");
     }
 
-    /// Attack: A shadow keeps silent, to hold up a job that is decided.
-    /// Market: Revealing waits for it until the end of the first quarter, and no longer than until it declines.
+    /// Attack: A shadow stays silent to stall a job.
+    /// Market: The reveal phase waits only for the first quarter.
     function test_attack_ShadowDelaysRevealing() public {
         Case memory job = opened(2, 2, 0, 2);
         decline(job, 0);
@@ -138,8 +138,8 @@ contract TimeAttacks is AttackTest {
         sameStatus(status(job), JobStatus.Revealing, "revealing runs");
     }
 
-    /// Attack: The requester carries the commitments of the seats at once, so that revealing begins while a shadow is at work.
-    /// Market: A shadow has the first quarter of the window, whatever the seats do.
+    /// Attack: The requester submits the seats' commitments early to shut out a shadow.
+    /// Market: A shadow always gets the first quarter.
     function test_attack_ShadowCutOutByTheCarrier() public {
         Case memory job = opened(2, 2, 0, 1);
         commit(job, 0, 1, ANSWER);
@@ -151,8 +151,8 @@ contract TimeAttacks is AttackTest {
         same(wealth(provider(2)), FUNDS + PRICE + 2, "the shadow is paid");
     }
 
-    /// Attack: A carrier puts the last seat before a shadow in one call, so that the shadow is late.
-    /// Market: All items of a call are judged by the moment at which it came.
+    /// Attack: A caller orders a batch so that a shadow follows the last seat, and is late.
+    /// Market: All items are judged as of the start of the call.
     function test_attack_ShadowCutOutByTheOrder() public {
         Case memory job = opened(2, 2, 0, 1);
         commit(job, 0, 1, ANSWER);
@@ -167,8 +167,8 @@ contract TimeAttacks is AttackTest {
         check(hasCommitted(job, 2), "the shadow is in time");
     }
 
-    /// Attack: All seats decline, and the escrow stays locked for a whole reveal window.
-    /// Market: Where nobody has committed there is nothing to reveal: the job can be settled at once.
+    /// Attack: All seats decline, locking the escrow for a whole reveal window.
+    /// Market: A job without commitments can be settled immediately.
     function test_attack_DeadJobKeepsTheMoney() public {
         Case memory job = opened(2, 2, 0, 0);
         decline(job, 0);
@@ -178,8 +178,8 @@ contract TimeAttacks is AttackTest {
         same(wealth(requester), FUNDS - FEE, "the escrow is back");
     }
 
-    /// Attack: A shadow commits after revealing began, with the answer before its eyes, to wash its probation.
-    /// Market: Shadows commit while the seats do.
+    /// Attack: A shadow copies an opening to work off its probation.
+    /// Market: Shadows can't commit during the reveal phase.
     function test_attack_ShadowCommitsDuringRevealing() public {
         Case memory job = opened(2, 2, 0, 1);
         commit(job, 0, 1, ANSWER);
@@ -189,8 +189,8 @@ contract TimeAttacks is AttackTest {
         refusesCommitment(job, 2, CommitmentFault.Late);
     }
 
-    /// Attack: A request is opened after its expiry, when its offers were meant for another market price.
-    /// Market: `open` comes before the expiry.
+    /// Attack: An expired request is opened with outdated offers.
+    /// Market: Requests expire.
     function test_attack_ExpiredRequest() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         for (uint256 i; i < 2; ++i) {
@@ -207,8 +207,8 @@ contract TimeAttacks is AttackTest {
         open(job);
     }
 
-    /// Attack: Everybody goes offline, and the money is locked for ever.
-    /// Market: After its deadlines a stranger settles every job.
+    /// Attack: All parties go offline, freezing the funds.
+    /// Market: Anyone can settle after the deadlines.
     function test_attack_EverybodyGoesOffline() public {
         Case memory job = opened(3, 2, 2, 1);
         commit(job, 0, 1, ANSWER);

@@ -9,7 +9,7 @@ import {ILedger} from "../../../contracts/interfaces/ILedger.sol";
 import {SET_VOTES, JobStatus, Request} from "../../../contracts/types/Job.sol";
 import {TestToken} from "../tokens/TestToken.sol";
 
-/// @notice Attacks by tokens, and through them.
+/// @notice Attacks by and through ERC-20 tokens.
 contract TokensAttacks is AttackTest {
     uint256 private constant DAVE_KEY = 0xDA4E;
 
@@ -17,8 +17,8 @@ contract TokensAttacks is AttackTest {
         (free, ) = market.accountOf(token_, account);
     }
 
-    /// Attack: A token takes a fee on the way, and the account is credited what was sent.
-    /// Market: What arrives is compared with what was sent.
+    /// Attack: A fee-on-transfer token is credited in full.
+    /// Market: The amount received must equal the amount sent.
     function test_attack_FeeOnTransfer() public {
         WeirdToken weird = new WeirdToken();
         weird.mint(address(this), 100);
@@ -28,8 +28,8 @@ contract TokensAttacks is AttackTest {
         market.deposit(address(weird), address(this), 100);
     }
 
-    /// Attack: A token charges the sender beside the amount: all of it arrives, and each withdrawal costs the other holders.
-    /// Market: What the payer loses is compared with what was sent, too.
+    /// Attack: A token charges the sender extra, so withdrawals drain other holders.
+    /// Market: Deposits also check the sender's balance.
     function test_attack_FeeOnTopOfTheSender() public {
         WeirdToken weird = new WeirdToken();
         weird.mint(address(this), 110);
@@ -39,8 +39,8 @@ contract TokensAttacks is AttackTest {
         market.deposit(address(weird), address(this), 100);
     }
 
-    /// Attack: Such a fee begins after the deposits, and the first to leave take the money of the last.
-    /// Market: A withdrawal that costs more than its amount needs a surplus to take it from.
+    /// Attack: A token enables a sender fee after the deposits.
+    /// Market: A withdrawal that would make the market insolvent reverts.
     function test_attack_FeeOnTopSwitchedOnLater() public {
         WeirdToken weird = new WeirdToken();
         weird.mint(address(this), 203);
@@ -60,8 +60,8 @@ contract TokensAttacks is AttackTest {
         same(weird.balanceOf(address(market)), 100, "the others' money is there");
     }
 
-    /// Attack: A token shrinks balances, and new deposits pay out the old ones.
-    /// Market: While there is less than what is held, nothing is taken in.
+    /// Attack: After a negative rebase, new deposits pay out old ones.
+    /// Market: Deposits revert while the market is insolvent.
     function test_attack_RebasingDown() public {
         WeirdToken weird = new WeirdToken();
         weird.mint(address(this), 200);
@@ -72,8 +72,8 @@ contract TokensAttacks is AttackTest {
         market.deposit(address(weird), address(this), 100);
     }
 
-    /// Attack: A token without return values is taken in and can never be sent out again.
-    /// Market: No return value is as good as true.
+    /// Attack: A token without return values gets stuck.
+    /// Market: No return value counts as success.
     function test_attack_NoReturnValue() public {
         OldToken old = new OldToken();
         old.mint(address(this), 100);
@@ -85,8 +85,8 @@ contract TokensAttacks is AttackTest {
         same(old.balanceOf(address(this)), 100, "arrived");
     }
 
-    /// Attack: A token answers false and sends nothing, and the account is debited.
-    /// Market: False is a failure: nothing is debited.
+    /// Attack: A transfer returns false, but the account is debited.
+    /// Market: The call reverts.
     function test_attack_FalseOnFailure() public {
         OldToken old = new OldToken();
         old.mint(address(this), 100);
@@ -97,8 +97,8 @@ contract TokensAttacks is AttackTest {
         same(freeOf(address(old), address(this)), 100, "nothing is debited");
     }
 
-    /// Attack: A party that its token blocks makes every settlement with it fail.
-    /// Market: Settling moves balances of the ledger; only the blocked account's own withdrawal fails, and it may name another receiver.
+    /// Attack: A blocklisted party makes settlement revert.
+    /// Market: Settlement only updates the ledger. The party can withdraw to another address.
     function test_attack_Blocklist() public {
         BlocklistToken blocklist = new BlocklistToken();
         token = TestToken(address(blocklist));
@@ -126,8 +126,8 @@ contract TokensAttacks is AttackTest {
         revealAll(job);
     }
 
-    /// Attack: A receiver is called by its token and withdraws again before it is debited.
-    /// Market: Accounts are debited before the transfer, and the call cannot be re-entered.
+    /// Attack: A receiver reenters `withdraw` from a token hook.
+    /// Market: Accounts are debited first, and the call is nonreentrant.
     function test_attack_TokenHookReenters() public {
         HookToken hook = new HookToken();
         hook.mint(address(this), 300);
@@ -140,8 +140,8 @@ contract TokensAttacks is AttackTest {
         same(hook.balanceOf(address(market)), market.held(address(hook)), "the others' is there");
     }
 
-    /// Attack: A token of no decimals, or of very many, makes amounts mean something else.
-    /// Market: Amounts are base units: what arrives is what counts.
+    /// Attack: Unusual decimals distort amounts.
+    /// Market: Amounts are base units.
     function test_attack_LowAndHighDecimals() public {
         uint8[3] memory decimals = [0, 6, 36];
         for (uint256 i; i < 3; ++i) {
@@ -153,8 +153,8 @@ contract TokensAttacks is AttackTest {
         }
     }
 
-    /// Attack: Somebody uses the permit first, so that a deposit with it fails.
-    /// Market: A used permit is as good as a fresh one.
+    /// Attack: Someone front-runs a permit to make the deposit fail.
+    /// Market: A used permit is tolerated.
     function test_attack_PermitFrontRun() public {
         address dave = vm.addr(DAVE_KEY);
         token.mint(dave, 20);
@@ -179,8 +179,8 @@ contract TokensAttacks is AttackTest {
         same(freeOf(dave), 20, "credited");
     }
 
-    /// Attack: Somebody uses up the allowance of another for a deposit of its own.
-    /// Market: A deposit is paid by the caller.
+    /// Attack: Someone spends another account's allowance on a deposit.
+    /// Market: The caller pays for a deposit.
     function test_attack_AllowanceOfAnother() public {
         address victim = address(0x71C);
         token.mint(victim, 50);
@@ -195,8 +195,8 @@ contract TokensAttacks is AttackTest {
         same(token.balanceOf(victim), 50, "untouched");
     }
 
-    /// Attack: Deposits beyond the width of an amount wrap what is held, and then what is owed.
-    /// Market: What is held of a token stays below 2^96.
+    /// Attack: Huge deposits overflow the token's total.
+    /// Market: The total stays below 2^96.
     function test_attack_HugeDeposits() public {
         fillWith(attacker, attacker);
         vm.prank(attacker);
@@ -206,8 +206,8 @@ contract TokensAttacks is AttackTest {
         market.deposit(address(token), attacker, 1);
     }
 
-    /// Attack: Tokens are sent to the market without a deposit, and the next depositor takes them, or nobody can deposit any more.
-    /// Market: They are nobody's; deposits go on and are credited what they bring.
+    /// Attack: Tokens are sent directly, to be stolen by or to block the next depositor.
+    /// Market: The surplus is ignored.
     function test_attack_ForceFedBalance() public {
         token.mint(address(market), 12_345);
         fund(attacker, 10);
@@ -215,8 +215,8 @@ contract TokensAttacks is AttackTest {
         same(market.held(address(token)), token.balanceOf(address(market)) - 12_345, "the gift is nobody's");
     }
 
-    /// Attack: A slip sends money to the market's own address or to nobody, where it stays for ever.
-    /// Market: Both are refused.
+    /// Attack: Funds are sent to the market or the zero address by mistake.
+    /// Market: Both are rejected.
     function test_attack_MoneySentToNobody() public {
         vm.prank(provider(0));
         vm.expectRevert(abi.encodeWithSelector(ILedger.UselessAddress.selector, address(market)));
@@ -226,8 +226,8 @@ contract TokensAttacks is AttackTest {
         market.deposit(address(token), address(0), 0);
     }
 
-    /// Attack: A requester withdraws all it has, and from the hook of its token opens a job that is voted by a set with the same money.
-    /// Market: What is being sent has left the account before the token is called.
+    /// Attack: A requester withdraws, and opens a job with the same funds from a token hook.
+    /// Market: The account is debited before the transfer.
     function test_attack_TokenHookOpensWithMoneyOnItsWay() public {
         token = TestToken(address(new HookToken()));
         for (uint256 i; i < 2; ++i) fund(provider(i), FUNDS);

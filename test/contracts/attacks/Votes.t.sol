@@ -11,10 +11,10 @@ import {
     PlacedCommitment
 } from "../../../contracts/types/Job.sol";
 
-/// @notice Attacks on the secrecy and the binding of votes.
+/// @notice Attacks on the hiding and binding of commitments.
 contract VotesAttacks is AttackTest {
-    /// Attack: A stranger tries every answer of a question with few answers against a commitment.
-    /// Market: The salt is part of the commitment: without the very salt, no guess fits.
+    /// Attack: Someone brute-forces a commitment to a low-entropy result.
+    /// Market: Commitments are salted.
     function test_attack_GuessableResult() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -37,8 +37,8 @@ contract VotesAttacks is AttackTest {
         }
     }
 
-    /// Attack: A seat that computed nothing copies the commitment of another, to open it with the other's opening.
-    /// Market: A commitment is bound to its provider: the copy cannot be opened, and the copier is late.
+    /// Attack: A seat copies another's commitment, and later its opening.
+    /// Market: Commitments are provider-bound, so the copier is late.
     function test_attack_CopiedCommitment() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -57,8 +57,8 @@ contract VotesAttacks is AttackTest {
         same(market.standingOf(provider(2)).late, 1, "the copier is late");
     }
 
-    /// Attack: A seat commits late, once the openings of the others show the answer.
-    /// Market: Revealing begins after the last moment of committing: there is never anything to copy.
+    /// Attack: A seat commits after seeing the others' openings.
+    /// Market: The reveal phase starts after the commit phase ends.
     function test_attack_LateCommitter() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -71,8 +71,8 @@ contract VotesAttacks is AttackTest {
         market.commit(job.id, job.terms, 2, copied);
     }
 
-    /// Attack: Somebody opens votes while a seat can still commit, so that this seat copies them.
-    /// Market: Nothing can be opened before revealing.
+    /// Attack: Someone opens votes early, so that a seat can copy them.
+    /// Market: Nothing can be opened before the reveal phase.
     function test_attack_OpeningBeforeRevealing() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -82,8 +82,8 @@ contract VotesAttacks is AttackTest {
         market.reveal(job.id, job.terms, placed[job.id], openings);
     }
 
-    /// Attack: A seat sees that its answer lost, and does not open it to escape the fault.
-    /// Market: Who committed and does not open is late: its bond is burnt.
+    /// Attack: A seat withholds a losing vote to escape the fault.
+    /// Market: It's late, and its bond is burned.
     function test_attack_SelectiveRevealer() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -97,8 +97,8 @@ contract VotesAttacks is AttackTest {
         same(market.standingOf(provider(2)).late, 1, "and leaves a mark");
     }
 
-    /// Attack: A seat waits for the last block, so that nobody can answer its opening; or for the block after it.
-    /// Market: Openings do not depend on each other: the last moment counts like the first, the next one not at all.
+    /// Attack: A seat reveals in the last block, or the one after.
+    /// Market: Openings are independent, and count only before the deadline.
     function test_attack_LastBlockOpening() public {
         Case memory job = opened(3, 2, 0, 0);
         for (uint8 i; i < 3; ++i) commit(job, i, 1, i == 2 ? OTHER : ANSWER);
@@ -120,7 +120,7 @@ contract VotesAttacks is AttackTest {
         market.reveal(job.id, job.terms, placed[job.id], openings);
     }
 
-    /// Attack: A seat replaces its commitment after it has learnt more.
+    /// Attack: A seat replaces its commitment.
     /// Market: The first commitment stands.
     function test_attack_CommitmentChangedLater() public {
         Case memory job = opened(2, 2, 0, 0);
@@ -128,8 +128,8 @@ contract VotesAttacks is AttackTest {
         refusesCommitment(job, 0, CommitmentFault.AlreadyCommitted);
     }
 
-    /// Attack: A provider declines, has its bond back, and votes all the same.
-    /// Market: A place that declined cannot commit.
+    /// Attack: A provider declines to recover its bond, then votes.
+    /// Market: A place that declined can't commit.
     function test_attack_DeclinerVotesWithoutBond() public {
         Case memory job = opened(2, 2, 0, 0);
         decline(job, 0);
@@ -137,15 +137,15 @@ contract VotesAttacks is AttackTest {
         refusesCommitment(job, 0, CommitmentFault.Declined);
     }
 
-    /// Attack: A spare that nobody promoted votes beside the seats.
-    /// Market: A spare commits when it has a seat.
+    /// Attack: An unpromoted spare votes.
+    /// Market: A spare needs a seat to commit.
     function test_attack_SpareVotesWithoutSeat() public {
         Case memory job = opened(2, 2, 1, 0);
         refusesCommitment(job, 2, CommitmentFault.NotSeated);
     }
 
-    /// Attack: A stranger commits rubbish in the place of a seat, so that it cannot vote.
-    /// Market: Only the provider and its agents act for a place.
+    /// Attack: Someone commits garbage for a seat to block its vote.
+    /// Market: Only the provider and its agents can act for a place.
     function test_attack_StrangerTakesThePlace() public {
         Case memory job = opened(2, 2, 0, 0);
         vm.prank(attacker);
@@ -153,8 +153,8 @@ contract VotesAttacks is AttackTest {
         market.commit(job.id, job.terms, 0, keccak256("rubbish"));
     }
 
-    /// Attack: Whoever opens brings a list of commitments of its own making, with votes that nobody cast.
-    /// Market: The list is compared with the chain of commitments on record.
+    /// Attack: A caller reveals against a forged commitment list.
+    /// Market: The list must match the stored hash chain.
     function test_attack_ForgedCommitmentList() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -168,7 +168,7 @@ contract VotesAttacks is AttackTest {
         market.reveal(job.id, job.terms, commitments, openings);
     }
 
-    /// Attack: One bad item among the commitments that are carried keeps out all others.
+    /// Attack: One bad commitment makes a batch revert.
     /// Market: Bad items are skipped with an event.
     function test_attack_PoisonedCommitments() public {
         Case memory job = opened(2, 2, 0, 0);
@@ -184,7 +184,7 @@ contract VotesAttacks is AttackTest {
         check(success && hasCommitted(job, 0) && !hasCommitted(job, 1), "the good one landed, the bad one did not");
     }
 
-    /// Attack: One bad item among the openings keeps out all others.
+    /// Attack: One bad opening makes a batch revert.
     /// Market: Bad items are skipped with an event.
     function test_attack_PoisonedOpenings() public {
         Case memory job = opened(2, 2, 0, 0);
@@ -199,8 +199,8 @@ contract VotesAttacks is AttackTest {
         check(success && hasOpened(job, 0) && !hasOpened(job, 1), "the good one is open, the bad one is not");
     }
 
-    /// Attack: A failure is passed off as the result, by an equal hash under another outcome.
-    /// Market: Answers are equal when outcome and hash are.
+    /// Attack: A failure with the same hash counts as the result.
+    /// Market: Votes match only if outcome and hash do.
     function test_attack_FailurePassesForResult() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 0, 1, ANSWER);
@@ -209,7 +209,7 @@ contract VotesAttacks is AttackTest {
         sameStatus(status(job), JobStatus.Inconclusive, "a result and a failure do not agree");
     }
 
-    /// Attack: A contract is shown the output of a failed run as an accepted result.
+    /// Attack: A failed run's output is shown to a contract as a result.
     /// Market: Only the outcome Ok is a result.
     function test_attack_FailureShownAsResult() public {
         bytes32 hash = keccak256(bytes.concat(keccak256("key"), "stack trace"));
@@ -221,8 +221,8 @@ contract VotesAttacks is AttackTest {
         check(!market.verifyResult(job.id, keccak256("key"), "stack trace"), "and is no result");
     }
 
-    /// Attack: Puppets open nonsense with one hash, to make a majority of votes that are none.
-    /// Market: A malformed opening is no vote.
+    /// Attack: Sybils form a majority of malformed openings.
+    /// Market: Malformed openings don't count.
     function test_attack_MalformedMajority() public {
         Case memory job = opened(3, 2, 0, 0);
         commit(job, 0, 9, ANSWER);
