@@ -40,18 +40,20 @@ export function renderGas({ jobs, defaultJob, worst, codeBytes, queries }: Measu
     return count(Math.max(0, ...gas.slice(1).map((each, index) => each - (gas[index] ?? 0))));
   };
   const size = (bytes: number): string => `${count(bytes)} of ${count(MAX_CODE_BYTES)} bytes`;
-  const settlements = Object.entries(worst).map(([name, gas]) => `${name} ${count(gas)}`);
-  return `Gas of a whole job in steady state (deposits made, accounts used before, standing updated), least quorum, from \`npm run bench -- gas\`:
+  const settlements = Object.entries(worst).map(([name, gas]) => row(`gas, worst case: ${name}`, count(gas)));
+  return `| Figure | Value |
+|---|---:|
+${row("gas of the default job: three seats, one spare, set votes", `${count(defaultJob.gas)} in ${defaultJob.transactions} tx`)}
+${settlements.join("\n")}
+${row("`JobMarket` code size", size(codeBytes))}
+${row("`QueryMarket` code size", size(queries.codeBytes))}
 
-| seats | each provider commits for itself | commitments carried by one | votes by a signed set |
+Gas per job, with the smallest quorum and no spare:
+
+| Seats | Individual commitments | Batched commitments | Set votes |
 |---:|---:|---:|---:|
 ${seats.map((n) => row(`${n}`, ...ways.map((way) => cell(way, n)))).join("\n")}
-${row("a further seat, at most", ...ways.map(marginal))}
-
-The table's panels have no spare. By default, \`job run\`, the SDK and the web app order three seats and one spare, and the seats vote by a signed set [wherever that's safe](decisions/0004-set-votes-by-default.md): ${count(defaultJob.gas)} gas in ${defaultJob.transactions} tx. With \`--json\`, the benchmark also runs that job through \`runJob\` with real agents, and fails if it differs by more than 2%.
-
-The largest panels, 16 places, providers new to standing: ${settlements.join("; ")}.
-Code: \`JobMarket\` ${size(codeBytes)}, \`QueryMarket\` ${size(queries.codeBytes)}.
+${row("each extra seat, at most", ...ways.map(marginal))}
 `;
 }
 
@@ -62,16 +64,14 @@ export function renderQueries(
 ): string {
   const each = (title: string, cell: (circuit: MeasuredCircuit, name: string) => number | undefined): string =>
     row(title, ...Object.entries(circuits).map(([name, circuit]) => count(cell(circuit, name))));
-  return `A question, from \`npm run bench -- gas\` and the tests of the circuits:
-
-${row("", ...Object.keys(circuits))}
+  return `${row("", ...Object.keys(circuits))}
 |---|${"---:|".repeat(Object.keys(circuits).length)}
 ${each("constraints", ({ constraints }) => constraints)}
 ${each("public signals", ({ publicSignals }) => publicSignals.length)}
 ${each("gas: verification alone", ({ verifyGas }) => verifyGas)}
 ${each("gas: `ask`", () => queries.ask)}
 ${each("gas: `answer`, paid in the same transaction", (_, name) => queries.answer[name])}
-${each("gas: each further answer of a batch", () => queries.furtherProof)}
+${each("gas: each extra answer in a batch", () => queries.furtherProof)}
 ${each("gas: `expire`", () => queries.expire)}
 `;
 }

@@ -393,9 +393,10 @@ describe("texts", () => {
     const defaultJob = { ...job, way: "carried", gas: 380_000 } as const;
     const queries = { codeBytes: 13_000, ask: 80_000, answer: { small: 300_000 }, furtherProof: 1, expire: 1 };
     const gas = renderGas({ codeBytes: 24_000, jobs, defaultJob, worst: { "settle 16 seats": 1_000_000 }, queries });
-    assert.match(gas, /By default.*: 380,000 gas in 3 tx/);
+    assert.match(gas, /default job.*\| 380,000 in 3 tx \|/);
     assert.match(gas, /\| 3 \| 420,000 in 3 tx \| 345,678 in 3 tx \| – \|\n\| 4 \| – \| 400,000 in 3 tx \| – \|/);
-    assert.match(gas, /a further seat, at most \| 0 \| 54,322 \| 0 \|[\s\S]*settle 16 seats 1,000,000/);
+    assert.match(gas, /each extra seat, at most \| 0 \| 54,322 \| 0 \|/);
+    assert.match(gas, /settle 16 seats \| 1,000,000 \|/);
     const circuit = { constraints: 1_000, publicSignals: ["cipher"], verifyGas: 200_000 };
     const table = renderQueries({ small: circuit, large: circuit }, queries);
     assert.match(table, /\| {2}\| small \| large \|\n\|---\|---:\|---:\|\n\| constraints \| 1,000 \| 1,000 \|/);
