@@ -90,7 +90,7 @@ export function checkRecord(record: RecordData): void {
   }
   if (values.some((number) => number < 0n || number >= VALUE_LIMIT)) {
     throw new FatalError("VALUE_OUT_OF_RANGE", "A value of the record does not fit into 64 bits. Encode it first.", {
-      docsPath: "protocol/queries.md#what-numbers-mean",
+      docsPath: "protocol/queries.md#identifiers-and-values",
     });
   }
   const unused = record.kind === "scorecard" ? values.slice(record.scorecard.fields.length) : [];

@@ -79,7 +79,7 @@ export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Add
     throw new FatalError(
       "WALLET_NOT_DETERMINISTIC",
       `The wallet ${bytes === undefined ? "didn't give an ECDSA signature" : "signed the same message in two ways"}, so you couldn't recover a key made from it. Use another wallet or a key file.`,
-      { docsPath: "protocol/queries.md#key-of-a-subject" },
+      { docsPath: "protocol/queries.md#subject-keys" },
     );
   }
   // Without v: wallets write it as 0, 1, 27 or 28.

@@ -33,7 +33,7 @@ export function assertField(value: bigint, name: string): bigint {
   throw new FatalError(
     "FIELD_OVERFLOW",
     `${name} is ${value < 0n ? "negative" : "not below the field's modulus"}: a circuit would reduce it to another number. Check where it was read from.`,
-    { docsPath: "protocol/circuits.md#who-checks-what", details: { name } },
+    { docsPath: "protocol/circuits.md#checks-outside-the-circuit", details: { name } },
   );
 }
 

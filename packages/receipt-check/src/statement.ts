@@ -429,13 +429,13 @@ function greatestCommonDivisor(a: bigint, b: bigint): bigint {
 
 function invalid(why: string, subject = "The statement"): never {
   throw new FatalError("STATEMENT_INVALID", `${subject} ${why}.`, {
-    docsPath: "protocol/queries.md#what-numbers-mean",
+    docsPath: "protocol/queries.md#identifiers-and-values",
   });
 }
 
 function vacuous(why: string): never {
   throw new FatalError("STATEMENT_VACUOUS", `The statement says nothing about anybody. ${why}.`, {
-    docsPath: "protocol/circuits.md#who-checks-what",
+    docsPath: "protocol/circuits.md#checks-outside-the-circuit",
   });
 }
 

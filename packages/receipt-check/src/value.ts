@@ -42,7 +42,7 @@ export function encodeValue(decimal: string, definition: AttributeDefinition): b
   const unit = rest.join(" ");
   const refuse = (why: string): never => {
     throw new FatalError("VALUE_INVALID", `The value of ${quoted(definition)} ${why}.`, {
-      docsPath: "protocol/queries.md#what-numbers-mean",
+      docsPath: "protocol/queries.md#identifiers-and-values",
       details: { attribute: definition.name },
     });
   };

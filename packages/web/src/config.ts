@@ -154,7 +154,7 @@ function invalid(cause: z.ZodError): FatalError {
   return new FatalError(
     "SITE_CONFIG_INVALID",
     `The configuration of the web app cannot be used:\n${z.prettifyError(cause)}\nCorrect these fields.`,
-    { cause, docsPath: "web.md#configuration" },
+    { cause, docsPath: "operate/web-app.md#configuration" },
   );
 }
 

@@ -130,7 +130,7 @@ async function requireFit(context: Context): Promise<void> {
   const node = await context.publicClient();
   const lacking = (what: string): FatalError =>
     new FatalError("CHAIN_UNSUPPORTED", `A market can't work on ${titleOf(network)}: ${what}. Nothing was sent.`, {
-      docsPath: "operate/deploy.md#what-has-to-be-on-the-chain",
+      docsPath: "operate/deploy.md#requirements",
     });
   if ((await read(node.getBlock())).baseFeePerGas === null) throw lacking("its blocks have no base fee (EIP-1559)");
   await read(node.call({ data: CANCUN_PROBE })).catch((error: unknown) => {

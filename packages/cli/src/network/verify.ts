@@ -56,7 +56,7 @@ export async function verifyBytecode(
         throw new FatalError(
           "BYTECODE_DIFFERS",
           `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. Ask whoever deployed it which version of Quorate they used.`,
-          { docsPath: "operate/deploy.md#how-anybody-checks-what-is-deployed" },
+          { docsPath: "operate/deploy.md#verify-a-deployment" },
         );
       } catch (error) {
         // Pruned nodes forget old transactions.

@@ -36,7 +36,7 @@ async function fetchSite(): Promise<ReturnType<typeof parseSiteConfig>> {
     throw new FatalError(
       "SITE_CONFIG_MISSING",
       "This app can't read its config.json, so it doesn't know any market. Put that file beside the app, then reload the page.",
-      { cause, docsPath: "web.md#configuration" },
+      { cause, docsPath: "operate/web-app.md#configuration" },
     );
   }
   return parseSiteConfig(json);
