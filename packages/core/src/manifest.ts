@@ -29,13 +29,13 @@ export function engineOf(file: string): Engine["name"] | undefined {
 
 /** What a run may use. */
 export type RunLimits = {
-  /** Units of the named engine. */
+  /** Compute limit, in the engine's units. */
   readonly fuel: number;
-  /** Memory of the program, bytes. */
+  /** Maximum memory of the program. */
   readonly memoryBytes: number;
-  /** Output, bytes. */
+  /** Maximum size of its output. */
   readonly outputBytes: number;
-  /** Milliseconds; only the host sees it, so running longer is a report, never a failure. */
+  /** Maximum run time. It isn't deterministic, so a provider reports a timeout instead of voting for a failure. */
   readonly wallTimeMs: number;
 };
 

@@ -4,45 +4,64 @@ import type { Requirements, RunLimits } from "./manifest.ts";
 
 /** Prices of one token, base units. Each part is rounded up. */
 export type Prices = {
-  /** Price of taking a place at all. */
+  /** Flat price per job. */
   readonly base: bigint;
-  /** Per million units of fuel that the requirements allow. */
+  /** Price per million units of fuel that the job allows. */
   readonly perMegafuel: bigint;
-  /** Per MiB of memory that the requirements allow. */
+  /** Price per MiB of memory that the job allows. */
   readonly perMebibyteMemory: bigint;
-  /** Per MiB of output that the requirements allow. */
+  /** Price per MiB of output that the job allows. */
   readonly perMebibyteOutput: bigint;
-  /** Per second of wall time that the requirements allow. */
+  /** Price per second of run time that the job allows. */
   readonly perSecond: bigint;
-  /** Per MiB of package. The size is read from the package's root block, or taken as `limits.packageBytes` while no relay has it. */
+  /** Price per MiB of program and data. Until a relay has the package, `limits.packageBytes` is charged. */
   readonly perMebibytePackage: bigint;
 };
 
 /** What a provider takes in one token. */
 export type TokenTerms = {
+  /** A job's price is the sum of these parts, each rounded up. */
   readonly prices: Prices;
-  /** Bonds that this provider is ready to lock for one place, base units. */
-  readonly bond: { readonly least: bigint; readonly most: bigint };
+  /** The bonds that the provider is willing to lock per job. */
+  readonly bond: {
+    /** Minimum bond, in base units. */
+    readonly least: bigint;
+    /** Maximum bond, in base units. */
+    readonly most: bigint;
+  };
 };
 
 /** What a provider takes and for how much, whoever asks. */
 export type ProviderTerms = {
-  /** By lower-case address. */
+  /** Accepted ERC-20 tokens, by lowercase address. */
   readonly tokens: Readonly<Record<Address, TokenTerms>>;
-  /** Least call-out share of the price, ten thousandths (0..5000). */
+  /** Minimum no-result fee, in basis points of the price. */
   readonly leastCalloutBps: number;
+  /** The deadlines that the provider accepts. */
   readonly windows: {
+    /** Shortest commit window. */
     readonly leastCommitSeconds: number;
+    /** Longest commit window. */
     readonly longestCommitSeconds: number;
+    /** Shortest reveal window. */
     readonly leastRevealSeconds: number;
+    /** Longest reveal window. */
     readonly longestRevealSeconds: number;
-    /** Longest time a bond may stay locked if everybody else is as slow as the rules allow. */
+    /** Longest time that a bond may stay locked if everyone else is as slow as the rules allow. */
     readonly longestLockSeconds: number;
   };
-  /** Engines offered; absent: everything the sandbox has. */
-  readonly engines?: readonly { readonly name: string; readonly version: string }[] | undefined;
+  /** Sandbox engines to offer. All installed ones if omitted. */
+  readonly engines?:
+    | readonly {
+        /** Such as `wasi-p1`. */
+        readonly name: string;
+        /** Its exact version. */
+        readonly version: string;
+      }[]
+    | undefined;
+  /** The most that a job may ask for. */
   readonly limits: RunLimits & {
-    /** Largest encrypted package that is fetched. */
+    /** Maximum size of the encrypted program and data. */
     readonly packageBytes: number;
   };
 };

@@ -40,11 +40,11 @@ export const foundingProvidersSetting: z.ZodType<readonly { readonly provider: A
 
 /** What a node takes. Whatever is absent is found out. */
 export type NodeLimits = {
-  /** Calls of one request; 1 for a node that takes no lists of calls. */
+  /** Maximum calls in one batch request. 1 turns batching off. */
   readonly batch?: number | undefined;
-  /** Calls of a second. */
+  /** Maximum calls per second. */
   readonly perSecond?: number | undefined;
-  /** Blocks of one question for logs. */
+  /** Maximum blocks in one `eth_getLogs` call. */
   readonly logRange?: number | undefined;
 };
 

@@ -2,7 +2,9 @@ import type { Address } from "viem";
 
 /** Where signatures of the market count: one contract on one chain. */
 export type MarketDomain = {
+  /** EIP-155 chain ID. */
   readonly chainId: number;
+  /** Address of the market contract. */
   readonly market: Address;
 };
 

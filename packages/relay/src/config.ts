@@ -5,58 +5,58 @@ import * as z from "zod";
 
 /** What a relay grants. Counts are of live things: what has expired no longer counts. */
 export type RelayLimits = {
-  /** Messages of all topics together. */
+  /** Messages stored in all topics. */
   readonly messages: number;
-  /** Bytes of all messages together, as JSON. */
+  /** Total size of those messages, as JSON. */
   readonly messageBytes: number;
-  /** Requests, which share one topic, and as many requirements of announced ones. */
+  /** Job requests stored. Requirements of on-chain requests have a separate pool of the same size. */
   readonly requests: number;
-  /** Offers of one job. */
+  /** Offers per job. */
   readonly offersPerTopic: number;
-  /** Commitments, messages about sets, openings, deliveries and redeliveries of one job, each kind for itself. */
+  /** Messages of each other kind per job. */
   readonly othersPerTopic: number;
-  /** Messages of one sender. */
+  /** Messages per sender. */
   readonly messagesPerSender: number;
-  /** Bytes of one sender's messages. */
+  /** Total size of one sender's messages. */
   readonly bytesPerSender: number;
-  /** Messages of one kind that one sender has in one job's topic. */
+  /** Messages of one kind per sender and job. */
   readonly perSenderAndTopic: number;
-  /** Requests of one sender, and as many requirements of announced ones. */
+  /** Job requests per sender, and as many requirements of on-chain requests. */
   readonly requestsPerSender: number;
-  /** Longest life of a message, seconds. */
+  /** Maximum lifetime of a message, in seconds. */
   readonly messageLifetimeS: number;
-  /** Profiles. */
+  /** Provider profiles stored. */
   readonly profiles: number;
-  /** Bytes of all blocks together. */
+  /** Total size of all blocks. */
   readonly blockBytes: number;
-  /** How long a block is kept after its last upload, seconds. */
+  /** How long a block is kept after its last upload, in seconds. */
   readonly blockLifetimeS: number;
-  /** Uploads that are held in memory at once. */
+  /** Uploads held in memory at once. */
   readonly concurrentUploads: number;
-  /** Share of every one of these totals that one source may fill while it is alone, percent; the more others hold, the less. */
+  /** Percentage of each total that one source may fill. Its share shrinks as others use more. */
   readonly sourceShare: number;
   /**
-   * Share of them that senders outside `trustedSenders` may fill together, percent; counts when the list is not empty. Senders whom
-   * a profile or a job names find room beyond it.
+   * Percentage of each total that senders outside `trustedSenders` may fill together, if that list isn't empty.
+   * Senders named in a profile or a job may exceed it.
    */
   readonly strangerShare: number;
-  /** Long polls and event streams at once. */
+  /** Concurrent long polls and event streams. */
   readonly streams: number;
-  /** Long polls and event streams of one source address at once. */
+  /** Concurrent long polls and event streams per source. */
   readonly streamsPerSource: number;
-  /** Longest life of an event stream, seconds; readers come back with their last event id. */
+  /** Maximum lifetime of an event stream, in seconds. Clients reconnect with their last event ID. */
   readonly streamLifetimeS: number;
-  /** Connections at once. */
+  /** Concurrent connections. */
   readonly connections: number;
-  /** Connections of one peer address at once; does not count behind a proxy. */
+  /** Concurrent connections per source. Ignored behind a proxy. */
   readonly connectionsPerSource: number;
-  /** Messages and profiles that one source address may post in a minute. */
+  /** Messages and profiles that one source may post per minute. */
   readonly writesPerMinute: number;
-  /** Blocks that one source address may upload in a minute. */
+  /** Blocks that one source may upload per minute. */
   readonly uploadsPerMinute: number;
-  /** Reads of one source address in a minute. */
+  /** Reads per source and minute. */
   readonly readsPerMinute: number;
-  /** Bytes of messages and blocks that one source address may read in a minute. */
+  /** Bytes of messages and blocks that one source may read per minute. */
   readonly readBytesPerMinute: number;
 };
 
@@ -93,18 +93,19 @@ export const defaultLimits: RelayLimits = {
 export type RelayConfig = {
   /** Address to listen on. */
   readonly host: string;
-  /** Port; 0 takes a free one. */
+  /** Port to listen on. 0 picks a free one. */
   readonly port: number;
-  /** Folder of the database and the blocks; made when missing. */
+  /** Folder for the database and the blocks. Created if it's missing. */
   readonly dataDir: string;
   /** Name shown to clients. */
   readonly name: string;
   /** Markets whose messages are accepted. */
   readonly markets: readonly MarketDomain[];
-  /** Number of reverse proxies in front: how many entries of `X-Forwarded-For` are believed. */
+  /** Number of reverse proxies in front, and so of trusted entries in `X-Forwarded-For`. */
   readonly trustProxy: number;
-  /** Senders and providers that the operator knows: room is kept free for them. */
+  /** Senders and providers that the operator knows. The relay reserves capacity for them. */
   readonly trustedSenders: readonly Address[];
+  /** Quotas and rate limits. Whatever has expired no longer counts. A source is a client's IP address. */
   readonly limits: RelayLimits;
 };
 

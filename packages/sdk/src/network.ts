@@ -12,45 +12,57 @@ import {
 import * as z from "zod";
 
 /** A provider that a network file recommends. Accounts with the same name count as one organization. */
-export type FoundingProvider = { readonly provider: Address; readonly name: string };
+export type FoundingProvider = {
+  /** The provider's account. */
+  readonly provider: Address;
+  /** Its organization's name. */
+  readonly name: string;
+};
 
 /** One market as this machine reaches it. */
 export type Network = {
-  /** Chain id; every endpoint is checked against it. */
+  /** EIP-155 chain ID. Every RPC endpoint is checked against it. */
   readonly chainId: number;
-  /** JSON-RPC endpoints; with two or more, one that lags or lies is noticed. */
+  /** JSON-RPC endpoints. With two or more, one that lags or lies is detected. */
   readonly rpc: readonly string[];
-  /** Address of the JobMarket. */
+  /** Address of the `JobMarket` contract. */
   readonly market: Address;
-  /** Address of the QueryMarket, where zero-knowledge queries are asked. */
+  /** Address of the `QueryMarket` contract. Without it there are no zero-knowledge queries. */
   readonly queryMarket?: Address | undefined;
-  /** Code hashes of verifiers that are taken besides those that this version knows, by circuit. */
+  /** Code hashes of verifiers to accept besides the built-in ones, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
-  /** Published verification keys of verifiers of a ceremony, as the file has them, by circuit or code hash. */
+  /** Verification keys from a trusted setup, as snarkjs exports them, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
-  /** Verifiers that data providers name unless told, by circuit. */
+  /** The verifiers that data providers use by default, by circuit. */
   readonly verifierAddresses?: Readonly<Record<string, Address>> | undefined;
-  /** Transactions that deployed the markets: they show the code. */
-  readonly deployments?: { readonly market: Hex; readonly queryMarket?: Hex | undefined } | undefined;
-  /** Tokens that people use at this market, where there are several. */
+  /** The transactions that deployed the markets, for verifying their bytecode. */
+  readonly deployments?:
+    | {
+        /** Hash of the transaction that deployed `JobMarket`. */
+        readonly market: Hex;
+        /** Hash of the transaction that deployed `QueryMarket`. */
+        readonly queryMarket?: Hex | undefined;
+      }
+    | undefined;
+  /** The ERC-20 tokens in use, if there are several. */
   readonly tokens?: readonly Address[] | undefined;
-  /** Token that amounts mean when none is named. */
+  /** The default ERC-20 token. */
   readonly token?: Address | undefined;
-  /** Block from which events are read: the block of the deployment. */
+  /** Block of the deployment. Events are read from there. */
   readonly fromBlock: number;
-  /** Relays to write to and read from. */
+  /** Base URLs of the relays. */
   readonly relays: readonly string[];
   /** Providers that started the market. A new user trusts them until they choose their own. */
   readonly foundingProviders?: readonly FoundingProvider[] | undefined;
-  /** Relays of the drand beacon, in place of its public ones. */
+  /** URLs of drand relays to use instead of the public ones. */
   readonly beaconRelays?: readonly string[] | undefined;
-  /** Blocks after which an event is acted on. */
+  /** Blocks to wait before acting on an event. */
   readonly confirmations: number;
-  /** Nodes that must say the same where money or a secret hangs on it; 1 for a node of one's own. The SDK's number when absent. */
+  /** RPC endpoints that must agree before money or a secret depends on an answer: 2 if omitted. Use 1 for your own. */
   readonly agreement?: number | undefined;
-  /** Highest fee per unit of gas that is signed, gwei; the SDK's limit when absent. */
+  /** Maximum fee per gas to sign, in gwei. If omitted, the SDK's limit for the chain. */
   readonly maxFeeGwei?: number | undefined;
-  /** What the nodes take at most; found out when absent. */
+  /** Limits of each RPC endpoint. Detected if omitted. */
   readonly rpcLimits?: NodeLimits | undefined;
 };
 

@@ -15,64 +15,78 @@ import * as z from "zod";
 const publishedKey = z.looseObject({ protocol: z.literal("groth16"), IC: z.array(z.array(z.string())) });
 /** A token that amounts are shown in. What the configuration does not name is read from the token's contract. */
 export type TokenConfig = {
+  /** Address of the ERC-20 contract. */
   readonly address: Address;
+  /** The symbol shown with amounts. */
   readonly symbol: string;
-  /** Digits after the point of the display unit. */
+  /** The token's decimals. */
   readonly decimals: number;
 };
 
 /** Somebody who doesn't exist, on a local market: whoever opens the app asks about them, and answers in their place. */
 export type DemoPerson = {
+  /** The name on their identity document. */
   readonly name: string;
-  /** YYYY-MM-DD. */
+  /** As YYYY-MM-DD. */
   readonly birthDate: string;
+  /** The number of that document. */
   readonly documentNumber: string;
-  /** Who has their record. */
+  /** The data provider that holds their record. */
   readonly provider: Address;
+  /** That data provider's base URL. */
   readonly providerUrl: string;
-  /** Each browser enrols with it, by the same key. */
+  /** The enrollment code that every browser uses. */
   readonly code: string;
-  /** Their key follows from it, 32 bytes. Public, as everything of a local market. */
+  /** The seed of their key. It's public, like every key of a local market. */
   readonly secret: Hex;
 };
 
 /** One market as a browser reaches it. */
 export type NetworkConfig = {
-  /** For people. */
+  /** The name that the app shows. */
   readonly name: string;
+  /** EIP-155 chain ID. */
   readonly chainId: number;
   /** JSON-RPC endpoints, preferred first. */
   readonly rpc: readonly string[];
-  /** Address of the JobMarket. */
+  /** Address of the `JobMarket` contract. */
   readonly market: Address;
-  /** Address of the QueryMarket, where questions are asked; none if absent. */
+  /** Address of the `QueryMarket` contract. Without it there are no zero-knowledge queries. */
   readonly queryMarket?: Address | undefined;
-  /** Code hashes of verifiers that are taken besides those that this version knows, by circuit. */
+  /** Code hashes of verifiers to accept besides the built-in ones, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
-  /** Published verification keys of verifiers of a ceremony, as the file has them, by circuit or code hash. */
+  /** Verification keys from a trusted setup, as snarkjs exports them, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
-  /** The first one is what forms begin with. */
+  /** The tokens that the app offers. Forms start with the first one. */
   readonly tokens: readonly TokenConfig[];
+  /** Base URLs of the relays. */
   readonly relays: readonly string[];
   /** Providers that started the market. Listing them here doesn't make a visitor trust them. */
-  readonly foundingProviders?: readonly { readonly provider: Address; readonly name: string }[] | undefined;
-  /** Relays of the drand beacon, in place of its public ones. */
+  readonly foundingProviders?:
+    | readonly {
+        /** The provider's account. */
+        readonly provider: Address;
+        /** Its organization's name. */
+        readonly name: string;
+      }[]
+    | undefined;
+  /** URLs of drand relays to use instead of the public ones. */
   readonly beaconRelays?: readonly string[] | undefined;
-  /** Base URLs of domain providers' agents. */
+  /** Base URLs of data providers. */
   readonly domains: readonly string[];
-  /** Block from which events are read: the block of the deployment. */
+  /** Block of the deployment. Events are read from there. */
   readonly fromBlock: number;
-  /** Blocks after which an event counts, its own included. */
+  /** Blocks until an event counts, including its own. */
   readonly confirmations: number;
-  /** Nodes that must say the same where money or a secret hangs on it; 1 where all are the site's own. The SDK's number if absent. */
+  /** RPC endpoints that must agree before money or a secret depends on an answer: 2 if omitted. Use 1 for your own. */
   readonly agreement?: number | undefined;
-  /** Newest blocks that a first visit reads by itself. */
+  /** How many recent blocks the app reads on a first visit. */
   readonly firstVisitBlocks: number;
-  /** What the nodes take at most; found out if absent. */
+  /** Limits of each RPC endpoint. Detected if omitted. */
   readonly rpcLimits?: NodeLimits | undefined;
-  /** JSON-RPC endpoint that answers `eth_getLogs` for long ranges; what happened before is read there. None if absent. */
+  /** A JSON-RPC endpoint that serves `eth_getLogs` over long ranges, for older history. */
   readonly index?: string | undefined;
-  /** For local chains; elsewhere it's left alone. */
+  /** A fictional person whom visitors can ask about and answer for. Only used on local chains. */
   readonly demo?: DemoPerson | undefined;
 };
 

@@ -7,35 +7,51 @@ import { type Policy, policySchema } from "./policy.ts";
 
 /** Where an agent lives and whom it talks to. Plain JSON; what it decides is in the {@link Policy}. */
 export type AgentConfig = {
-  /** EIP-155 chain id. */
+  /** EIP-155 chain ID. */
   readonly chainId: number;
   /** Address of the `JobMarket` contract. */
   readonly market: Address;
-  /** First block that may concern this provider; 0 reads the chain from its beginning. Counts at the first start only. */
+  /** First block to read, usually the market's deployment. Only used on the first start. */
   readonly fromBlock: number;
-  /** Account that holds bond and standing. */
+  /** The provider's account, which holds its bonds and standing. */
   readonly provider: Address;
   /** JSON-RPC endpoints, preferred first. At least as many as `policy.finality.endpoints`. */
   readonly rpcUrls: readonly string[];
-  /** Base URLs of relays; several, since any of them may drop messages. */
+  /** Base URLs of relays. Use several, since any of them may drop messages. */
   readonly relays: readonly string[];
-  /** Folder of journal, votes and outbox. One agent a folder. */
+  /** Folder for the journal, votes and pending transactions. Each agent needs its own. */
   readonly dataDir: string;
-  /** Keystore v3 file of the agent's key, or of the provider's own; not needed when an account is given as a port. */
-  readonly keystore?: { readonly file: string; readonly passphrase: string } | undefined;
+  /** The agent's key, or the provider's own. Not needed if the program passes an account. */
+  readonly keystore?:
+    | {
+        /** Path of a keystore v3 file. */
+        readonly file: string;
+        /** Passphrase that decrypts it. */
+        readonly passphrase: string;
+      }
+    | undefined;
   /** The policy, or the path of its file. */
   readonly policy: Policy | string;
-  /** Health, readiness and metrics over HTTP; absent: no server. Port 0 takes a free one. */
-  readonly health?: { readonly host: string; readonly port: number } | undefined;
-  /** How programs are kept apart from this machine. */
+  /** Where to serve health, readiness and metrics over HTTP. Off if omitted. */
+  readonly health?:
+    | {
+        /** Address to listen on. */
+        readonly host: string;
+        /** Port to listen on. 0 picks a free one. */
+        readonly port: number;
+      }
+    | undefined;
+  /** How programs are isolated from this machine. */
   readonly isolation: "process" | "bubblewrap";
-  /** Database of the workers that run its programs, `postgres://…`; it runs them itself when absent. */
+  /** PostgreSQL URL of the workers' queue. If omitted, the agent runs programs itself. */
   readonly workers?: string | undefined;
-  /** What the endpoints take at most, each of them; found out when absent. */
+  /** Limits of each RPC endpoint. Detected if omitted. */
   readonly rpcLimits?: NodeLimits | undefined;
-  /** Time between polls of the chain while there is work, milliseconds; {@link CHAINS_PACE_MS} leaves it to the chain. */
+  /** Time between polls of the chain while there is work. With the default, it follows the chain's block time. */
   readonly pollIntervalMs: number;
-  /** What relays show of this provider: a profile that the provider signed, or, with the provider's own key, what to sign. */
+  /**
+   * What relays show about the provider: a signed profile, or a `name` and `url` if the agent has the provider's key.
+   */
   readonly profile?: Profile | { readonly name: string; readonly url?: string | undefined } | undefined;
 };
 

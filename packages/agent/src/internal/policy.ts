@@ -7,61 +7,86 @@ import * as z from "zod";
  * An annotated example is in `docs/operate/agent-policy.md`.
  */
 export type Policy = ProviderTerms & {
+  /** Version of the file's format. */
   readonly version: 1;
-  /** `allow` serves the accounts under `allow` only; `any` serves everybody that `deny` does not name. */
+  /** Who the provider works for. */
   readonly requesters: {
+    /** `allow` serves only the listed requesters. `any` serves everyone who isn't denied. */
     readonly mode: "allow" | "any";
+    /** Allowed requesters. */
     readonly allow: readonly Address[];
+    /** Denied requesters. */
     readonly deny: readonly Address[];
   };
+  /** Which other providers it shares a job with. */
   readonly panel: {
-    /** Organizations that this provider knows, with the provider accounts of each. */
-    readonly known: readonly { readonly organization: string; readonly providers: readonly Address[] }[];
-    /** `no-veto` declines a panel on which unknown providers could block an agreement together; `accept` does not look. */
+    /** Organizations that the provider knows. */
+    readonly known: readonly {
+      /** The organization's name. */
+      readonly organization: string;
+      /** Its provider accounts. */
+      readonly providers: readonly Address[];
+    }[];
+    /** `no-veto` declines a job in which unknown providers could block the quorum together. `accept` doesn't check. */
     readonly unknown: "no-veto" | "accept";
-    /** A panel with one of these providers is declined. */
+    /** Declines a job that includes any of these providers. */
     readonly deny: readonly Address[];
-    /** A panel without all of these providers is declined. */
+    /** Declines a job that lacks any of these providers. */
     readonly require: readonly Address[];
   };
-  /** Programs that run at the same time. */
+  /** Maximum number of programs that run at once. */
   readonly maxConcurrentJobs: number;
-  /** Offers out at the same time. */
+  /** Maximum number of outstanding offers. */
   readonly maxLiveOffers: number;
+  /** What the agent's offers say. */
   readonly offer: {
+    /** How long an offer is valid. It's renewed while the request is open. */
     readonly lifetimeSeconds: number;
+    /** The roles that it accepts in a job. */
     readonly roles: readonly ("seat" | "spare" | "shadow")[];
   };
+  /** Whether the agent submits other providers' commitments and reveals to the chain. */
   readonly carrying: {
-    /** `rotate`: bring the panel's messages to the chain when it is this place's turn; `never`: only one's own. */
+    /** `rotate` takes turns submitting everyone's. `never` submits only its own. */
     readonly mode: "rotate" | "never";
-    /** How long the next place waits for the one before it. */
+    /** How long it waits for the provider whose turn comes before its own. */
     readonly patienceSeconds: number;
   };
-  /** How long a result is kept, and uploaded again when asked, after settlement. */
+  /** How long it keeps a result after settlement, to upload it again on request. */
   readonly retentionSeconds: number;
-  /** Blocks on top before an opened job or a commitment is acted on. */
+  /** Blocks to wait before it acts on an opened job or a commitment. */
   readonly confirmations: number;
+  /** What it waits for before it reveals a vote or delivers a result. */
   readonly finality: {
-    /** `depth`: so many blocks on top; `finalized`: the chain's own finalized block. */
+    /** `depth` waits for a number of blocks, `finalized` for the chain's finalized block. */
     readonly mode: "depth" | "finalized";
+    /** That number of blocks. In `depth` mode it must be at least `confirmations`. */
     readonly depth: number;
-    /** RPC endpoints that must show the same block before an opening leaves. 1 must be written down, and fits a local chain only. */
+    /** RPC endpoints that must report the same block. 1 only suits a local chain. */
     readonly endpoints: number;
   };
+  /** The agent's gas budget. */
   readonly gas: {
-    /** Gas kept for the commit, reveal and settle of each offer and each open job. */
+    /** Gas reserved for each offer and each open job, to commit, reveal and settle. */
     readonly perJob: number;
-    /** Wei that must stay in the agent's account besides. */
+    /** Extra balance that must stay in the agent's account. */
     readonly reserveWei: bigint;
-    /** Highest fee per gas, in wei, that a transaction of this agent pays. */
+    /** Maximum fee per gas that the agent pays. */
     readonly maxFeePerGasWei: bigint;
   };
+  /** What the agent does with the provider's balance. */
   readonly treasury: {
-    /** Claim quarantined bonds once their probation ended. */
+    /** Whether it claims quarantined bonds once probation has ended. */
     readonly claimQuarantine: boolean;
-    /** Withdrawals of free balance above a sum. They need the provider's own key: an agent can never withdraw. */
-    readonly sweep: readonly { readonly token: Address; readonly above: bigint; readonly to: Address }[];
+    /** Automatic withdrawals. They need the provider's own key, because an agent's key can't withdraw. */
+    readonly sweep: readonly {
+      /** The token to withdraw. */
+      readonly token: Address;
+      /** The available balance to leave in the market, in base units. */
+      readonly above: bigint;
+      /** The recipient. */
+      readonly to: Address;
+    }[];
   };
 };
 

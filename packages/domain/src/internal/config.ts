@@ -14,102 +14,146 @@ import * as z from "zod";
 
 /** What the provider sells with one verifier of a dataset. One price for all: it tells nothing about the answer. */
 export type DomainOfferConfig = {
-  /** Id or name. */
+  /** The dataset's ID or name. */
   readonly dataset: string;
+  /** The circuit that proves the answer. */
   readonly circuit: "sealed-answer" | "scorecard";
+  /** Address of that circuit's verifier contract. */
   readonly verifier: Address;
+  /** The ERC-20 token of the price and the bond. */
   readonly token: Address;
-  /** Base units. */
+  /** Price of an answer, in base units. */
   readonly price: bigint;
-  /** Base units; lost when there is no answer in time. */
+  /** What the provider loses if it doesn't answer in time, in base units. */
   readonly bond: bigint;
-  /** Seconds from asking to the deadline. */
+  /** Seconds from the paid question to its deadline. */
   readonly window: number;
 };
 
 /** What an agent grants. */
 export type DomainLimits = {
-  /** One-time keys in force, of everybody together. */
+  /** Unexpired one-time keys in total. */
   readonly openKeys: number;
-  /** One-time keys in force that one source address asked for. */
+  /** Unexpired one-time keys per source. */
   readonly openKeysPerSource: number;
-  /** Quotes of one asker that may still be asked. */
+  /** Open quotes per asker. */
   readonly openQuotesPerAsker: number;
-  /** Quotes of one asker in a day. */
+  /** Quotes per asker and day. */
   readonly quotesPerAskerPerDay: number;
-  /** Requests of one source address in a minute that make the agent work. */
+  /** POST requests per source and minute. */
   readonly writesPerMinute: number;
-  /** Reads of one source address in a minute. */
+  /** GET requests per source and minute. */
   readonly readsPerMinute: number;
-  /** Questions and subjects' messages that are worked on at once. */
+  /** POST requests processed at once. */
   readonly concurrentRequests: number;
+  /** Concurrent connections. */
   readonly connections: number;
+  /** Concurrent connections per source. Ignored behind a proxy. */
   readonly connectionsPerSource: number;
 };
 
 /** Where a domain provider's agent lives and what it does. */
 export type DomainConfig = {
-  /** EIP-155 chain id. */
+  /** EIP-155 chain ID. */
   readonly chainId: number;
   /** Address of the `QueryMarket` contract. */
   readonly market: Address;
-  /** First block that may concern this provider. Counts at the first start only. */
+  /** First block to read, usually the market's deployment. Only used on the first start. */
   readonly fromBlock: number;
-  /** Account that holds bond and datasets. */
+  /** The data provider's account, which holds its bonds and datasets. */
   readonly provider: Address;
   /** JSON-RPC endpoints, preferred first. */
   readonly rpcUrls: readonly string[];
-  /** Folder of the state. One agent a folder. */
+  /** Folder for the agent's state. Each agent needs its own. */
   readonly dataDir: string;
-  /** Keystore v3 file of the agent's key, or of the provider's own; not needed when an account is given as a port. */
-  readonly keystore?: { readonly file: string; readonly passphrase: string } | undefined;
+  /** The agent's key, or the provider's own. Not needed if the program passes an account. */
+  readonly keystore?:
+    | {
+        /** Path of a keystore v3 file. */
+        readonly file: string;
+        /** Passphrase that decrypts it. */
+        readonly passphrase: string;
+      }
+    | undefined;
   /** Name shown to clients. */
   readonly name: string;
-  /** Profile that the provider's key signed for this market; clients show its name as the provider's own word. */
+  /** A profile that the provider's key signed for this market. Clients show its name as self-declared. */
   readonly profile?: Profile | undefined;
-  /** Where askers and subjects reach it; put a proxy with TLS in front. Port 0 takes a free one. */
-  readonly listen: { readonly host: string; readonly port: number };
-  /** Number of reverse proxies in front: how many entries of `X-Forwarded-For` are believed. */
+  /** Where askers and subjects reach the agent. Put a TLS proxy in front. */
+  readonly listen: {
+    /** Address to listen on. */
+    readonly host: string;
+    /** Port to listen on. 0 picks a free one. */
+    readonly port: number;
+  };
+  /** Number of reverse proxies in front, and so of trusted entries in `X-Forwarded-For`. */
   readonly trustProxy: number;
-  /** Health, readiness and metrics over HTTP; absent: no server. */
-  readonly health?: { readonly host: string; readonly port: number } | undefined;
-  /** What the endpoints take at most, each of them; found out when absent. */
+  /** Where to serve health, readiness and metrics over HTTP. Off if omitted. */
+  readonly health?:
+    | {
+        /** Address to listen on. */
+        readonly host: string;
+        /** Port to listen on. 0 picks a free one. */
+        readonly port: number;
+      }
+    | undefined;
+  /** Limits of each RPC endpoint. Detected if omitted. */
   readonly rpcLimits?: NodeLimits | undefined;
-  /** Time between polls of the chain, milliseconds; {@link CHAINS_PACE_MS} leaves it to the chain. */
+  /** Time between polls of the chain. With the default, it follows the chain's block time. */
   readonly pollIntervalMs: number;
-  /** When an event counts. An answer that is sent for a question which is taken back was given for nothing. */
-  readonly finality: { readonly confirmations: number; readonly agreement?: number | undefined };
-  readonly gas: { readonly maxFeePerGasWei: bigint };
+  /** When the agent acts on an event. If a reorg drops a question that it has answered, that answer is unpaid. */
+  readonly finality: {
+    /** Blocks to wait. */
+    readonly confirmations: number;
+    /** RPC endpoints that must agree on a block. If omitted, 2 with three or more endpoints, otherwise 1. */
+    readonly agreement?: number | undefined;
+  };
+  /** The agent's gas budget. */
+  readonly gas: {
+    /** Maximum fee per gas that the agent pays. */
+    readonly maxFeePerGasWei: bigint;
+  };
+  /** What the provider sells. */
   readonly offers: readonly DomainOfferConfig[];
-  /** Most that quotes and open questions may bind of a token at once, base units; without an entry the whole free balance. */
+  /** Maximum total bond of open quotes and questions, by token. Without an entry, the whole available balance. */
   readonly maxLockedBonds: Readonly<Record<Address, bigint>>;
-  /** How long a quote can be asked, seconds. */
+  /** How long a quote is valid, in seconds. */
   readonly quoteLifeS: number;
-  /** How long a one-time key waits for its question, seconds: a subject may want a day to consent. */
+  /** How long a one-time key is valid, in seconds. A subject may need a day to consent. */
   readonly keyLifeS: number;
-  /** Whom the agent serves. Addresses of `deny` are refused whatever the mode is. */
+  /** Who may ask. */
   readonly askers: {
+    /** `listed` serves only the allowed askers. `any` serves everyone. */
     readonly mode: "any" | "listed";
+    /** Allowed askers. */
     readonly allow: readonly Address[];
+    /** Askers who are refused in either mode. */
     readonly deny: readonly Address[];
   };
+  /** Quotas and rate limits. A source is a client's IP address. */
   readonly limits: DomainLimits;
-  /** Time between publications of roots when something changed, seconds; 0 publishes at once. */
-  readonly publish: { readonly everyS: number };
+  /** How changed records reach the chain. */
+  readonly publish: {
+    /** Minimum seconds between two Merkle roots. 0 publishes at once. */
+    readonly everyS: number;
+  };
+  /** How answers reach the chain. */
   readonly answer: {
-    /** Answers that wait together go in one transaction. */
+    /** Whether waiting answers share one transaction. */
     readonly batch: boolean;
-    /** Time before the deadline in which a failure is final and the question is given up, seconds. */
+    /** Within this many seconds of the deadline, the agent gives up a question that fails instead of retrying. */
     readonly reserveS: number;
   };
-  /** Refusals are sent at multiples of this time after the request, milliseconds, so that they tell nothing by when. */
+  /** Refusals are delayed to a multiple of this time, so that their timing doesn't reveal the reason. */
   readonly refusalMs: number;
+  /** How proofs are made. */
   readonly prover: {
+    /** Folder with the proving keys and witness calculators. The built-in development keys if omitted. */
     readonly artifactsDir?: string | undefined;
-    /** Program that proves instead of snarkjs. */
+    /** An external prover, such as rapidsnark, to use instead of the built-in one. */
     readonly executable?: string | undefined;
   };
-  /** Database of the workers that make its proofs, `postgres://…`; it makes them itself when absent. */
+  /** PostgreSQL URL of the workers' queue. If omitted, the agent makes proofs itself. */
   readonly workers?: string | undefined;
 };
 
