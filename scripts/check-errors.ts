@@ -1,35 +1,25 @@
-// docs/reference/errors.md lists every error code with what its message says, from the source.
-import { globSync } from "node:fs";
+// docs/reference/errors.md has a cause and a remedy for every error code in the source. Those two columns are written by hand. This
+// script keeps the rest of the page current.
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { contractErrors, queryContractErrors, tokenErrors } from "@quorate/sdk";
+import { domainErrors, relayErrors } from "@quorate/wire";
 import ts from "typescript";
+import { code as asCode, joinBlocks, table } from "./docs/markdown.ts";
 import { checkMain, keepFiles } from "./lib/check.ts";
 import { isTestFile } from "./lib/files.ts";
 import { loadProgram } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
 
+const PAGE = "docs/reference/errors.md";
 const CODE = /(?<![=!]= )"([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*)"/g;
 
-/** A place in the source of a package that gives an error its code. */
+/** A place in the source that throws an error with this code. */
 export type ErrorUse = {
   readonly code: string;
-  readonly package: string;
-  /** With `…` for what is filled in; undefined where a helper makes it. */
-  readonly message: string | undefined;
-  /** Whether the same call may succeed later; undefined where the class does not say. */
+  /** Whether the same call may succeed later. Undefined if the error's class doesn't say. */
   readonly retryable: boolean | undefined;
 };
-
-/** Text of a string, a template or a sum of them, with `…` for what is filled in. */
-function textOf(node: ts.Node | undefined): string | undefined {
-  if (node === undefined) return undefined;
-  if (ts.isStringLiteralLike(node)) return node.text;
-  if (ts.isTemplateExpression(node))
-    return node.head.text + node.templateSpans.map((span) => `…${span.literal.text}`).join("");
-  if (ts.isParenthesizedExpression(node)) return textOf(node.expression);
-  if (!ts.isBinaryExpression(node) || node.operatorToken.kind !== ts.SyntaxKind.PlusToken) return undefined;
-  const [left, right] = [textOf(node.left), textOf(node.right)];
-  return left === undefined && right === undefined ? undefined : `${left ?? "…"}${right ?? "…"}`;
-}
 
 /** Literal codes of an argument: one, or both branches of a condition. */
 const codesOf = (node: ts.Expression | undefined): readonly string[] =>
@@ -48,17 +38,14 @@ function inside(node: ts.Node): readonly ts.Node[] {
  * Finds the error codes of files: string literals that are passed for a parameter called `code`, to an error's constructor or to a
  * helper that makes errors; a helper's own prefix (`INVALID_${code}`) is put before.
  */
-export function findErrorUses(
-  program: ts.Program,
-  files: readonly { readonly package: string; readonly file: string }[],
-): readonly ErrorUse[] {
+export function findErrorUses(program: ts.Program, files: readonly string[]): readonly ErrorUse[] {
   const checker = program.getTypeChecker();
   /** Names of the classes that a type is of, up to the root. */
   const classesOf = (type: ts.Type): readonly string[] => [
     type.symbol?.name ?? "",
     ...(type.isClassOrInterface() ? checker.getBaseTypes(type).flatMap(classesOf) : []),
   ];
-  return files.flatMap(({ package: name, file }) =>
+  return files.flatMap((file) =>
     inside(program.getSourceFile(file) as ts.Node).flatMap((node): readonly ErrorUse[] => {
       if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return [];
       if (!node.arguments?.some((argument) => codesOf(argument).length > 0)) return [];
@@ -81,54 +68,82 @@ export function findErrorUses(
       );
       const prefix = prefixes.find((text) => /^[A-Z0-9_]+$/.test(text)) ?? "";
       const retryable = classes.includes("RetryableError") || (classes.includes("FatalError") ? false : undefined);
-      const message = textOf(node.arguments[position + 1]);
-      return codesOf(node.arguments[position]).map((code) => {
-        return { code: prefix + code, package: name, message, retryable };
-      });
+      return codesOf(node.arguments[position]).map((code) => ({ code: prefix + code, retryable }));
     }),
   );
 }
 
-/** The page, one row a code. */
-export function renderPage(uses: readonly ErrorUse[]): string {
+/** The cause and remedy of each code on the page, as Markdown. */
+function readCatalog(page: string): ReadonlyMap<string, readonly [cause: string, remedy: string]> {
+  const rows = page.matchAll(/^\| `([A-Z0-9_]+)` \|([^|\n]*)\|([^|\n]*)\| \w+ \|$/gm);
+  return new Map(Array.from(rows, ([, code = "", cause = "", remedy = ""]) => [code, [cause.trim(), remedy.trim()]]));
+}
+
+/** The codes whose cause or remedy on the page isn't a full sentence. */
+export function findUnexplained(page: string): readonly string[] {
+  return [...readCatalog(page)]
+    .filter(([, cells]) => !cells.every((cell) => /^\S+ .*\.$/.test(cell)))
+    .map(([code]) => `${PAGE}: write a cause and a remedy for ${code}`);
+}
+
+function renderReverts(): string {
+  const rows = [contractErrors, queryContractErrors, tokenErrors]
+    .flatMap((errors) => Object.entries(errors))
+    .sort(([, a], [, b]) => (a.code < b.code ? -1 : 1))
+    .map(([name, row]) => [asCode(row.code), asCode(name), `${row.reason}.`, row.advice, row.retry ? "yes" : "no"]);
+  return table(["Code", "Solidity error", "Cause", "Remedy", "Retry"], rows);
+}
+
+/** The page with one row for each code in use. It keeps the causes and remedies of the current page, and drops stale rows. */
+export function renderPage(uses: readonly ErrorUse[], current: string): string {
+  const catalog = readCatalog(current);
   const rows = [...Map.groupBy(uses, ({ code }) => code)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([code, same]) => {
-      const packages = [...new Set(same.map((use) => `\`${use.package}\``))].sort().join(", ");
       const kinds = new Set(same.map(({ retryable }) => retryable));
-      const again = kinds.has(true) ? (kinds.has(false) ? "sometimes" : "yes") : "no";
-      const messages = [...new Set(same.flatMap(({ message }) => message ?? []))]
-        .slice(0, 3)
-        .map((message) => message.replaceAll(/\s+/g, " ").replaceAll("|", "\\|").replaceAll("<", "&lt;"));
-      return `| \`${code}\` | ${packages} | ${again} | ${messages.join("<br>") || "–"} |`;
+      const retry = kinds.has(true) ? (kinds.has(false) ? "sometimes" : "yes") : "no";
+      return [asCode(code), ...(catalog.get(code) ?? ["", ""]), retry];
     });
-  return `<!-- Generated by scripts/check-errors.ts --write from the source of the packages. Do not edit. -->
-# Errors
-
-Every error of the packages is a \`QuorateError\` of \`@quorate/core\` with a stable \`code\`. Programs decide by the code and by the class: the
-same call may succeed later for a \`RetryableError\` (column *again*), never for a \`FatalError\`. The message says what happened, why, and what
-to do; \`…\` stands for what is filled in. \`cause\` holds what was thrown below, \`details\` plain values, and neither ever holds a secret.
-
-Reverts of the contracts are described in the repository's [\`IJobMarket.sol\`](../../contracts/interfaces/IJobMarket.sol).
-
-| code | package | again | message |
-|---|---|---|---|
-${rows.join("\n")}
-`;
-}
-
-/** Findings where the page of errors isn't that of the source; it can be written instead. */
-export function checkErrors(write: boolean): readonly string[] {
-  const files = globSync("packages/*/{src,app}/**/*.{ts,tsx}", { cwd: root })
-    .filter((file) => !isTestFile(file))
-    .sort()
-    .map((file) => ({ package: file.split("/")[1] ?? "", file: join(root, file) }));
-  const program = loadProgram(files.map(({ file }) => file));
-  return keepFiles(
-    { "docs/reference/errors.md": renderPage(findErrorUses(program, files)) },
-    write,
-    "node scripts/check-errors.ts --write",
+  const sections = Array.from(
+    Map.groupBy(rows, ([code = ""]) => code.charAt(1)),
+    ([letter, same]) => joinBlocks(`### ${letter}`, table(["Code", "Cause", "Remedy", "Retry"], same)),
+  );
+  return joinBlocks(
+    `<!-- Write the causes and remedies under "Codes" by hand. \`npm run docs -- --write\` generates everything else. -->
+# Error reference`,
+    `Every error is a \`QuorateError\` with a stable \`code\`, so programs should branch on the code, not on the message. The message has
+the specifics, \`details\` has them as plain values, and \`cause\` is the underlying error. *Retry* says whether the same call may succeed
+later, as it may after a \`RetryableError\`.`,
+    `The CLI and the web app show anything else as \`UNEXPECTED\`. That's a bug, so please report it. The reasons why a provider makes no
+offer aren't errors, and are listed in [the policy's guide](../operate/agent-policy.md).`,
+    "## Codes",
+    ...sections,
+    "## Contract reverts",
+    "When a [contract](contracts.md) reverts, the SDK throws `ContractRefused` with one of these codes.",
+    renderReverts(),
   );
 }
 
-await checkMain(import.meta.url, "Checks that docs/reference/errors.md has a row for every error code.", checkErrors);
+/** The codes that HTTP servers respond with, and those of the CLI's launcher, which runs before any package is loaded. */
+function listOtherUses(): readonly ErrorUse[] {
+  const http = [relayErrors, domainErrors].flatMap((errors) => Object.entries(errors));
+  const launcher = globSync("packages/cli/bin/*.mjs", { cwd: root }).flatMap((file) => [
+    ...readFileSync(join(root, file), "utf8").matchAll(/new LauncherError\(\s*"(\w+)"/g),
+  ]);
+  return [
+    ...http.map(([code, { retryable }]) => ({ code, retryable })),
+    ...launcher.map(([, code = ""]) => ({ code, retryable: undefined })),
+  ];
+}
+
+/** Reports missing, stale and unexplained codes. With `write`, it adds and removes rows first. */
+export function checkErrors(write: boolean): readonly string[] {
+  const files = globSync("packages/*/{src,app}/**/*.{ts,tsx}", { cwd: root })
+    .filter((file) => !isTestFile(file))
+    .map((file) => join(root, file));
+  const uses = [...findErrorUses(loadProgram(files), files), ...listOtherUses()];
+  const page = renderPage(uses, readFileSync(join(root, PAGE), "utf8"));
+  return [...keepFiles({ [PAGE]: page }, write, "npm run docs -- --write"), ...findUnexplained(page)];
+}
+
+await checkMain(import.meta.url, `Checks that ${PAGE} explains every error code.`, checkErrors);

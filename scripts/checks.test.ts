@@ -9,7 +9,7 @@ import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attac
 import { compareInvariants, compareProperties } from "./check-claims.ts";
 import { anchorsOf, findDeadLinks, findForbidden, findUndocumented } from "./check-docs.ts";
 import { findTooNew, LINES } from "./check-engines.ts";
-import { findErrorUses, renderPage } from "./check-errors.ts";
+import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
 import { checkLicences, isAllowed } from "./check-licences.ts";
@@ -328,13 +328,24 @@ describe("checks of TypeScript", () => {
       }
       export const own: Own = new Own();`,
     );
-    const page = renderPage(findErrorUses(loadProgram([file]), [{ package: "x", file }]));
-    assert.deepEqual(page.split("\n").slice(-5, -1), [
-      "| `INVALID_KEY` | `x` | no | bad key |",
-      "| `ONE_CODE` | `x` | yes | got … \\| too many |",
-      "| `OTHER_CODE` | `x` | yes | got … \\| too many |",
-      "| `OWN_CODE` | `x` | yes | own |",
-    ]);
+    assert.deepEqual(
+      findErrorUses(loadProgram([file]), [file]).sort((a, b) => (a.code < b.code ? -1 : 1)),
+      [
+        { code: "INVALID_KEY", retryable: false },
+        { code: "ONE_CODE", retryable: true },
+        { code: "OTHER_CODE", retryable: true },
+        { code: "OWN_CODE", retryable: true },
+      ],
+    );
+  });
+
+  it("keep each code's cause and remedy, drop stale rows, and demand both for a new code", () => {
+    const uses = ["KEPT", "NEW"].map((code) => ({ code, retryable: true }));
+    const page = renderPage(uses, "| `KEPT` | It broke. | Fix it. | no |\n| `STALE` | It broke. | Fix it. | no |");
+    assert.match(page, /^\| `KEPT` \| It broke\. \| Fix it\. \| yes \|$/m);
+    assert.doesNotMatch(page, /STALE/);
+    assert.deepEqual(findUnexplained(page), ["docs/reference/errors.md: write a cause and a remedy for NEW"]);
+    assert.equal(renderPage(uses, page), page);
   });
 
   it("follow exports through aliases", () => {

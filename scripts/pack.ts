@@ -1,9 +1,10 @@
 // Packs every package that users install: JavaScript with types in place of TypeScript, a package.json that names them, licence and
 // README. Node refuses to strip types below node_modules, so what is published is never what the workspace runs.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
 import { ExitCode } from "../packages/cli/src/exit-codes.ts";
+import { relocateLinks } from "./docs/markdown.ts";
 import { isMain, readOptions } from "./lib/check.ts";
 import { buildCommand } from "./lib/command.ts";
 import { addLicenseAndScript, compiledEntry, compilePackage, writeFiles } from "./lib/emit.ts";
@@ -114,7 +115,7 @@ async function stageSlim(target: string): Promise<string> {
   writeFiles(target, [["package.json", JSON.stringify(manifest)]]);
   await addLibraries(target, SDK_LIBRARIES);
   cpSync(join(root, "LICENSE"), join(target, "LICENSE"));
-  writeFileSync(join(target, "README.md"), defaultReadme(readManifest(target)));
+  writeFileSync(join(target, "README.md"), renderSlimReadme(readManifest(target)));
   return target;
 }
 
@@ -129,9 +130,10 @@ async function stage(name: string, work: string): Promise<string> {
     if (extra !== "dist" && existsSync(join(source, extra)))
       cpSync(join(source, extra), join(target, extra), { recursive: true });
   }
-  const readme = join(source, "README.md");
-  if (existsSync(readme)) cpSync(readme, join(target, "README.md"));
-  else writeFileSync(join(target, "README.md"), defaultReadme(manifest));
+  const readme = `packages/${name}/README.md`;
+  const locate = (path: string): string | undefined =>
+    path === readme || (path.startsWith(`packages/${name}/`) && existsSync(join(work, path))) ? path : undefined;
+  writeFileSync(join(work, readme), relocateLinks(readFileSync(join(root, readme), "utf8"), readme, locate));
   writeFileSync(join(target, "package.json"), `${JSON.stringify(packedManifest(manifest), undefined, 2)}\n`);
   return target;
 }
@@ -149,17 +151,18 @@ export function packedManifest(manifest: Manifest): Record<string, unknown> {
   return { ...rest, exports: published, files: [...new Set([...files, "dist"])] };
 }
 
-function defaultReadme({ name, description, engines, license, exports = {} }: Manifest): string {
+function renderSlimReadme({ name, description, engines, license, exports = {} }: Manifest): string {
   const entries = Object.keys(exports).map((subpath) => `- \`${posix.join(name, subpath)}\``);
   return `# ${name}
 
 ${description}.
 
-Part of Quorate, an escrow marketplace for trustless distributed computing. Entry points:
+Quorate is an escrow marketplace for replicated computing on EVM blockchains. The guide is \`docs/integrate/sdk.md\` in the repository.
+Entry points:
 
 ${entries.join("\n")}
 
-Node ${engines?.node}. Licence: ${license}.
+Node ${engines?.node}. License: ${license}.
 `;
 }
 

@@ -45,6 +45,7 @@ const commands = {
   },
   format: { entry: "scripts/format.ts", about: "format and sort imports" },
   build: { entry: "scripts/pack.ts", about: "pack every package that users install" },
+  docs: { entry: "scripts/docs.ts", about: "build the documentation site; --write regenerates the references" },
   bench: { entry: "scripts/bench.ts", needs: [artifacts], about: "measure; the first argument names what, else all" },
   "verify:contracts": {
     entry: "scripts/verify-contracts.ts",

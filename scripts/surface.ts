@@ -4,8 +4,10 @@ import { test } from "node:test";
 import { checkDocs } from "./check-docs.ts";
 import { checkErrors } from "./check-errors.ts";
 import { checkExports } from "./check-exports.ts";
+import { checkReferences } from "./docs/references.ts";
 
 // The first loads all that the others look at.
-test("every error code has its row", () => assert.deepEqual(checkErrors(false), []));
+test("every error code has a cause and a remedy", () => assert.deepEqual(checkErrors(false), []));
 test("exported names are those on record", () => assert.deepEqual(checkExports(false), []));
+test("the generated references are current", async () => assert.deepEqual(await checkReferences(false), []));
 test("documentation is whole", () => assert.deepEqual(checkDocs(), []));

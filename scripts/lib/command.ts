@@ -1,10 +1,11 @@
 // The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and not needed by
 // everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a command needs it.
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join, posix } from "node:path";
+import { basename, join } from "node:path";
 import type { Plugin } from "rolldown";
 import { unpackArtifacts } from "../circuits/stored.ts";
+import { relocateLinks } from "../docs/markdown.ts";
 import { bundle } from "./bundle.ts";
 import { listFiles } from "./emit.ts";
 import { ALL_LIBRARIES, addLibraries } from "./libraries.ts";
@@ -45,9 +46,7 @@ export async function buildCommand(target: string): Promise<void> {
     cpSync(join(root, file), join(target, file), { recursive: true, filter });
   // npm warns of scripts that it doesn't run.
   writeFileSync(join(target, "package.json"), JSON.stringify({ ...manifest, files }));
-  for (const page of listFiles(join(target, "docs")))
-    if (page.endsWith(".md")) keepLinks(`docs/${page}`, target, files);
-  keepLinks("README.md", target, files);
+  const pages = listFiles(target).filter((file) => file.endsWith(".md"));
   const dist = (name: string): string => join(target, "packages", name, "dist");
   const useSiteFiles = (text: string, name: string): string => (name === "runtimes" ? pointAtSite(text) : text);
   const place = (text: string, name: string, inside: string): string => {
@@ -78,6 +77,9 @@ export async function buildCommand(target: string): Promise<void> {
   writeFileSync(join(dist("cli"), "package.json"), `${JSON.stringify(parts, undefined, 2)}\n`);
   writeFileSync(join(dist("cli"), "licences.md"), licencesOf(modules));
   await addLibraries(target, ALL_LIBRARIES, useSiteFiles);
+  const locate = (path: string): string | undefined => (existsSync(join(target, path)) ? path : undefined);
+  for (const page of pages)
+    writeFileSync(join(target, page), relocateLinks(readFileSync(join(target, page), "utf8"), page, locate));
 }
 
 /** Points the addresses of the interpreters at the web app's copies, so that the package has them once. */
@@ -91,16 +93,6 @@ function pointAtSite(text: string): string {
     if (copy === undefined) throw new Error(`The built web app has no copy of packages/runtimes/${file}`);
     return `../../../web/site/assets/${copy}`;
   });
-}
-
-/** Leaves the words alone of links in a page that lead to files of the checkout. */
-function keepLinks(page: string, target: string, files: readonly string[]): void {
-  const isCarried = (path: string): boolean => files.some((file) => `${path}/`.startsWith(posix.join(file, "/")));
-  const text = readFileSync(join(target, page), "utf8");
-  const kept = text.replaceAll(/\[([^\]]*)\]\(([^)#\s]+)(#[^)]*)?\)/g, (link, words: string, to: string) =>
-    to.startsWith("http") || to === "LICENSE" || isCarried(posix.join(posix.dirname(page), to)) ? link : words,
-  );
-  if (kept !== text) writeFileSync(join(target, page), kept);
 }
 
 /** Names and licences of the packages of others that modules belong to. */

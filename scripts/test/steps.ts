@@ -112,6 +112,11 @@ export function listSteps(): readonly Step[] {
       work: commands(script("every package is packed, and npm installs from git", "test/integration/pack/packed.ts")),
     },
     {
+      name: "site",
+      tier: "full",
+      work: commands(script("the documentation site builds without dead links", "scripts/docs.ts")),
+    },
+    {
       name: "keys",
       tier: "full",
       work: commands(script("proving keys and verifiers match the circuits", "scripts/circuits.ts --check")),

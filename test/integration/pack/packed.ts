@@ -15,7 +15,7 @@ let sourcesDigest: string | undefined;
 /** A hash of everything that goes into the packages. */
 function digestSources(): string {
   const isLeftOut =
-    /^(\.ci|\.github|bench|docs\/decisions|test(?!\/contracts\/harness|\/integration\/pack\/(packed|install)\.ts))\/|^(?!README|SECURITY)[^/]*\.md$|\.test\.ts$/;
+    /^(\.ci|\.github|bench|test(?!\/contracts\/harness|\/integration\/pack\/(packed|install)\.ts))\/|\.test\.ts$/;
   sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file)));
   return sourcesDigest;
 }

@@ -1,0 +1,72 @@
+// docs/reference/cli.md: every command and option, from the command tree.
+import type { Command, Option } from "commander";
+import { banner, code, inline, joinBlocks, slugify, table } from "./markdown.ts";
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const sentence = (text: string): string => capitalize(text).replace(/(?<![.?])$/, ".");
+/** Help texts are plain text. Outside of code, typographers turn the two hyphens of a flag into a dash. */
+const quoteFlags = (text: string): string => text.replaceAll(/(?<![\w`-])--[a-z][a-z0-9-]*/g, code);
+
+const getName = (command: Command): string =>
+  command.parent === null ? command.name() : `${getName(command.parent)} ${command.name()}`;
+
+/** What `addHelpText` appends to a command's help. */
+function getEpilog(command: Command): string {
+  let printed = "";
+  command.configureOutput({ writeOut: (text) => (printed += text) }).outputHelp();
+  return printed.replace(command.helpInformation(), "").replace(/^\n+/, "").trimEnd();
+}
+
+function renderOption(command: Command, option: Option): readonly string[] {
+  const description = sentence(quoteFlags(command.createHelp().optionDescription(option)))
+    // Every switch is off by default.
+    .replace(" (default: false)", "");
+  // Old names keep working, hidden from the help.
+  const isUnmarked = option.hidden && !/deprecated/i.test(description);
+  const mark = isUnmarked ? "Deprecated. " : option.mandatory ? "Required. " : "";
+  return [code(option.flags), mark + description];
+}
+
+function renderCommand(command: Command, depth: number): string {
+  const help = command.createHelp();
+  const name = getName(command);
+  const parent = command.parent === null ? "" : `${getName(command.parent)} `;
+  const aliases = command.aliases().map((alias) => code(parent + alias));
+  const epilog = getEpilog(command);
+  return joinBlocks(
+    `${"#".repeat(Math.max(depth + 1, 2))} ${name}`,
+    inline(sentence(quoteFlags(command.description()))),
+    aliases.length === 0 ? "" : `Deprecated alias: ${aliases.join(", ")}.`,
+    `\`\`\`text\n${name} ${command.usage()}\n\`\`\``,
+    table(
+      ["Argument", "Description"],
+      command.registeredArguments.map((argument) => [
+        code(argument.name()),
+        sentence(quoteFlags(help.argumentDescription(argument))),
+      ]),
+    ),
+    table(
+      ["Option", "Description"],
+      command.options.map((option) => renderOption(command, option)),
+    ),
+    table(
+      ["Command", "Description"],
+      command.commands.map((child) => [
+        `[${code(child.name())}](#${slugify(getName(child))})`,
+        sentence(quoteFlags(child.description())),
+      ]),
+    ),
+    epilog === "" ? "" : `\`\`\`text\n${epilog}\n\`\`\``,
+    ...command.commands.map((child) => renderCommand(child, depth + 1)),
+  );
+}
+
+/** The reference of a command and all its subcommands. */
+export function renderCli(program: Command): string {
+  return joinBlocks(
+    `${banner("the command tree of packages/cli")}\n# CLI reference`,
+    `Every command and option of \`quorate\`. \`--help\` prints the same for one command. The options of \`quorate\` itself work with every
+command. To install the CLI and learn the usual steps, read [the guide](../use/cli.md).`,
+    renderCommand(program, 0),
+  );
+}

@@ -1,0 +1,122 @@
+// docs/reference/contracts.md: the contracts' interfaces with their NatSpec, from the compiler's syntax tree.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import solc from "solc";
+import { root } from "../lib/workspace.ts";
+import { banner, code, inline, joinBlocks, table } from "./markdown.ts";
+
+type SolidityNode = {
+  readonly nodeType: string;
+  readonly name: string;
+  /** `offset:length:file`, in bytes. */
+  readonly src: string;
+  readonly documentation?: { readonly text: string };
+  readonly visibility?: string;
+  readonly body?: { readonly src: string };
+  readonly nodes?: readonly SolidityNode[];
+};
+type Declaration = SolidityNode & { readonly file: string; readonly source: Buffer };
+
+/** These come first on the page. The interfaces that they inherit or call follow. */
+const MAIN = ["IJobMarket", "IQueryMarket", "DrawRegistry"];
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  functions: ["FunctionDefinition", "VariableDeclaration"],
+  events: ["EventDefinition"],
+  errors: ["ErrorDefinition"],
+  types: ["StructDefinition", "EnumDefinition"],
+};
+
+function parse(files: Readonly<Record<string, string>>): readonly Declaration[] {
+  const sources = Object.fromEntries(Object.entries(files).map(([file, content]) => [file, { content }]));
+  const settings = { stopAfter: "parsing", outputSelection: { "*": { "": ["ast"] } } };
+  const output = JSON.parse(solc.compile(JSON.stringify({ language: "Solidity", sources, settings }))) as {
+    errors?: readonly { severity: string; formattedMessage: string }[];
+    sources: Readonly<Record<string, { ast: SolidityNode }>>;
+  };
+  const error = output.errors?.find(({ severity }) => severity === "error");
+  if (error !== undefined) throw new Error(error.formattedMessage);
+  return Object.entries(files).flatMap(([file, text]) =>
+    (output.sources[file]?.ast.nodes ?? []).map((node) => ({ ...node, file, source: Buffer.from(text) })),
+  );
+}
+
+/** A declaration as it is written, without a function's body. */
+function getSignature({ src, body, source }: Declaration): string {
+  const [start = 0, length = 0] = src.split(":").map(Number);
+  const end = body === undefined ? start + length : Number.parseInt(body.src, 10);
+  const indent = start - source.lastIndexOf("\n", start) - 1;
+  return source
+    .toString("utf8", start, end)
+    .replaceAll(`\n${" ".repeat(indent)}`, "\n")
+    .trim();
+}
+
+function renderNatSpec({ documentation }: SolidityNode): string {
+  const tags = (documentation?.text ?? "")
+    .replaceAll(/\{(?:\w+-)?(\w+)\}/g, (_, name: string) => code(name))
+    .replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[$1](../$1)")
+    .split(/^\s*(?=@)/m)
+    .map((part) => /^(?:@(\S+))?\s*(.*)$/s.exec(part.trim()) ?? []);
+  const prose = tags
+    .filter(([, tag = "notice"]) => tag === "notice" || tag === "dev")
+    .map(([, , text = ""]) =>
+      text
+        .split(/\n\s*(?=- )/)
+        .map(inline)
+        .join("\n"),
+    );
+  const listRows = (wanted: string): readonly (readonly string[])[] =>
+    tags.filter(([, tag]) => tag === wanted).map(([, , text = ""]) => [text]);
+  const parameters = listRows("param").map(([text = ""]) => {
+    const [, name = "", description = ""] = /^(\w+)\s*(.*)$/s.exec(text) ?? [];
+    return [code(name), description];
+  });
+  // A return value's name is optional, so the first word may be part of the sentence.
+  return joinBlocks(...prose, table(["Parameter", "Description"], parameters), table(["Returns"], listRows("return")));
+}
+
+const renderDeclaration = (node: Declaration, level: number): string =>
+  joinBlocks(`${"#".repeat(level)} ${node.name}`, `\`\`\`solidity\n${getSignature(node)}\n\`\`\``, renderNatSpec(node));
+
+function renderContract(contract: Declaration): string {
+  const { name, file, source, nodes = [] } = contract;
+  const members = nodes.filter((node) => node.name && !/^(private|internal)$/.test(node.visibility ?? ""));
+  const groups = Object.entries(GROUPS).flatMap(([title, types]) => {
+    const found = members.filter(({ nodeType }) => types.includes(nodeType));
+    const rendered = found.map((node) => renderDeclaration({ ...node, file, source }, 4));
+    return found.length === 0 ? [] : [`### ${name} ${title}`, ...rendered];
+  });
+  const [header = ""] = getSignature(contract).split(" {");
+  return joinBlocks(`## ${name}`, `${code(header)}, in ${code(file)}.`, renderNatSpec(contract), ...groups);
+}
+
+/** The reference of the contracts in these files, and of the file-level types and constants that they mention. */
+export function renderContracts(files: Readonly<Record<string, string>>): string {
+  const declarations = parse(files);
+  const rank = ({ name }: Declaration): number => (MAIN.includes(name) ? MAIN.indexOf(name) : MAIN.length);
+  const contracts = declarations
+    .filter(({ nodeType, file }) => nodeType === "ContractDefinition" && !file.includes("/types/"))
+    .sort((a, b) => rank(a) - rank(b))
+    .map(renderContract);
+  const shared = declarations
+    .filter(({ nodeType }) => /^(StructDefinition|EnumDefinition|VariableDeclaration)$/.test(nodeType))
+    .map((node) => ({ name: node.name, text: renderDeclaration(node, 3) }));
+  // A set visits what is added while it's iterated, so types that only other types mention are found too.
+  const mentioned = new Set(contracts);
+  for (const mentioning of mentioned)
+    for (const { name, text } of shared) if (new RegExp(`\\b${name}\\b`).test(mentioning)) mentioned.add(text);
+  return joinBlocks(
+    `${banner("the NatSpec in contracts/")}\n# Contract reference`,
+    `The functions, events, errors and types of the smart contracts. \`JobMarket\` implements \`IJobMarket\`, and \`QueryMarket\` implements
+\`IQueryMarket\`. To call them from your own contract, read [the integration guide](../integrate/contracts.md).`,
+    ...contracts,
+    "## Types and constants",
+    ...shared.map(({ text }) => text).filter((text) => mentioned.has(text)),
+  );
+}
+
+/** The sources that the reference covers, by path. */
+export function readContracts(): Readonly<Record<string, string>> {
+  const files = globSync("contracts/{DrawRegistry,interfaces/*,types/*}.sol", { cwd: root }).sort();
+  return Object.fromEntries(files.map((file) => [file, readFileSync(join(root, file), "utf8")]));
+}

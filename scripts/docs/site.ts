@@ -1,0 +1,44 @@
+// The documentation site: the repository's Markdown, copied to a folder of its own and built with VitePress.
+import { cpSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "vitepress";
+import { writeFiles } from "../lib/emit.ts";
+import { repositoryFiles } from "../lib/files.ts";
+import { root } from "../lib/workspace.ts";
+import { relocateLinks } from "./markdown.ts";
+import { buildTypeDoc } from "./sdk.ts";
+
+/** Where the built site is. */
+export const siteFolder: string = join(root, "dist", "docs");
+
+/** A file's path on the site: all of docs/, and the pages at the top of the repository and of each package. */
+function getSitePath(file: string): string | undefined {
+  if (file.startsWith("docs/")) return file.slice("docs/".length);
+  if (/^[A-Z]+\.md$/.test(file)) return `project/${file.toLowerCase()}`;
+  return /^packages\/[\w-]+\/README\.md$/.test(file) ? file.replace("/README", "") : undefined;
+}
+
+/** Builds the site. Throws if a link is dead. */
+export async function buildSite(): Promise<void> {
+  const source = join(root, ".cache", "docs");
+  rmSync(source, { recursive: true, force: true });
+  const paths = new Map(repositoryFiles().map((file) => [file, getSitePath(file)]));
+  // A link to a file that doesn't exist stays a link, for VitePress to report.
+  const locate = (path: string): string | undefined =>
+    path.endsWith(".md") && !paths.has(path) ? path : paths.get(path);
+  for (const [file, path] of paths) {
+    if (path === undefined) continue;
+    if (file.endsWith(".md")) {
+      let text = relocateLinks(readFileSync(join(root, file), "utf8"), file, locate);
+      if (path === "reference/sdk.md") text = await buildTypeDoc(text, join(source, "public", "api"), "../api");
+      writeFiles(source, [[path, text]]);
+    } else {
+      // Images are bundled from next to their page. Files that are only linked must be in public/.
+      for (const folder of [source, join(source, "public")]) cpSync(join(root, file), join(folder, path));
+    }
+  }
+  const config = `import { createConfig } from "../../../scripts/docs/site-config.ts";
+export default createConfig(${JSON.stringify(source)});\n`;
+  writeFiles(source, [[".vitepress/config.mts", config]]);
+  await build(source, { outDir: siteFolder });
+}
