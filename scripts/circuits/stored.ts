@@ -1,8 +1,9 @@
 // What proves, compressed in circuits/keys: a checkout and an installation from git have it without the minutes that making it takes.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { writeFileAtomicSync } from "@quorate/core/node";
 import { root } from "../lib/workspace.ts";
 
 const stored = join(root, "circuits", "keys");
@@ -23,9 +24,7 @@ export function unpackArtifacts(folder: string = join(root, "packages", "proofs"
       if (file === zkey && !isCurrent(bytes))
         throw new Error(`circuits/keys/${file}${SUFFIX} is not the key of ${name}: restore both`);
       // A prover that reads meanwhile finds the old file or the new one, never half of it.
-      const draft = join(folder, `${file}.${process.pid}`);
-      writeFileSync(draft, bytes);
-      renameSync(draft, join(folder, file));
+      writeFileAtomicSync(join(folder, file), bytes, 0o666);
     }
   }
 }

@@ -1,6 +1,7 @@
 // What the parts of `npm run verify:contracts` share: each is a script that runs pieces, keeps what held, and prints its figures.
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import { writeFileAtomicSync } from "@quorate/core/node";
 import { isMain, readOptions, tell } from "../lib/check.ts";
 import { digestOf } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
@@ -94,9 +95,7 @@ export async function once({ name, sources, run }: Piece, at = { root, kept: KEP
   console.error(`${figures.failed === 0 ? "✔" : "✘"} ${name} ${JSON.stringify(figures)}${held ? " held before" : ""}`);
   if (!held && figures.failed === 0) {
     mkdirSync(at.kept, { recursive: true });
-    // Whole or not at all.
-    writeFileSync(`${file}.new`, JSON.stringify({ digest, figures }));
-    renameSync(`${file}.new`, file);
+    writeFileAtomicSync(file, JSON.stringify({ digest, figures }), 0o666);
   }
   return figures;
 }

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { replaceFileSync } from "@quorate/core/node";
+import { existsSync, mkdirSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { writeFileAtomicSync } from "@quorate/core/node";
 
 /** Readable only by the owner. */
 const PRIVATE = 0o600;
@@ -18,16 +18,7 @@ export function writeWhole(file: string, content: string | Uint8Array, mode: num
     writeFileSync(file, content);
     return;
   }
-  const target = there === undefined ? file : realpathSync(file);
-  // Not derived from the file's name, which may already have the maximum length.
-  const temporary = join(dirname(target), `.quorate.${process.pid}.tmp`);
-  try {
-    writeFileSync(temporary, content, { mode });
-    replaceFileSync(temporary, target);
-  } catch (error) {
-    rmSync(temporary, { force: true });
-    throw error;
-  }
+  writeFileAtomicSync(there === undefined ? file : realpathSync(file), content, mode);
 }
 
 /** Node's recursive mkdir loops forever if a folder can't be created although its parent exists, as in `/proc`. */

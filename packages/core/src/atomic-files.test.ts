@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { writeFileAtomic } from "./atomic-files.ts";
+import { writeFileAtomic, writeFileAtomicSync } from "./atomic-files.ts";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-atomic-"));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -27,4 +27,17 @@ test("a refused write keeps what was there and leaves no temporary file", async 
   mkdirSync(join(folder, "folder"));
   await assert.rejects(writeFileAtomic(join(folder, "folder"), "new"), { code: "EISDIR" });
   assert.deepEqual(readdirSync(folder).sort(), ["file", "folder"]);
+});
+
+test("the blocking write replaces a file, applies the mode, and cleans up after a failure", () => {
+  const folder = mkdtempSync(join(root, "case-"));
+  const file = join(folder, "f".repeat(255));
+  writeFileAtomicSync(file, "old", 0o400);
+  assert.equal(statSync(file).mode & 0o777, 0o400);
+  writeFileAtomicSync(file, Buffer.from("new"));
+  assert.equal(statSync(file).mode & 0o777, 0o600);
+  assert.equal(readFileSync(file, "utf8"), "new");
+  mkdirSync(join(folder, "folder"));
+  assert.throws(() => writeFileAtomicSync(join(folder, "folder"), "new"), { code: "EISDIR" });
+  assert.equal(readdirSync(folder).length, 2);
 });

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { renameSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { link, open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -31,7 +31,7 @@ export async function writeFileAtomic(
   options: AtomicWriteOptions = {},
 ): Promise<void> {
   const { durable = true, replace = true, temporaryDirectory = dirname(path) } = options;
-  const temporary = join(temporaryDirectory, `.${randomBytes(8).toString("hex")}.tmp`);
+  const temporary = getTemporaryPath(temporaryDirectory);
   const file = await open(temporary, "wx", 0o600);
   try {
     try {
@@ -49,7 +49,30 @@ export async function writeFileAtomic(
 }
 
 /**
- * Makes changes to a directory's entries survive a power failure. Does nothing on Windows, which refuses to sync a directory.
+ * The blocking form of {@link writeFileAtomic}. It always replaces the file, and doesn't flush it to disk, so a power
+ * failure can lose it.
+ *
+ * @param mode Permissions, before the umask. Default: only the owner can read and write.
+ * @throws The file system's error. No temporary file is left.
+ */
+export function writeFileAtomicSync(path: string, content: string | Uint8Array, mode = 0o600): void {
+  const temporary = getTemporaryPath(dirname(path));
+  try {
+    writeFileSync(temporary, content, { mode, flag: "wx" });
+    replaceFileSync(temporary, path);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw error;
+  }
+}
+
+/** Not derived from the target's name, which may already have the maximum length. */
+function getTemporaryPath(directory: string): string {
+  return join(directory, `.${randomBytes(8).toString("hex")}.tmp`);
+}
+
+/**
+ * Makes changes to a directory's entries survive a power failure. Does nothing on Windows, which can't sync one.
  *
  * @param path The directory, not the file in it.
  */
@@ -64,7 +87,8 @@ export async function syncDirectory(path: string): Promise<void> {
 }
 
 /**
- * Renames a file over another one. On Windows that fails while a reader or virus scanner has either open, so it retries briefly there.
+ * Renames a file over another one. On Windows that fails while a reader or virus scanner has either open, so it
+ * retries briefly there.
  *
  * @param from The new content.
  * @param to The file to replace.

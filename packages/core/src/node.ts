@@ -1,5 +1,11 @@
 // What needs Node's modules. The main entry runs in browsers too.
-export { type AtomicWriteOptions, replaceFileSync, syncDirectory, writeFileAtomic } from "./atomic-files.ts";
+export {
+  type AtomicWriteOptions,
+  replaceFileSync,
+  syncDirectory,
+  writeFileAtomic,
+  writeFileAtomicSync,
+} from "./atomic-files.ts";
 export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
 export * from "./find-files.ts";
 export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { SandboxPort } from "@quorate/agent";
+import { writeFileAtomicSync } from "@quorate/core/node";
 
 /**
  * Wraps a real sandbox so that its first results are wrong, like a broken or bribed machine. The agent itself is
@@ -15,8 +16,7 @@ export function corruptSandbox(sandbox: SandboxPort, runs: number, counterFile: 
       const result = await sandbox.run(pkg, options);
       const spoilt = existsSync(counterFile) ? Number(readFileSync(counterFile, "utf8")) : 0;
       if (result.kind !== "ok" || spoilt >= runs) return result;
-      writeFileSync(`${counterFile}.tmp`, String(spoilt + 1));
-      renameSync(`${counterFile}.tmp`, counterFile);
+      writeFileAtomicSync(counterFile, String(spoilt + 1));
       const output = Uint8Array.from(result.output);
       if (output.length > 0) output[output.length - 1] = (output.at(-1) as number) ^ 1;
       return { ...result, output };

@@ -1,8 +1,9 @@
 /** The query market as far as an agent sees it, on a chain that moves only when told. Used by tests only. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { queryMarketAbi } from "@quorate/abi";
 import type { Batch, FollowedBlock, RawLog } from "@quorate/chain";
 import { type Address, type Hex, type MarketDomain, type Quote, quoteDigest } from "@quorate/core";
+import { writeFileAtomicSync } from "@quorate/core/node";
 import { decodeState, encodeState, type Intent, type Outbox, type OutboxItem } from "@quorate/service";
 import { decodeFunctionData, encodeAbiParameters, encodeEventTopics, keccak256, toHex, zeroAddress } from "viem";
 import type { ChainReader, NullifierState } from "../internal/chain-reader.ts";
@@ -206,8 +207,7 @@ export class FakeMarket {
 
   #save(): void {
     if (this.#file === undefined) return;
-    writeFileSync(`${this.#file}.new`, encodeState(this.#state));
-    renameSync(`${this.#file}.new`, this.#file);
+    writeFileAtomicSync(this.#file, encodeState(this.#state));
   }
 
   /** What an agent reads. */
