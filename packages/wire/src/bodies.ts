@@ -15,13 +15,13 @@ export const MAX_DELIVERY_CIDS: number = 256;
 
 /** Body of kind `request`: a requester asks for offers. */
 export type RequestBody = {
-  /** The request; its digest is the job id. */
+  /** The contract's `Request` struct. Its EIP-712 digest is the job ID. */
   readonly request: Request;
-  /** Document whose hash the request carries. */
+  /** The engine and limits that the job needs. The request holds their hash. */
   readonly requirements: Requirements;
-  /** Chain of the market. */
+  /** The market's chain ID. */
   readonly chainId: number;
-  /** Contract of the market. */
+  /** The market's address. */
   readonly market: Address;
 };
 
@@ -33,17 +33,19 @@ export type RequirementsBody = Omit<RequestBody, "request">;
 
 /** Body of kind `offer`. */
 export type OfferBody = {
-  /** Base64 of the offer sealed to the request's encryption key; see `openOffer`. */
+  /** The offer in base64, encrypted to the request's key. `openOffer` decrypts it. */
   readonly sealed: string;
 };
 
 /** Body of kind `commitment`: lets anybody carry it to the chain. */
 export type CommitmentBody = {
+  /** The provider's account. */
   readonly provider: Address;
-  /** Index of the place in the panel. */
+  /** The provider's index in the job's panel. */
   readonly place: number;
+  /** The provider's commitment to its vote. */
   readonly commitment: Hex;
-  /** ECDSA over SignedCommitment by the provider or its agent. */
+  /** ECDSA signature of `SignedCommitment`, by the provider or its agent. */
   readonly signature: Hex;
 };
 
@@ -52,56 +54,63 @@ export type CommitmentBody = {
  * can carry it to the chain.
  */
 export type SetCommitmentBody = {
+  /** The provider's account. */
   readonly provider: Address;
-  /** Index of the place in the panel. */
+  /** The provider's index in the job's panel. */
   readonly place: number;
+  /** The provider's commitment to its vote. */
   readonly commitment: Hex;
 };
 
 /** Body of kind `set-signature`: a member of a set agrees to vote by it. */
 export type SetSignatureBody = {
+  /** The provider's account. */
   readonly provider: Address;
-  /** Index of the place in the panel. */
+  /** The provider's index in the job's panel. */
   readonly place: number;
-  /** By place: the commitment of each member, zero for places that take no part. */
+  /** Each member's commitment by panel index, and zero for those who aren't in the set. */
   readonly commitments: readonly Hex[];
-  /** ECDSA over CommitmentSet by the provider or its agent. */
+  /** ECDSA signature of `CommitmentSet`, by the provider or its agent. */
   readonly signature: Hex;
 };
 
 /** Body of kind `opening`: proves itself against the commitment on chain, or in a signed set. */
 export type OpeningBody = {
+  /** The provider's account. */
   readonly provider: Address;
+  /** The revealed vote, as the contract's `Opening` struct. */
   readonly opening: Opening;
-  /** Why a report was given; for diagnosis only. */
+  /** Why the provider couldn't run the job. For diagnosis only. */
   readonly reportCode?: ReportCode | undefined;
 };
 
 /** Body of kind `delivery`: where the sealed result lies. */
 export type DeliveryBody = {
+  /** The provider's account. */
   readonly provider: Address;
+  /** The provider's index in the job's panel. */
   readonly place: number;
-  /** Blocks of the sealed result in order. */
+  /** The blocks of the encrypted result, in order. */
   readonly cids: readonly string[];
-  /** Bytes of all blocks together. */
+  /** Their total size in bytes. */
   readonly size: number;
 };
 
 /** Body of kind `redelivery`: the requester asks for the result once more. */
 export type RedeliveryBody = {
-  /** Why, in a line for people. */
+  /** Why the requester needs the result again, in one line. */
   readonly reason: string;
 };
 
 /** Body of kind `handover`: what two people hand to each other by a short link, sealed under its secret. */
 export type HandoverBody = {
-  /** Base64; see `handOver`. */
+  /** Encrypted content in base64, as `handOver` creates it. */
   readonly sealed: string;
 };
 
 /** Body of kind `program`: a program that somebody published. It proves itself, and may come from anybody. */
 export type ProgramBody = {
-  /** Its signed file, packed; see `findPrograms`. */
+  /** The program's signed file, as `findPrograms` reads it. */
   readonly packed: string;
 };
 

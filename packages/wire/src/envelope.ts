@@ -25,16 +25,16 @@ export const REQUESTS_TOPIC: Hex = keccak256(stringToBytes("quorate/requests/v1"
 export type Envelope<K extends EnvelopeKind = EnvelopeKind> = {
   [P in K]: {
     readonly kind: P;
-    /** Job id, or {@link REQUESTS_TOPIC} for requests and requirements. */
+    /** The job ID, or {@link REQUESTS_TOPIC} for requests and requirements. */
     readonly topic: Hex;
-    /** Account that signed; an EOA. */
+    /** The externally owned account that signed it. */
     readonly sender: Address;
     readonly body: EnvelopeBodies[P];
-    /** Unix s. */
+    /** Creation time, in Unix seconds. */
     readonly createdAt: number;
-    /** Unix s from which on the message is void. */
+    /** When it expires, in Unix seconds. */
     readonly expiry: number;
-    /** ECDSA over the EIP-712 `Envelope`. */
+    /** ECDSA signature of the EIP-712 `Envelope`. */
     readonly signature: Hex;
   };
 }[K];

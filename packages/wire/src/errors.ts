@@ -44,11 +44,11 @@ export type RelayErrorCode = keyof typeof relayErrors;
 /** Body of every answer of a relay that is an error. */
 export type RelayErrorBody = {
   readonly error: {
-    /** A {@link RelayErrorCode}, or a code of a newer relay. */
+    /** A stable error code. A newer server may send one that this version doesn't know. */
     readonly code: string;
     /** What happened and what to do. */
     readonly message: string;
-    /** Page under `docs/`. */
+    /** A page of the documentation, relative to `docs/`. */
     readonly docs: string;
   };
 };

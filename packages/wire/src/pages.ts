@@ -17,11 +17,11 @@ export const cursorSchema: z.ZodType<Cursor, string> = z
 
 /** Answer to a posted message. */
 export type PostedMessage = {
-  /** Number of the message at this relay; grows. */
+  /** The message's sequence number on this relay. */
   readonly seq: number;
   /** EIP-712 digest of the envelope. */
   readonly digest: Hex;
-  /** True when the relay had the message already. */
+  /** True if the relay already had the message. */
   readonly duplicate: boolean;
 };
 
@@ -34,9 +34,15 @@ export const postedMessageSchema: z.ZodType<PostedMessage, unknown> = z.object({
 
 /** Messages of a topic after a cursor, in the order of their numbers. Messages are parsed one by one: one may be bad. */
 export type MessagePage = {
-  readonly messages: readonly { readonly seq: number; readonly message: unknown }[];
+  readonly messages: readonly {
+    /** The message's sequence number on this relay. */
+    readonly seq: number;
+    /** An `Envelope`. */
+    readonly message: unknown;
+  }[];
+  /** Pass it as `after` to read on. */
   readonly cursor: Cursor;
-  /** True when more messages are there already. */
+  /** True if more messages are already waiting. */
   readonly more: boolean;
 };
 
@@ -49,8 +55,9 @@ export const messagePageSchema: z.ZodType<MessagePage, unknown> = z.object({
 
 /** Profiles in the order of their providers. Records are parsed one by one. */
 export type ProfilePage = {
+  /** A `ProfileRecord` for each provider. */
   readonly profiles: readonly unknown[];
-  /** Provider to continue after, when there are more. */
+  /** Pass it as `after` to read on. The last page has none. */
   readonly next?: Address | undefined;
 };
 
@@ -62,8 +69,9 @@ export const profilePageSchema: z.ZodType<ProfilePage, unknown> = z.object({
 
 /** Terms in the order of their providers. Statements are parsed one by one. */
 export type TermsPage = {
+  /** A `TermsStatement` for each provider. */
   readonly terms: readonly unknown[];
-  /** Provider to continue after, when there are more. */
+  /** Pass it as `after` to read on. The last page has none. */
   readonly next?: Address | undefined;
 };
 
@@ -76,10 +84,11 @@ export const termsPageSchema: z.ZodType<TermsPage, unknown> = z.object({
 /** What a relay says about itself. */
 export type RelayInfo = {
   readonly name: string;
+  /** The server's Quorate version. */
   readonly version: string;
   /** Markets whose messages it accepts. */
   readonly markets: readonly { readonly chainId: number; readonly market: Address }[];
-  /** Limits by name; bytes, seconds or counts. */
+  /** Its limits, by the name of their setting. */
   readonly limits: Readonly<Record<string, number>>;
 };
 
@@ -93,9 +102,9 @@ export const relayInfoSchema: z.ZodType<RelayInfo, unknown> = z.object({
 
 /** How a relay keeps a block. */
 export type BlockState = {
-  /** Bytes. */
+  /** Size in bytes. */
   readonly size: number;
-  /** Unix s; a further upload makes it later. */
+  /** When it expires, in Unix seconds. Uploading it again postpones that. */
   readonly expiry: number;
 };
 

@@ -8,29 +8,30 @@ import { statementTopic, typedStatement, verifyStatement } from "./internal/stat
 
 /** What a provider says about itself. Claims, except for what is proved elsewhere: see `verifyProfileUrl`. */
 export type ProfileBody = {
-  /** Name for people, 1 to 80 characters. */
+  /** Display name, 1 to 80 characters. */
   readonly name: string;
-  /** Site of the organization; its `/.well-known/quorate.json` names the provider. */
+  /** The organization's website. Its `/.well-known/quorate.json` lists the provider. */
   readonly url?: string | undefined;
-  /** Hot keys that sign for the provider. Whether they may is decided on chain. */
+  /** Hot keys that sign for the provider. The chain decides whether they're authorized. */
   readonly agents: readonly Address[];
-  /** Engines installed. */
+  /** Installed sandbox engines. */
   readonly engines: readonly { readonly name: string; readonly version: string }[];
-  /** Relays on which the provider listens. */
+  /** Relays that the provider listens on. */
   readonly endpoints: readonly string[];
-  /** Lowest price that the provider quotes by token, base units. A hint. */
+  /** The provider's lowest price per token, in base units. Not binding. */
   readonly prices?: readonly { readonly token: Address; readonly from: bigint }[] | undefined;
 };
 
 /** A profile signed by its provider. */
 export type Profile = {
+  /** The provider's account. */
   readonly provider: Address;
   readonly body: ProfileBody;
-  /** Unix s; the newest profile of a provider counts. */
+  /** Creation time, in Unix seconds. A provider's newest profile counts. */
   readonly createdAt: number;
-  /** Unix s. */
+  /** When it expires, in Unix seconds. */
   readonly expiry: number;
-  /** ECDSA by the provider over the EIP-712 `Profile`. */
+  /** The provider's ECDSA signature of the EIP-712 `Profile`. */
   readonly signature: Hex;
 };
 
@@ -39,14 +40,15 @@ export type Profile = {
  * `createdAt` is when it was last seen, `expiry` until when it means to be online.
  */
 export type Presence = {
+  /** The provider's account. */
   readonly provider: Address;
-  /** The provider, or an agent of its profile. */
+  /** The provider, or an agent that its profile lists. */
   readonly sender: Address;
-  /** Unix s. */
+  /** Creation time, in Unix seconds. */
   readonly createdAt: number;
-  /** Unix s. */
+  /** When it expires, in Unix seconds. */
   readonly expiry: number;
-  /** ECDSA by the sender over the EIP-712 `Envelope` of kind `presence`. */
+  /** The sender's ECDSA signature of the EIP-712 `Envelope` of kind `presence`. */
   readonly signature: Hex;
 };
 

@@ -11,16 +11,17 @@ import type { Profile } from "./profile.ts";
  * whom the provider works for or with.
  */
 export type TermsStatement = {
+  /** The provider's account. */
   readonly provider: Address;
-  /** The provider, or an agent of its profile. */
+  /** The provider, or an agent that its profile lists. */
   readonly sender: Address;
-  /** JSON as it was signed, read by {@link readTerms}: whoever passes it on needn't know all of its members. */
+  /** Prices and limits, exactly as they were signed. {@link readTerms} parses them. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** Unix s; the newest terms of a provider count. */
+  /** Creation time, in Unix seconds. A provider's newest terms count. */
   readonly createdAt: number;
-  /** Unix s. */
+  /** When it expires, in Unix seconds. */
   readonly expiry: number;
-  /** ECDSA by the sender over the EIP-712 `Envelope` of kind `terms`. */
+  /** The sender's ECDSA signature of the EIP-712 `Envelope` of kind `terms`. */
   readonly signature: Hex;
 };
 

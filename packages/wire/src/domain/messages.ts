@@ -35,23 +35,25 @@ const jsonObject: z.ZodType<JsonObject, unknown> = z.record(z.string().max(64), 
 export type DomainOffer = {
   /** Name of the circuit: `sealed-answer` or `scorecard`. */
   readonly circuit: string;
+  /** Address of the verifier contract. */
   readonly verifier: Address;
   readonly verifierCodeHash: Hex;
   readonly token: Address;
-  /** Base units. */
+  /** Price of an answer, in base units. */
   readonly price: bigint;
-  /** Base units. */
+  /** What the data provider loses if it doesn't answer in time, in base units. */
   readonly bond: bigint;
-  /** Seconds from asking to the deadline. */
+  /** Seconds from the paid question to its deadline. */
   readonly window: number;
 };
 
 /** A dataset as its provider describes it. */
 export type DomainDataset = {
+  /** The dataset's ID. */
   readonly dataset: Hex;
-  /** Definition; hashes to the dataset together with the provider. */
+  /** Its definition. The ID is the hash of this and the data provider's address. */
   readonly definition: JsonObject;
-  /** Root that is current by the provider's word; the chain decides. Absent before the first publication. */
+  /** The current Merkle root, according to the data provider. Absent until the first one is published. */
   readonly root?: bigint | undefined;
   readonly offers: readonly DomainOffer[];
 };
@@ -59,11 +61,13 @@ export type DomainDataset = {
 /** What a domain provider says about itself. */
 export type DomainInfo = MarketDomain & {
   readonly name: string;
+  /** The server's Quorate version. */
   readonly version: string;
+  /** The data provider's account. */
   readonly provider: Address;
-  /** Hot key that signs for the provider. */
+  /** The hot key that signs for it. */
   readonly agent: Address;
-  /** Signed by the provider for this query market: its name by its own word; see `verifyProfile`. */
+  /** Its self-declared name, signed for this market. `verifyProfile` checks the signature. */
   readonly profile?: Profile | undefined;
   readonly datasets: readonly DomainDataset[];
 };
@@ -102,13 +106,22 @@ export const domainInfoSchema: z.ZodType<DomainInfo, unknown> = z.object({
 });
 
 /** Asks for a one-time key; `asker` is zero when a subject asks. */
-export type KeyRequest = { readonly dataset: Hex; readonly asker: Address };
+export type KeyRequest = {
+  /** The dataset's ID. */
+  readonly dataset: Hex;
+  /** The asker's account, or the zero address for a subject. */
+  readonly asker: Address;
+};
 
 /** Schema of {@link KeyRequest}. */
 export const keyRequestSchema: z.ZodType<KeyRequest, unknown> = z.strictObject({ dataset: bytes32, asker: address });
 
 /** A one-time key with the signature of the provider or its agent over the EIP-712 `QuestionKey`. */
-export type SignedQuestionKey = { readonly key: QuestionKey; readonly signature: Hex };
+export type SignedQuestionKey = {
+  readonly key: QuestionKey;
+  /** Signature of the EIP-712 `QuestionKey`, by the data provider or its agent. */
+  readonly signature: Hex;
+};
 
 /** Schema of {@link SignedQuestionKey}. */
 export const signedQuestionKeySchema: z.ZodType<SignedQuestionKey, unknown> = z.object({
@@ -118,13 +131,15 @@ export const signedQuestionKeySchema: z.ZodType<SignedQuestionKey, unknown> = z.
 
 /** A sealed question with its asker's signature over the EIP-712 `SealedQuestion`. */
 export type QuestionMessage = {
-  /** The one-time key that it is sealed to. */
+  /** The one-time key that it's encrypted to. */
   readonly encryptionKey: Hex;
+  /** The dataset's ID. */
   readonly dataset: Hex;
+  /** The account that will pay. */
   readonly asker: Address;
-  /** Base64; see `sealQuestion`. */
+  /** The encrypted question in base64, as `sealQuestion` creates it. */
   readonly sealed: string;
-  /** By an EOA or an ERC-1271 account. */
+  /** The asker's ECDSA or ERC-1271 signature of the EIP-712 `SealedQuestion`. */
   readonly signature: Hex;
 };
 
@@ -138,7 +153,12 @@ export const questionMessageSchema: z.ZodType<QuestionMessage, unknown> = z.stri
 });
 
 /** A quote with the signature of the provider or its agent. */
-export type SignedQuote = { readonly quote: Quote; readonly signature: Hex };
+export type SignedQuote = {
+  /** The contract's `Quote` struct. */
+  readonly quote: Quote;
+  /** Signature of the EIP-712 `Quote`, by the data provider or its agent. */
+  readonly signature: Hex;
+};
 
 /** Schema of {@link SignedQuote}. */
 export const signedQuoteSchema: z.ZodType<SignedQuote, unknown> = z.object({
@@ -148,10 +168,11 @@ export const signedQuoteSchema: z.ZodType<SignedQuote, unknown> = z.object({
 
 /** A subject's sealed message. */
 export type SubjectMessage = {
-  /** The one-time key that it is sealed to. */
+  /** The one-time key that it's encrypted to. */
   readonly encryptionKey: Hex;
+  /** The dataset's ID. */
   readonly dataset: Hex;
-  /** Base64; see `sealSubjectRequest`. */
+  /** The encrypted request in base64, as `sealSubjectRequest` creates it. */
   readonly sealed: string;
 };
 
@@ -164,7 +185,7 @@ export const subjectMessageSchema: z.ZodType<SubjectMessage, unknown> = z.strict
 
 /** Answer to a subject, sealed to its reply key. */
 export type SealedReply = {
-  /** Base64; see `openSubjectReply`. */
+  /** The encrypted reply in base64. `openSubjectReply` decrypts it. */
   readonly sealed: string;
 };
 
