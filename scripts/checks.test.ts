@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attacks.ts";
 import { compareInvariants, compareProperties } from "./check-claims.ts";
-import { anchorsOf, findDeadLinks, findForbidden, findUndocumented } from "./check-docs.ts";
+import { anchorsOf, findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented } from "./check-docs.ts";
 import { findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
@@ -329,7 +329,7 @@ describe("checks of TypeScript", () => {
       export const own: Own = new Own();`,
     );
     assert.deepEqual(
-      findErrorUses(loadProgram([file]), [file]).sort((a, b) => (a.code < b.code ? -1 : 1)),
+      findErrorUses(loadProgram([file]), [file]).toSorted((a, b) => (a.code < b.code ? -1 : 1)),
       [
         { code: "INVALID_KEY", retryable: false },
         { code: "ONE_CODE", retryable: true },
@@ -359,6 +359,15 @@ describe("checks of TypeScript", () => {
 });
 
 describe("texts", () => {
+  it("that errors refer to must exist, with their headings", () => {
+    put("docs/use/a.md", "# Title\n## Exit codes\n");
+    put("a.ts", ["use/a.md", "use/a.md#exit-codes", "use/a.md#gone", "b.md"].map((to) => `docsPath: "${to}"`).join());
+    assert.deepEqual(findDeadDocsPaths("a.ts", repository), [
+      "a.ts: docs/use/a.md#gone leads nowhere",
+      "a.ts: docs/b.md leads nowhere",
+    ]);
+  });
+
   it("on record are compared line by line: what comes and what goes", () => {
     const record = "test/vectors/exports/core.json";
     const text = readFileSync(join(root, record), "utf8");

@@ -18,12 +18,11 @@ function getEpilog(command: Command): string {
 }
 
 function renderOption(command: Command, option: Option): readonly string[] {
-  const description = sentence(quoteFlags(command.createHelp().optionDescription(option)))
-    // Every switch is off by default.
-    .replace(" (default: false)", "");
+  // Every switch is off by default.
+  const description = quoteFlags(command.createHelp().optionDescription(option)).replace(" (default: false)", "");
   // Old names keep working, hidden from the help.
   const isUnmarked = option.hidden && !/deprecated/i.test(description);
-  const mark = isUnmarked ? "Deprecated. " : option.mandatory ? "Required. " : "";
+  const mark = isUnmarked ? "(deprecated) " : option.mandatory ? "(required) " : "";
   return [code(option.flags), mark + description];
 }
 
@@ -36,14 +35,13 @@ function renderCommand(command: Command, depth: number): string {
   return joinBlocks(
     `${"#".repeat(Math.max(depth + 1, 2))} ${name}`,
     inline(sentence(quoteFlags(command.description()))),
-    aliases.length === 0 ? "" : `Deprecated alias: ${aliases.join(", ")}.`,
+    aliases.length === 0 || epilog.includes("Deprecated alias") ? "" : `Deprecated alias: ${aliases.join(", ")}.`,
     `\`\`\`text\n${name} ${command.usage()}\n\`\`\``,
     table(
       ["Argument", "Description"],
-      command.registeredArguments.map((argument) => [
-        code(argument.name()),
-        sentence(quoteFlags(help.argumentDescription(argument))),
-      ]),
+      command.registeredArguments
+        .map((argument) => [code(argument.name()), quoteFlags(help.argumentDescription(argument))])
+        .filter(([, description]) => description !== ""),
     ),
     table(
       ["Option", "Description"],
@@ -53,7 +51,7 @@ function renderCommand(command: Command, depth: number): string {
       ["Command", "Description"],
       command.commands.map((child) => [
         `[${code(child.name())}](#${slugify(getName(child))})`,
-        sentence(quoteFlags(child.description())),
+        quoteFlags(child.description()),
       ]),
     ),
     epilog === "" ? "" : `\`\`\`text\n${epilog}\n\`\`\``,

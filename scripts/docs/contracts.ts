@@ -59,7 +59,9 @@ function renderNatSpec({ documentation }: SolidityNode): string {
     .map((part) => /^(?:@(\S+))?\s*(.*)$/s.exec(part.trim()) ?? []);
   const prose = tags
     .filter(([, tag = "notice"]) => tag === "notice" || tag === "dev")
-    .map(([, , text = ""]) =>
+    // A list ends with the first line that ends in a period and isn't followed by another item.
+    .flatMap(([, , text = ""]) => text.split(/(?<=\n\s*- .*\.)\n(?!\s*- )/s))
+    .map((text) =>
       text
         .split(/\n\s*(?=- )/)
         .map(inline)
@@ -90,7 +92,7 @@ function renderContract(contract: Declaration): string {
   return joinBlocks(`## ${name}`, `${code(header)}, in ${code(file)}.`, renderNatSpec(contract), ...groups);
 }
 
-/** The reference of the contracts in these files, and of the file-level types and constants that they mention. */
+/** The reference of the contracts in these files, of Job.sol, and of the other types and constants that they mention. */
 export function renderContracts(files: Readonly<Record<string, string>>): string {
   const declarations = parse(files);
   const rank = ({ name }: Declaration): number => (MAIN.includes(name) ? MAIN.indexOf(name) : MAIN.length);
@@ -100,9 +102,12 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
     .map(renderContract);
   const shared = declarations
     .filter(({ nodeType }) => /^(StructDefinition|EnumDefinition|VariableDeclaration)$/.test(nodeType))
-    .map((node) => ({ name: node.name, text: renderDeclaration(node, 3) }));
+    .map((node) => ({ ...node, text: renderDeclaration(node, 3) }));
   // A set visits what is added while it's iterated, so types that only other types mention are found too.
-  const mentioned = new Set(contracts);
+  const mentioned = new Set([
+    ...contracts,
+    ...shared.filter(({ file }) => file.endsWith("/Job.sol")).map(({ text }) => text),
+  ]);
   for (const mentioning of mentioned)
     for (const { name, text } of shared) if (new RegExp(`\\b${name}\\b`).test(mentioning)) mentioned.add(text);
   return joinBlocks(

@@ -50,7 +50,7 @@ const LINK = /^(```|~~~)[\s\S]*?^\1|`[^`\n]*`|\[((?:[^[\]`]|`[^`\n]*`)*)\]\(([^)
  */
 export function relocateLinks(text: string, page: string, locate: (path: string) => string | undefined): string {
   const folder = posix.dirname(locate(page) ?? page);
-  return text.replaceAll(LINK, (found, _fence, words?: string, link?: string, attribute?: string) => {
+  return text.replaceAll(LINK, (found, _fence, words?: string, link?: string, attribute?: string, offset = 0) => {
     const target = link ?? attribute;
     if (target === undefined || /^([a-z][a-z0-9+.-]*:|#)/i.test(target)) return found;
     const [relative = "", anchor] = target.split("#");
@@ -62,6 +62,7 @@ export function relocateLinks(text: string, page: string, locate: (path: string)
     }
     if (words === undefined) return found;
     const namesFile = /[./]/.test(words) && `/${path}`.endsWith(`/${words.replaceAll("`", "")}`);
-    return namesFile ? `${code(path)} (in the repository)` : `${words} (${code(path)} in the repository)`;
+    if (!namesFile) return `${words} (${code(path)} in the repository)`;
+    return text.endsWith("repository's ", offset) ? code(path) : `${code(path)} in the repository`;
   });
 }

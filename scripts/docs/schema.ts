@@ -51,7 +51,10 @@ function findType(packageName: string, name: string): ts.Type {
     .flatMap(({ file }) => exportsOf(program, file))
     .find((each) => each.name === name);
   if (found === undefined) throw new Error(`@quorate/${packageName} doesn't export the type ${name}`);
-  return program.getTypeChecker().getDeclaredTypeOfSymbol(found.symbol);
+  const checker = program.getTypeChecker();
+  const type = checker.getDeclaredTypeOfSymbol(found.symbol);
+  // A generic type stands for the union of all its variants.
+  return checker.getBaseConstraintOfType(type) ?? type;
 }
 
 /** Copies the doc comments of a type's members into the schema. */

@@ -52,7 +52,8 @@ export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
         markdown.render = (text, env) => render(text, env).replaceAll("<code>", "<code v-pre>");
       },
     },
-    vite: { logLevel: "error" },
+    // The search index is one large chunk.
+    vite: { build: { chunkSizeWarningLimit: 4096 } },
     themeConfig: {
       nav: [
         { text: "Get started", link: "/start/first-job" },

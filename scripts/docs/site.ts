@@ -37,8 +37,12 @@ export async function buildSite(): Promise<void> {
       for (const folder of [source, join(source, "public")]) cpSync(join(root, file), join(folder, path));
     }
   }
-  const config = `import { createConfig } from "../../../scripts/docs/site-config.ts";
-export default createConfig(${JSON.stringify(source)});\n`;
-  writeFiles(source, [[".vitepress/config.mts", config]]);
+  // VitePress's own compiler is too old for the repository's tsconfig.json, so Node loads the settings instead.
+  const config = `const url = ${JSON.stringify(import.meta.resolve("./site-config.ts"))};
+export default (await import(url)).createConfig(${JSON.stringify(source)});\n`;
+  writeFiles(source, [
+    [".vitepress/config.mjs", config],
+    ["tsconfig.json", "{}"],
+  ]);
   await build(source, { outDir: siteFolder });
 }

@@ -26,7 +26,7 @@ async function runHere(argv: readonly string[]): Promise<{ code: number; out: st
 
 const all = paths(await createProgram(() => {}));
 
-test("the commands are those of the guide", () => {
+test("has these commands, and the reference lists them all", () => {
   const leaves = all.filter(([, command]) => command.commands.length === 0).map(([words]) => words.join(" "));
   assert.deepEqual(leaves, [
     ...[
@@ -92,8 +92,8 @@ test("the commands are those of the guide", () => {
     "restore",
     "completion",
   ]);
-  const guide = readFileSync(new URL("../../../docs/use/cli.md", import.meta.url), "utf8");
-  for (const path of leaves) assert.ok(guide.includes(`quorate ${path}`), `docs/use/cli.md shows quorate ${path}`);
+  const reference = readFileSync(new URL("../../../docs/reference/cli.md", import.meta.url), "utf8");
+  for (const path of leaves) assert.ok(reference.includes(`# quorate ${path}\n`), `the reference lacks ${path}`);
 });
 
 for (const [words, command] of all) {
