@@ -2,16 +2,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { encodePackage } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import {
-  addFiles,
-  buildParts,
-  contentKey,
-  type DraftFile,
-  emptyDraft,
-  engineNameOf,
-  programProblem,
-  readDraft,
-} from "./draft.ts";
+import { buildParts, contentKey } from "./build-parts.ts";
+import { type DraftFile, emptyDraft, readDraft } from "./draft.ts";
+import { addFiles, engineNameOf, programProblem } from "./files.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const program: DraftFile = { name: "sum.js", bytes: utf8("export default 1") };

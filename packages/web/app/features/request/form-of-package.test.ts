@@ -5,7 +5,8 @@ import { findProgram } from "@quorate/programs";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
 import { engines } from "@quorate/sandbox";
 import { packageOfTasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
-import { buildParts, type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
+import { buildParts } from "./build-parts.ts";
+import { type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
 import { formOfPackage } from "./form-of-package.ts";
 
 const data = [{ name: "sales.csv", bytes: utf8("region,amount\nNorth,5\n") }];

@@ -3,8 +3,9 @@ import type { Program } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
 import { readShared } from "../../lib/share.ts";
 import { story, storyTable } from "../../parts/story.ts";
-import { type DraftFile, emptyDraft, limitsFor, noFiles, once, type RequestDraft } from "./draft.ts";
+import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
 import { settingsOfExample } from "./fixed-list.ts";
+import { limitsFor } from "./limits.ts";
 import type { Draft, StoredDraft } from "./use-draft.ts";
 
 /**

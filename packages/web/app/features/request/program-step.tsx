@@ -1,18 +1,13 @@
 import { lazy, type ReactNode, Suspense } from "react";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
+import type { PartProblems } from "./build-parts.ts";
 import { ChooseProgram } from "./choose-program.tsx";
 import { DataCard } from "./data-card.tsx";
-import {
-  BLANK_PROGRAMS,
-  type DraftLimits,
-  emptyDraft,
-  limitsFor,
-  limitsOfTime,
-  once,
-  type PartProblems,
-} from "./draft.ts";
+import { type DraftLimits, emptyDraft, once } from "./draft.ts";
 import { type Example, loadExample } from "./examples.ts";
+import { BLANK_PROGRAMS } from "./files.ts";
+import { limitsFor, limitsOfTime } from "./limits.ts";
 import { chooseProgram } from "./open-link.ts";
 import { OwnProgram, written } from "./own-program.tsx";
 import { filesForOwn, type Prepared } from "./table/prepare.ts";

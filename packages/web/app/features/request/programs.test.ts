@@ -4,7 +4,8 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { it } from "node:test";
 import { engines, runPackage } from "@quorate/sandbox";
-import { buildParts, emptyDraft } from "./draft.ts";
+import { buildParts } from "./build-parts.ts";
+import { emptyDraft } from "./draft.ts";
 
 const datasets = join(dirname(dirname(createRequire(import.meta.url).resolve("vega-datasets"))), "data");
 

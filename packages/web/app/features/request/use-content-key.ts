@@ -1,7 +1,7 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import { useEffect, useState } from "react";
+import { contentKey } from "./build-parts.ts";
 import type { Parts } from "./draft.ts";
-import { contentKey } from "./draft.ts";
 
 /** Key of what would be sent; undefined while it is computed. */
 export function useContentKey(parts: Parts | undefined, tasks: Tasks | undefined): string | undefined {

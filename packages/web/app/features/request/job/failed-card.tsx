@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import type { Hex } from "viem";
 import { Card, Note, Wait } from "../../../ui/index.ts";
 import { run } from "../../../workers/run.ts";
-import { buildParts } from "../draft.ts";
+import { buildParts } from "../build-parts.ts";
 import styles from "../request.module.css";
 import { prepareFiles } from "../table/prepare.ts";
 import { causeWords } from "../try-words.ts";

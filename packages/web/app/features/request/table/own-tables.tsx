@@ -1,7 +1,8 @@
 import { safeFileNames } from "@quorate/core";
 import { type ReactNode, useMemo, useState } from "react";
 import { Button, ErrorNote, Note } from "../../../ui/index.ts";
-import { type DraftFile, isTable, isText } from "../draft.ts";
+import type { DraftFile } from "../draft.ts";
+import { isTable, isText } from "../files.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import { asItIs, useSheet } from "./prepare.ts";
 import type { Reading } from "./sheet.ts";

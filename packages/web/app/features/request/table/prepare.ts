@@ -2,7 +2,8 @@ import { safeFileNames } from "@quorate/core";
 import { type ColumnChoice, writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
-import { type DraftFile, type DraftFiles, isTable, plainText, type RequestDraft } from "../draft.ts";
+import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
+import { isTable, plainText } from "../files.ts";
 import type { Draft } from "../use-draft.ts";
 import type { Sheet } from "./sheet.ts";
 

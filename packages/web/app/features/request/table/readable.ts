@@ -1,6 +1,7 @@
 import { safeFileNames, utf8 } from "@quorate/core";
 import { writeTable } from "@quorate/tables";
-import { type DraftFile, isTable, isText, plainText } from "../draft.ts";
+import type { DraftFile } from "../draft.ts";
+import { isTable, isText, plainText } from "../files.ts";
 import { type Reading, readSheet } from "./sheet.ts";
 
 /**

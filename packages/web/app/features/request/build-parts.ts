@@ -1,0 +1,81 @@
+import { type Manifest, utf8 } from "@quorate/core";
+import type { MapTask } from "@quorate/sdk";
+import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
+import { engineNameOf, programProblem } from "./files.ts";
+import { settingsForList, withTableArgs } from "./fixed-list.ts";
+import { type LimitProblems, parseLimits } from "./limits.ts";
+
+/** A package's parts, or a message for each invalid field. */
+export type BuiltParts =
+  | (Parts & { readonly problems?: undefined })
+  | { readonly manifest?: undefined; readonly problems: PartProblems };
+
+/** What is wrong with the program, its input and its limits. */
+export type PartProblems = { program?: string; args?: string; stdin?: string; readonly limits: LimitProblems };
+
+const MAX_ARGUMENT_LENGTH = 4_096;
+const MAX_ARGUMENTS = 256;
+
+/**
+ * Builds the manifest and the files of a package from the form.
+ *
+ * @param engines - The exact versions that this build can run.
+ */
+export function buildParts(
+  draft: Pick<RequestDraft, "args" | "later" | "stdin" | "limits">,
+  files: DraftFiles,
+  engines: readonly Manifest["engine"][],
+): BuiltParts {
+  const { program } = files;
+  const { limits, problems: limitProblems } = parseLimits(draft.limits);
+  const problems: PartProblems = { limits: limitProblems };
+  const engine = program && engines.find(({ name }) => name === engineNameOf(program.name));
+  const problem =
+    program === undefined
+      ? "Choose what to do with your data."
+      : (programProblem(program) ??
+        (engine === undefined ? `This version of the app has no engine for ${program.name}.` : undefined) ??
+        (program.bytes.length === 0 ? "The program is empty." : undefined));
+  if (problem !== undefined) problems.program = problem;
+
+  const typed = withTableArgs(draft.args === "" ? [] : draft.args.replace(/\n$/, "").split("\n"), files.args);
+  const later = Object.entries(settingsForList(draft.later, files.data[0]?.bytes, typed));
+  const args = [
+    ...typed.filter((arg) => !later.some(([name]) => arg.startsWith(`${name}=`))),
+    ...later.map(([name, value]) => `${name}=${value}`),
+  ];
+  if (args.length > MAX_ARGUMENTS) problems.args = `At most ${MAX_ARGUMENTS} arguments.`;
+  else if (args.some((arg) => arg.length > MAX_ARGUMENT_LENGTH)) {
+    problems.args = `An argument has at most ${MAX_ARGUMENT_LENGTH} characters.`;
+  }
+  const { stdin } = draft;
+  if (stdin !== "" && !files.data.some(({ name }) => name === stdin)) {
+    problems.stdin = `${stdin} isn't one of the data files.`;
+  }
+
+  const firstProblem = problems.program ?? problems.args ?? problems.stdin ?? Object.values(limitProblems)[0];
+  if (program === undefined || engine === undefined || firstProblem !== undefined) return { problems };
+  return {
+    manifest: { version: 1, engine, program: program.name, args, env: {}, ...(stdin !== "" && { stdin }), limits },
+    files: new Map([program, ...files.data].map(({ name, bytes }) => [name, bytes])),
+  };
+}
+
+/**
+ * Tells one content of the form from another, to know whether what was tried is what would be sent.
+ *
+ * @param parts - Manifest and files.
+ * @param tasks - What the program runs for, unless it runs once.
+ */
+export async function contentKey(parts: Parts, tasks: readonly MapTask[] = []): Promise<string> {
+  const digestOf = async (bytes: Uint8Array): Promise<string> => {
+    const digest = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);
+    return [...new Uint8Array(digest).subarray(0, 12)].join(".");
+  };
+  const own = tasks.flatMap(({ files = {} }) => Object.entries(files as Readonly<Record<string, Uint8Array>>));
+  const digests = await Promise.all(
+    [...parts.files, ...own].map(async ([name, bytes]) => [name, await digestOf(bytes)]),
+  );
+  const all = await digestOf(utf8(JSON.stringify(tasks.map(({ args }) => args))));
+  return JSON.stringify([parts.manifest, digests, ...(tasks.length === 0 ? [] : [all])]);
+}

@@ -1,0 +1,126 @@
+import { engineOf, type Manifest, safeFileNames } from "@quorate/core";
+import { languages, runtimeOf } from "@quorate/runtimes";
+import type { DraftFile, DraftFiles } from "./draft.ts";
+
+/** Tells by its name whether a file holds a table. */
+export function isTable({ name }: DraftFile): boolean {
+  return /\.(csv|tsv|txt|xlsx|xlsm|ods)$/i.test(name);
+}
+
+/** What the editor begins with, by the name that the program gets. */
+export const BLANK_PROGRAMS = {
+  "program.py": `# What it prints is the result.
+import os
+
+for name in sorted(os.listdir()):
+    print(name, "has", sum(1 for line in open(name)), "lines")
+`,
+  "program.js": `// What it returns is the result.
+export default function ({ files, args }) {
+  return files.names().map((name) => {
+    const [head, ...lines] = files.text(name).trim().split("\\n");
+    return { file: name, columns: head, lines: lines.length };
+  });
+}
+`,
+} as const;
+
+/**
+ * The engine that runs a program, itself or its interpreter.
+ *
+ * @param name - Of the program's file.
+ */
+export function engineNameOf(name: string): Manifest["engine"]["name"] | undefined {
+  return engineOf(runtimeOf(name)?.program ?? name);
+}
+
+/**
+ * What runs a program, for people.
+ *
+ * @param name - Of the program's file.
+ * @param files - With the program: what it imports decides on its interpreter.
+ */
+export function engineWords(name: string, files: ReadonlyMap<string, Uint8Array>): string {
+  const runtime = runtimeOf(name, files);
+  if (runtime !== undefined) return `${runtime.title} ${runtime.version}`;
+  return engineNameOf(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
+}
+
+/**
+ * Tells whether a program is text that people write.
+ *
+ * @param name - Of its file.
+ */
+export function isSource(name: string): boolean {
+  return runtimeOf(name) !== undefined || engineOf(name) === "quickjs";
+}
+
+const WASM_MAGIC = [0x00, 0x61, 0x73, 0x6d];
+/** Version field of a core module; that of a component differs. */
+const CORE_MODULE = [0x01, 0x00, 0x00, 0x00];
+
+/**
+ * What is wrong with a file as the program, in words.
+ *
+ * @param file - Dropped or chosen.
+ * @returns Undefined when nothing is.
+ */
+export function programProblem(file: DraftFile): string | undefined {
+  if (engineNameOf(file.name) === undefined) {
+    return `${file.name} can't run here. Use ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")} or JavaScript (.js), or a .wasm file compiled for WASI preview 1.`;
+  }
+  if (isSource(file.name)) {
+    return isText(file.bytes) ? undefined : `${file.name} isn't text in UTF-8. Save it as UTF-8, and drop it again.`;
+  }
+  if (!WASM_MAGIC.every((byte, index) => file.bytes[index] === byte)) {
+    return `${file.name} isn't WebAssembly. Compile the program to a module for WASI preview 1.`;
+  }
+  if (!CORE_MODULE.every((byte, index) => file.bytes[4 + index] === byte)) {
+    return `${file.name} is a WebAssembly component. Compile the program to a module for WASI preview 1 (target wasm32-wasip1).`;
+  }
+  return undefined;
+}
+
+/**
+ * Puts files that somebody brought into the form: what can run is the program, where there is none yet.
+ *
+ * @param files - What the form has already; files of the same name are replaced.
+ * @param given - Dropped or chosen.
+ * @returns The form's files, and what a person has to know of the new ones.
+ */
+export function addFiles(
+  files: DraftFiles,
+  given: readonly DraftFile[],
+): { readonly files: DraftFiles; readonly said: readonly string[] } {
+  const names = safeFileNames(given.map(({ name }) => name));
+  const named = given.map((file, index) => ({ ...file, name: names[index] as string }));
+  const found = files.program ?? named.find((file) => programProblem(file) === undefined);
+  const data = named.filter(({ name }) => name !== found?.name);
+  const taken = new Set([...named.map(({ name }) => name), found?.name]);
+  return {
+    files: { ...files, program: found, data: [...files.data.filter(({ name }) => !taken.has(name)), ...data] },
+    said: [
+      ...(found === undefined ? named.flatMap((file) => programProblem(file) ?? []) : []),
+      ...given.flatMap(({ name }, index) =>
+        name === names[index] || names[index] === found?.name
+          ? []
+          : [`${name} is called ${names[index]} here. Your program has to open it by that name.`],
+      ),
+    ],
+  };
+}
+
+/** The text of a file, whatever ends its lines. */
+export function plainText(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes).replaceAll("\r\n", "\n").trimEnd();
+}
+
+/** Tells whether bytes are text in UTF-8. */
+export function isText(bytes: Uint8Array): boolean {
+  try {
+    new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
+}

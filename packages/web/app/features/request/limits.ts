@@ -1,0 +1,58 @@
+import { fuelFor, MAX_OUTPUT_BYTES, type Manifest } from "@quorate/core";
+import { runtimeOf } from "@quorate/runtimes";
+import { resolveLimits } from "@quorate/sdk/jobs";
+import { wholeNumber } from "../../lib/format.ts";
+import { locale } from "../../lib/locale.ts";
+import type { DraftLimits } from "./draft.ts";
+
+/** A message for each limit that is invalid. */
+export type LimitProblems = { -readonly [Field in keyof DraftLimits]?: string };
+
+const MIB = 1024 * 1024;
+const MAX_MEMORY_MIB = 4_096;
+const MAX_FUEL_MILLIONS = 9_007_199_254;
+const MAX_WALL_TIME_S = 604_800;
+
+/**
+ * Limits that suit most programs of a language, as they are typed.
+ *
+ * @param program - Name of its file.
+ */
+export function limitsFor(program: string): DraftLimits {
+  const { fuel, memoryBytes, outputBytes, wallTimeMs } = resolveLimits({}, runtimeOf(program));
+
+  return {
+    fuelMillions: String(fuel / 1_000_000),
+    memoryMiB: String(memoryBytes / MIB),
+    outputKiB: String(outputBytes / 1024),
+    wallTimeS: String(wallTimeMs / 1_000),
+  };
+}
+
+/**
+ * Whoever asks for more time means more work, so the compute limit follows.
+ *
+ * @param wallTimeS - As typed.
+ */
+export function limitsOfTime(wallTimeS: string): Partial<DraftLimits> {
+  const seconds = wholeNumber(wallTimeS);
+  return { wallTimeS, ...(seconds > 0 && { fuelMillions: String(Math.ceil(fuelFor(seconds * 1_000) / 1_000_000)) }) };
+}
+
+/** Converts the typed limits. The result is valid only if there are no problems. */
+export function parseLimits(typed: DraftLimits): { limits: Manifest["limits"]; problems: LimitProblems } {
+  const problems: LimitProblems = {};
+  const parse = (field: keyof DraftLimits, max: number): number => {
+    const value = wholeNumber(typed[field]);
+    if (!(value >= 1 && value <= max))
+      problems[field] = `Enter a whole number from 1 to ${max.toLocaleString(locale)}.`;
+    return value;
+  };
+  const limits = {
+    fuel: parse("fuelMillions", MAX_FUEL_MILLIONS) * 1_000_000,
+    memoryBytes: parse("memoryMiB", MAX_MEMORY_MIB) * MIB,
+    outputBytes: parse("outputKiB", MAX_OUTPUT_BYTES / 1024) * 1024,
+    wallTimeMs: parse("wallTimeS", MAX_WALL_TIME_S) * 1000,
+  };
+  return { limits, problems };
+}
