@@ -33,11 +33,7 @@ export function trustToJson(policy: TrustPolicy): unknown {
   );
 }
 
-/**
- * The visitor's trust policy, without the history that {@link useTrust} builds.
- *
- * @param networkKey - Of the network that it's for.
- */
+/** The visitor's trust policy, without the history that {@link useTrust} builds. */
 export function useTrustPolicy(networkKey: string): Pick<Trust, "isLoaded" | "policy"> {
   const { isLoaded, value } = useSetting<unknown>(trustKey(networkKey));
   return { isLoaded, policy: useMemo(() => readPolicy(value), [value]) };
@@ -93,18 +89,13 @@ const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
 /**
  * Keeps who may compute a job, whatever the trust list says.
  *
- * @param providers - Nobody else gets it.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function chooseFor(jobId: Hex, providers: readonly ChosenProvider[]): Promise<void> {
   await writeSetting(chosenFor(jobId), providers);
 }
 
-/**
- * Whom the visitor trusts with one job: those chosen for it alone, or else the trust list.
- *
- * @param jobId - The first job of a run. The choice holds for its second panel too.
- */
+/** Whom the visitor trusts with one job: those chosen for it alone, or else the trust list. */
 export function useJobTrust(
   jobId: Hex,
 ): Trust & { readonly choose: (providers: readonly ChosenProvider[]) => Promise<void> } {

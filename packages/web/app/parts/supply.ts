@@ -61,7 +61,9 @@ export function listCandidates({ providers, ...work }: Supply, options: PlannedJ
     .sort(({ price: a }, { price: b }) => (a === undefined ? 1 : b === undefined ? -1 : Number(a - b)));
 }
 
-/** The providers chosen for this job, or else the trusted ones. The founding providers fill a list that is too short. */
+/**
+ * The providers chosen for this job, or else the trusted ones. The founding providers fill a list that is too short.
+ */
 export function selectProviders(
   { providers }: Pick<Supply, "providers">,
   input: {

@@ -1,8 +1,8 @@
 import { type Manifest, utf8 } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
-import { engineNameOf, programProblem } from "./files.ts";
-import { settingsForList, withTableArgs } from "./fixed-list.ts";
+import { findProgramProblem, getEngineName } from "./files.ts";
+import { getListSettings, withTableArgs } from "./fixed-list.ts";
 import { type LimitProblems, parseLimits } from "./limits.ts";
 
 /** A package's parts, or a message for each invalid field. */
@@ -29,17 +29,17 @@ export function buildParts(
   const { program } = files;
   const { limits, problems: limitProblems } = parseLimits(draft.limits);
   const problems: PartProblems = { limits: limitProblems };
-  const engine = program && engines.find(({ name }) => name === engineNameOf(program.name));
+  const engine = program && engines.find(({ name }) => name === getEngineName(program.name));
   const problem =
     program === undefined
       ? "Choose what to do with your data."
-      : (programProblem(program) ??
+      : (findProgramProblem(program) ??
         (engine === undefined ? `This version of the app has no engine for ${program.name}.` : undefined) ??
         (program.bytes.length === 0 ? "The program is empty." : undefined));
   if (problem !== undefined) problems.program = problem;
 
   const typed = withTableArgs(draft.args === "" ? [] : draft.args.replace(/\n$/, "").split("\n"), files.args);
-  const later = Object.entries(settingsForList(draft.later, files.data[0]?.bytes, typed));
+  const later = Object.entries(getListSettings(draft.later, files.data[0]?.bytes, typed));
   const args = [
     ...typed.filter((arg) => !later.some(([name]) => arg.startsWith(`${name}=`))),
     ...later.map(([name, value]) => `${name}=${value}`),
@@ -61,21 +61,14 @@ export function buildParts(
   };
 }
 
-/**
- * Tells one content of the form from another, to know whether what was tried is what would be sent.
- *
- * @param parts - Manifest and files.
- * @param tasks - What the program runs for, unless it runs once.
- */
-export async function contentKey(parts: Parts, tasks: readonly MapTask[] = []): Promise<string> {
-  const digestOf = async (bytes: Uint8Array): Promise<string> => {
+/** Hashes the form's content, to check that the preview ran exactly what would be sent. */
+export async function getContentKey(parts: Parts, tasks: readonly MapTask[] = []): Promise<string> {
+  const hash = async (bytes: Uint8Array): Promise<string> => {
     const digest = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);
     return [...new Uint8Array(digest).subarray(0, 12)].join(".");
   };
   const own = tasks.flatMap(({ files = {} }) => Object.entries(files as Readonly<Record<string, Uint8Array>>));
-  const digests = await Promise.all(
-    [...parts.files, ...own].map(async ([name, bytes]) => [name, await digestOf(bytes)]),
-  );
-  const all = await digestOf(utf8(JSON.stringify(tasks.map(({ args }) => args))));
+  const digests = await Promise.all([...parts.files, ...own].map(async ([name, bytes]) => [name, await hash(bytes)]));
+  const all = await hash(utf8(JSON.stringify(tasks.map(({ args }) => args))));
   return JSON.stringify([parts.manifest, digests, ...(tasks.length === 0 ? [] : [all])]);
 }

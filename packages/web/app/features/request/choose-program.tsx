@@ -9,7 +9,7 @@ import styles from "./request.module.css";
 
 type Entry = { readonly key: string; readonly title: string; readonly note: string; readonly onPress: () => void };
 
-/** What can be done with a table, and own programs. */
+/** The ready programs, the examples, and ways to bring a custom program. */
 export function ChooseProgram({
   onReady,
   onPublished,
@@ -22,14 +22,14 @@ export function ChooseProgram({
   readonly onExample: (example: Example) => void;
   readonly onWrite: () => void;
 }): ReactNode {
-  const entriesOf = (isForOthers: boolean): readonly Entry[] =>
+  const listEntries = (isForOthers: boolean): readonly Entry[] =>
     programWords
       .filter((words) => words.isForOthers === isForOthers)
       .map(({ name, title, note }) => ({ key: name, title, note, onPress: () => onReady(name) }));
   return (
     <div className="stack">
-      <Entries title="Others have to believe the result" entries={entriesOf(true)} />
-      <Entries title="Everyday" entries={entriesOf(false)} />
+      <Entries title="Others have to believe the result" entries={listEntries(true)} />
+      <Entries title="Everyday" entries={listEntries(false)} />
       <div className="stack-tight">
         <h3>Something else</h3>
         <div className="row">

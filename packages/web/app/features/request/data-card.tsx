@@ -4,16 +4,16 @@ import { count } from "../../lib/format.ts";
 import { Card, ErrorNote, FileDrop, Note } from "../../ui/index.ts";
 import { type DraftFile, once } from "./draft.ts";
 import { FileRow, readFile } from "./file-row.tsx";
-import { addFiles, engineNameOf } from "./files.ts";
-import { limitsFor } from "./limits.ts";
-import { whatWasRead } from "./table/how-read.ts";
+import { addFiles, getEngineName } from "./files.ts";
+import { getDefaultLimits } from "./limits.ts";
+import { describeReport } from "./table/how-read.ts";
 import { OwnTables } from "./table/own-tables.tsx";
-import { filesForOwn, type Prepared } from "./table/prepare.ts";
+import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
 import type { Sheet } from "./table/sheet.ts";
 import { SheetView } from "./table/sheet-view.tsx";
 import type { StoredDraft } from "./use-draft.ts";
 
-/** Takes whatever somebody brings, and shows how it was understood. */
+/** Accepts dropped files, and shows how each table was read. */
 export function DataCard({
   stored,
   prepared,
@@ -37,14 +37,14 @@ export function DataCard({
     change({ columns: joined.columns, reading: { header: 1, delimiter: "," } });
     setSaid([
       "Your two files are now side by side in one table.",
-      ...joined.reports.map((report, n) => `${lists[n]?.name}: ${whatWasRead(report).join(" ")}`),
+      ...joined.reports.map((report, n) => `${lists[n]?.name}: ${describeReport(report).join(" ")}`),
     ]);
   };
   const take = async (dropped: readonly File[]): Promise<void> => {
     setFailure(undefined);
     setPair(undefined);
     const given = await Promise.all(dropped.map(readFile));
-    const program = given.find(({ name }) => engineNameOf(name) !== undefined);
+    const program = given.find(({ name }) => getEngineName(name) !== undefined);
     const { draft, files } = latest();
     const isReady = draft.source === "ready";
     const lists =
@@ -70,7 +70,9 @@ export function DataCard({
     const { readableFile } = await import("./table/readable.ts");
     const isWritten = !isNew && draft.source === "editor";
     const readable = await Promise.all(given.map((file) => readableFile(file, { isWritten })));
-    const before = isNew ? { ...(await filesForOwn(latest(), isWritten)), program: undefined } : latest().files;
+    const before = isNew
+      ? { ...(await getCustomProgramFiles(latest(), isWritten)), program: undefined }
+      : latest().files;
     const added = addFiles(before, readable);
     setSaid(added.said);
     changeFiles(added.files);
@@ -82,7 +84,7 @@ export function DataCard({
         published: undefined,
         columns: undefined,
         reading: undefined,
-        limits: limitsFor(name),
+        limits: getDefaultLimits(name),
         ...once,
       });
       if (isReady || draft.source === "example") change({ args: "", label: "" });

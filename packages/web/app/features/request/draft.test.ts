@@ -2,36 +2,36 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { encodePackage } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { buildParts, contentKey } from "./build-parts.ts";
+import { buildParts, getContentKey } from "./build-parts.ts";
 import { type DraftFile, emptyDraft, readDraft } from "./draft.ts";
-import { addFiles, engineNameOf, programProblem } from "./files.ts";
+import { addFiles, findProgramProblem, getEngineName } from "./files.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const program: DraftFile = { name: "sum.js", bytes: utf8("export default 1") };
 const data: readonly DraftFile[] = [{ name: "prices.csv", bytes: utf8("1\n2\n") }];
 
 describe("a program that is dropped", () => {
-  it("runs in the engine of its ending", () => {
-    assert.equal(engineNameOf("a.js"), "quickjs");
-    assert.equal(engineNameOf("A.MJS"), "quickjs");
-    assert.equal(engineNameOf("a.wasm"), "wasi-p1");
-    assert.equal(engineNameOf("A.py"), "wasi-p1");
-    assert.equal(engineNameOf("a.exe"), undefined);
+  it("gets the engine for its file extension", () => {
+    assert.equal(getEngineName("a.js"), "quickjs");
+    assert.equal(getEngineName("A.MJS"), "quickjs");
+    assert.equal(getEngineName("a.wasm"), "wasi-p1");
+    assert.equal(getEngineName("A.py"), "wasi-p1");
+    assert.equal(getEngineName("a.exe"), undefined);
   });
 
-  it("is refused in words when nothing here runs it", () => {
+  it("is rejected with a reason if no engine can run it", () => {
     const module = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0);
     const component = Uint8Array.of(0, 0x61, 0x73, 0x6d, 0x0d, 0, 1, 0);
-    assert.equal(programProblem(program), undefined);
-    assert.equal(programProblem({ name: "p.wasm", bytes: module }), undefined);
-    assert.match(programProblem({ name: "p.wasm", bytes: component }) ?? "", /component/);
-    assert.match(programProblem({ name: "p.wasm", bytes: utf8("hello") }) ?? "", /isn't WebAssembly/);
-    assert.match(programProblem({ name: "p.exe", bytes: utf8("1") }) ?? "", /can't run here/);
-    assert.match(programProblem({ name: "p.py", bytes: Uint8Array.of(0xff) }) ?? "", /isn't text in UTF-8/);
+    assert.equal(findProgramProblem(program), undefined);
+    assert.equal(findProgramProblem({ name: "p.wasm", bytes: module }), undefined);
+    assert.match(findProgramProblem({ name: "p.wasm", bytes: component }) ?? "", /component/);
+    assert.match(findProgramProblem({ name: "p.wasm", bytes: utf8("hello") }) ?? "", /isn't WebAssembly/);
+    assert.match(findProgramProblem({ name: "p.exe", bytes: utf8("1") }) ?? "", /can't run here/);
+    assert.match(findProgramProblem({ name: "p.py", bytes: Uint8Array.of(0xff) }) ?? "", /isn't text in UTF-8/);
   });
 });
 
-it("files that are dropped together are a program and its data, under names that a package can have", () => {
+it("sorts dropped files into program and data, with names that are valid in a package", () => {
   const csv = { name: "Umsätze 2026.csv", bytes: utf8("a\n") };
   const { files, said } = addFiles({ program: undefined, data: [...data, program] }, [csv, program]);
   assert.deepEqual(files, { program, data: [...data, { ...csv, name: "Umsatze_2026.csv" }] });
@@ -52,7 +52,7 @@ describe("the parts of a package", () => {
     assert.ok(encodePackage(parts).length > 0);
   });
 
-  it("say beside each field what is wrong with it", () => {
+  it("report a problem for each invalid field", () => {
     const draft = {
       ...emptyDraft,
       stdin: "gone.csv",
@@ -65,11 +65,11 @@ describe("the parts of a package", () => {
     assert.deepEqual(Object.keys(problems.limits), ["fuelMillions", "memoryMiB", "outputKiB", "wallTimeS"]);
   });
 
-  it("have another key when one byte or argument differs", async () => {
+  it("get a different key when one byte or argument differs", async () => {
     const keyOf = async (args: string, files: readonly DraftFile[]): Promise<string> => {
       const parts = buildParts({ ...emptyDraft, args }, { program, data: files }, engines);
       assert.ok(parts.problems === undefined);
-      return await contentKey(parts);
+      return await getContentKey(parts);
     };
     const key = await keyOf("a", data);
     assert.equal(await keyOf("a", [{ name: "prices.csv", bytes: utf8("1\n2\n") }]), key);

@@ -17,18 +17,18 @@ export type DraftFile = {
   readonly from?: {
     readonly file: DraftFile;
     readonly reading: NonNullable<RequestDraft["reading"]>;
-    /** Somebody has yet to say how it's read. */
+    /** The user still has to say how to read it. */
     readonly isInDoubt: boolean;
   };
 };
 
 /** Characters of a job's name that are kept. */
-export const LONGEST_NAME = 200;
+export const MAX_NAME_LENGTH = 200;
 
 /** Where the program comes from. */
 export type ProgramSource = "example" | "ready" | "file" | "editor";
 
-/** Terms as they are typed; what is undefined follows the market or the other fields. */
+/** Terms as typed. An undefined field follows the market or the other fields. */
 export type DraftTerms = {
   readonly token?: string | undefined;
   readonly priceCeiling?: string | undefined;
@@ -55,7 +55,7 @@ export type DraftLimits = {
   readonly wallTimeS: string;
 };
 
-/** The form, files aside. */
+/** The form without its files. */
 export type RequestDraft = {
   readonly version: 1;
   readonly source: ProgramSource;
@@ -63,11 +63,11 @@ export type RequestDraft = {
   readonly example?: string | undefined;
   /** Signed file of the program, where somebody else published it. */
   readonly published?: string | undefined;
-  /** Which column of the table a ready program reads as which of its own, by the program's name for it. The table as it is, if absent. */
+  /** Maps a ready program's columns to the table's. If absent, the table is sent as it is. */
   readonly columns?: Readonly<Record<string, string>> | undefined;
-  /** How a table is read that can be read in several ways, by the option that decides. */
+  /** The user's answers about an ambiguous table. */
   readonly reading?: Omit<Answers, "columns"> | undefined;
-  /** Providers that may compute this job; those on the trust list if absent. */
+  /** Providers chosen for this job. Default: the trust list. Stored drafts use this key. */
   readonly companies?: readonly ChosenProvider[] | undefined;
   /** What the program runs for, one after the other; once if absent. */
   readonly each?: Each | undefined;
@@ -75,11 +75,11 @@ export type RequestDraft = {
   readonly column?: string | undefined;
   /** Tasks of an earlier run that are tried again. */
   readonly again?: TaskRun["again"];
-  /** One a line. */
+  /** One per line. */
   readonly args: string;
   /** Further settings of a ready program, which hold for one list alone. */
   readonly later?: LaterSettings | undefined;
-  /** Under which a draw was announced. */
+  /** The name that a draw was announced under. */
   readonly drawName?: string | undefined;
   /** Name of a data file; empty for none. */
   readonly stdin: string;
@@ -88,7 +88,7 @@ export type RequestDraft = {
   readonly terms: DraftTerms;
   /** Keys that the wallet can derive again, instead of random ones. */
   readonly derivedKeys: boolean;
-  /** Content that was tried here and ran to its end, or that somebody sends without trying; of many tasks, what that foretells. */
+  /** The content that passed the preview, or is sent without one. A batch also gets its estimate. */
   readonly tried?:
     | { readonly key: string; readonly how: "ran" | "skipped"; readonly plan?: Plan | undefined }
     | undefined;
@@ -104,11 +104,11 @@ export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<s
 /** Lines of a table, or files. */
 export type Each = "lines" | "files";
 
-/** What some tasks foretell of all. */
+/** An estimate for a batch, from a sample of its tasks. */
 export type Plan = {
-  /** Tasks of one job. */
+  /** Tasks per job. */
   readonly perJob: number;
-  /** What a job takes a computer like this one. */
+  /** How long one job takes on a computer like this one. */
   readonly seconds: number;
 };
 
@@ -134,23 +134,15 @@ export const emptyDraft: RequestDraft = {
   derivedKeys: false,
 };
 
-/**
- * What a job is called: as somebody typed it, or by what happens with which file.
- *
- * @param form - The form.
- */
-export function nameOfJob({ draft, files }: { readonly draft: RequestDraft; readonly files: DraftFiles }): string {
+/** The job's name as typed, or else its program and first file. */
+export function getJobName({ draft, files }: { readonly draft: RequestDraft; readonly files: DraftFiles }): string {
   if (draft.label !== "") return draft.label;
   const [ready] = (draft.example ?? "").split("@");
   const title = programWords.find(({ name }) => name === ready)?.title ?? files.program?.name;
   return [title, files.data[0]?.name].filter((part) => part !== undefined).join(": ");
 }
 
-/**
- * What the columns of a result are called in somebody's own table, by the program's names for them.
- *
- * @param draft - The form.
- */
+/** Maps the result's columns to their names in the user's table. */
 export function headingsOf({ example, columns, published }: RequestDraft): Headings {
   return example?.startsWith("totals@") && published === undefined
     ? { group: columns?.group, total: columns?.amount }
@@ -163,13 +155,13 @@ export const once = { each: undefined, column: undefined, again: undefined, late
 /** No file yet. */
 export const noFiles: DraftFiles = { program: undefined, data: [] };
 
-/** Tells whether nothing would be lost with a form. */
+/** Whether nothing would be lost with a form. */
 export function isEmptyForm({ draft, files }: { readonly draft: RequestDraft; readonly files: DraftFiles }): boolean {
   const { program, data, each = [] } = files;
   return program === undefined && data.length === 0 && each.length === 0 && draft.args === "" && draft.label === "";
 }
 
-/** Tells whether a form holds nothing of somebody's own: it's empty, or has the example of the first page. */
+/** Whether a form holds none of the user's work: it's empty, or has the home page's example. */
 export function isDisposable(form: { readonly draft: RequestDraft; readonly files: DraftFiles }): boolean {
   const [table, ...others] = form.files.data;
   const isExample =
@@ -180,11 +172,7 @@ export function isDisposable(form: { readonly draft: RequestDraft; readonly file
   return isExample || isEmptyForm(form);
 }
 
-/**
- * Reads a draft that an earlier version of the app may have stored.
- *
- * @param stored - From the database.
- */
+/** Reads a draft that an earlier version of the app may have stored. */
 export function readDraft(stored: unknown): RequestDraft {
   if (typeof stored !== "object" || stored === null || (stored as { version?: unknown }).version !== 1) {
     return emptyDraft;

@@ -5,9 +5,9 @@ import { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/lang
 import { tags } from "@lezer/highlight";
 import { basicSetup, EditorView } from "codemirror";
 import { type ReactNode, useEffect, useRef } from "react";
-import { offers } from "./offers.ts";
+import { getHints } from "./editor-hints.ts";
 
-/** Colours come from the tokens, so that both themes hold their contrast. */
+/** Colors come from the tokens, so that both themes hold their contrast. */
 const look = EditorView.theme({
   "&": {
     border: "1px solid var(--line-strong)",
@@ -50,7 +50,7 @@ const colours = syntaxHighlighting(
   ]),
 );
 
-/** How the editor writes a language, with what a program has beside it. Others are plain text, with the same completion. */
+/** Syntax support and completions for a language. Unknown languages are plain text with completions. */
 const modes: Readonly<Record<string, () => typeof basicSetup>> = {
   python: () => [python(), indentUnit.of("    "), pythonLanguage.data.of({ autocomplete: completions("python") })],
   javascript: () => [javascript(), javascriptLanguage.data.of({ autocomplete: completions("javascript") })],
@@ -58,11 +58,11 @@ const modes: Readonly<Record<string, () => typeof basicSetup>> = {
 
 function completions(language: string): ReturnType<typeof completeFromList> {
   return completeFromList(
-    offers(language).map(({ code, about }) => ({ label: code, type: "function", detail: about })),
+    getHints(language).map(({ code, about }) => ({ label: code, type: "function", detail: about })),
   );
 }
 
-/** An editor of programs. Tab leaves it, as everywhere on a page. */
+/** The code editor. Tab moves the focus out of it, as it does everywhere else. */
 export default function Editor({
   language,
   label,
@@ -71,7 +71,7 @@ export default function Editor({
 }: {
   readonly language: string;
   readonly label: string;
-  /** What it begins with; from then on the editor has the text. */
+  /** The initial text. The editor owns it from then on. */
   readonly text: string;
   readonly onChange: (text: string) => void;
 }): ReactNode {

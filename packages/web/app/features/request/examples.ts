@@ -16,7 +16,7 @@ export type Example = {
   readonly data: readonly { readonly name: string; readonly url: string }[];
 };
 
-/** Everything that a newcomer can send in a minute. */
+/** Examples that run without any setup. */
 export const examples: readonly Example[] = [
   {
     id: "stocks",
@@ -39,9 +39,8 @@ export const examples: readonly Example[] = [
 ];
 
 /**
- * Program and data of an example; the data comes from where the app came from.
+ * Loads an example's program and data from the app's host.
  *
- * @param example - Chosen one.
  * @throws FatalError `EXAMPLE_UNREADABLE` when its data cannot be loaded.
  */
 export async function loadExample(

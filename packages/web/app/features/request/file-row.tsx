@@ -5,7 +5,7 @@ import { Button } from "../../ui/index.ts";
 import type { DraftFile } from "./draft.ts";
 import styles from "./request.module.css";
 
-/** A file of the form, with what takes it out again. */
+/** A file in the form, with a button that removes it. */
 export function FileRow({
   file,
   note,
@@ -15,7 +15,7 @@ export function FileRow({
   readonly file: DraftFile;
   readonly note?: string | undefined;
   readonly icon: ReactNode;
-  /** Absent where something else takes it out. */
+  /** Absent if another control removes the file. */
   readonly onRemove?: () => void;
 }): ReactNode {
   return (
@@ -35,7 +35,7 @@ export function FileRow({
   );
 }
 
-/** A dropped or chosen file, read. */
+/** Reads a dropped or chosen file. */
 export async function readFile(file: File): Promise<DraftFile> {
   return { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
 }

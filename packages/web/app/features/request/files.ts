@@ -25,32 +25,19 @@ export default function ({ files, args }) {
 `,
 } as const;
 
-/**
- * The engine that runs a program, itself or its interpreter.
- *
- * @param name - Of the program's file.
- */
-export function engineNameOf(name: string): Manifest["engine"]["name"] | undefined {
+/** The engine that runs a program, itself or its interpreter. */
+export function getEngineName(name: string): Manifest["engine"]["name"] | undefined {
   return engineOf(runtimeOf(name)?.program ?? name);
 }
 
-/**
- * What runs a program, for people.
- *
- * @param name - Of the program's file.
- * @param files - With the program: what it imports decides on its interpreter.
- */
-export function engineWords(name: string, files: ReadonlyMap<string, Uint8Array>): string {
+/** Names the engine or interpreter. A program's imports decide which interpreter it gets. */
+export function describeEngine(name: string, files: ReadonlyMap<string, Uint8Array>): string {
   const runtime = runtimeOf(name, files);
   if (runtime !== undefined) return `${runtime.title} ${runtime.version}`;
-  return engineNameOf(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
+  return getEngineName(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
 }
 
-/**
- * Tells whether a program is text that people write.
- *
- * @param name - Of its file.
- */
+/** Whether a file name belongs to source code rather than a binary. */
 export function isSource(name: string): boolean {
   return runtimeOf(name) !== undefined || engineOf(name) === "quickjs";
 }
@@ -60,13 +47,12 @@ const WASM_MAGIC = [0x00, 0x61, 0x73, 0x6d];
 const CORE_MODULE = [0x01, 0x00, 0x00, 0x00];
 
 /**
- * What is wrong with a file as the program, in words.
+ * Why a file can't be the program, if it can't.
  *
- * @param file - Dropped or chosen.
  * @returns Undefined when nothing is.
  */
-export function programProblem(file: DraftFile): string | undefined {
-  if (engineNameOf(file.name) === undefined) {
+export function findProgramProblem(file: DraftFile): string | undefined {
+  if (getEngineName(file.name) === undefined) {
     return `${file.name} can't run here. Use ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")} or JavaScript (.js), or a .wasm file compiled for WASI preview 1.`;
   }
   if (isSource(file.name)) {
@@ -82,10 +68,8 @@ export function programProblem(file: DraftFile): string | undefined {
 }
 
 /**
- * Puts files that somebody brought into the form: what can run is the program, where there is none yet.
+ * Adds files to the form, replacing those of the same name. Without a program, the first runnable file becomes it.
  *
- * @param files - What the form has already; files of the same name are replaced.
- * @param given - Dropped or chosen.
  * @returns The form's files, and what a person has to know of the new ones.
  */
 export function addFiles(
@@ -94,13 +78,13 @@ export function addFiles(
 ): { readonly files: DraftFiles; readonly said: readonly string[] } {
   const names = safeFileNames(given.map(({ name }) => name));
   const named = given.map((file, index) => ({ ...file, name: names[index] as string }));
-  const found = files.program ?? named.find((file) => programProblem(file) === undefined);
+  const found = files.program ?? named.find((file) => findProgramProblem(file) === undefined);
   const data = named.filter(({ name }) => name !== found?.name);
   const taken = new Set([...named.map(({ name }) => name), found?.name]);
   return {
     files: { ...files, program: found, data: [...files.data.filter(({ name }) => !taken.has(name)), ...data] },
     said: [
-      ...(found === undefined ? named.flatMap((file) => programProblem(file) ?? []) : []),
+      ...(found === undefined ? named.flatMap((file) => findProgramProblem(file) ?? []) : []),
       ...given.flatMap(({ name }, index) =>
         name === names[index] || names[index] === found?.name
           ? []
@@ -110,12 +94,12 @@ export function addFiles(
   };
 }
 
-/** The text of a file, whatever ends its lines. */
+/** The text of a file, with normalized line endings. */
 export function plainText(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes).replaceAll("\r\n", "\n").trimEnd();
 }
 
-/** Tells whether bytes are text in UTF-8. */
+/** Whether bytes are text in UTF-8. */
 export function isText(bytes: Uint8Array): boolean {
   try {
     new TextDecoder("utf-8", { fatal: true }).decode(bytes);

@@ -6,21 +6,21 @@ import { engines } from "@quorate/sandbox";
 import { storyTable } from "../../parts/story.ts";
 import { buildParts } from "./build-parts.ts";
 import { emptyDraft } from "./draft.ts";
-import { hasOwnNumber, settingsOfDraw, settingsOfExample } from "./fixed-list.ts";
-import { formOfLink } from "./open-link.ts";
+import { getExampleSettings, hasMatchingSeed, settingsOfDraw } from "./fixed-list.ts";
+import { parseLink } from "./open-link.ts";
 import { prepareFiles } from "./table/prepare.ts";
 
 it("the number of a draw counts for the list that was fixed, and for no other", () => {
   const draw = findProgram("draw");
   assert.ok(draw !== undefined);
   const fixed = utf8("name\nAda\nBen\n");
-  const { args, later } = settingsOfExample(draw, { seats: "1", seed: "ab", from: "block 5" }, fixed);
+  const { args, later } = getExampleSettings(draw, { seats: "1", seed: "ab", from: "block 5" }, fixed);
   assert.equal(args, "seats=1");
   const sent = (list: Uint8Array, typed = args): readonly [readonly string[], boolean] => {
     const files = { program: { name: "draw.js", bytes: utf8("1") }, data: [{ name: "list.csv", bytes: list }] };
     const built = buildParts({ ...emptyDraft, args: typed, later }, files, engines);
     assert.ok(built.problems === undefined);
-    return [built.manifest.args, hasOwnNumber(draw, later, built)];
+    return [built.manifest.args, hasMatchingSeed(draw, later, built)];
   };
   assert.deepEqual(sent(fixed.slice()), [["seats=1", "seed=ab", "from=block 5"], true]);
   assert.deepEqual(sent(utf8("name\nAda\nBea\n")), [["seats=1"], false]);
@@ -36,13 +36,13 @@ it("once a list was drawn, the number of winners can't be raised", () => {
   const files = { program: { name: "draw.js", bytes: utf8("1") }, data: [{ name: "list.csv", bytes: list }] };
   const isDrawn = (args: string): boolean => {
     const built = buildParts({ ...emptyDraft, args, later }, files, engines);
-    return built.problems === undefined && hasOwnNumber(draw, later, built);
+    return built.problems === undefined && hasMatchingSeed(draw, later, built);
   };
   assert.deepEqual([isDrawn("seats=1"), isDrawn("seats=2"), isDrawn("")], [true, false, false]);
 });
 
 it("the example of the first page is a draw from its own list, which another list isn't", async () => {
-  const form = await formOfLink(new URLSearchParams("program=draw&example=yes"));
+  const form = await parseLink(new URLSearchParams("program=draw&example=yes"));
   const draw = findProgram("draw");
   assert.ok(form !== undefined && draw !== undefined);
   const isDrawn = async (text: string): Promise<boolean> => {
@@ -50,7 +50,7 @@ it("the example of the first page is a draw from its own list, which another lis
     const files = { ...form.files, data: [{ ...file, bytes: utf8(text) }] };
     const draft = { ...form.draft, columns: { name: "name" } };
     const built = buildParts(draft, await prepareFiles({ draft, files }), engines);
-    return built.problems === undefined && hasOwnNumber(draw, draft.later, built);
+    return built.problems === undefined && hasMatchingSeed(draw, draft.later, built);
   };
   assert.deepEqual([await isDrawn(storyTable), await isDrawn(storyTable.replace("Gus", "Gil"))], [true, false]);
 });

@@ -11,23 +11,14 @@ export type LaterSettings = {
   readonly fixed?: string | undefined;
 };
 
-/**
- * Binds settings to a list: whoever could take another list, with the number known, would choose who wins.
- *
- * @param list - As the program gets it.
- * @param settings - The number, and where it comes from.
- */
+/** Binds settings to a list. Anyone who could swap the list after seeing the seed could pick the winners. */
 export function settingsOfList(list: Uint8Array, settings: LaterSettings["settings"]): LaterSettings {
   return { list: sha256(list), settings };
 }
 
 /**
- * Binds settings to a list and to all other settings: whoever could raise the number of winners, once it's known who comes next, would
- * choose, too.
- *
- * @param list - As the program gets it.
- * @param settings - The number, and where it comes from.
- * @param args - The program's arguments.
+ * Binds settings to a list and to all other settings. Anyone who could raise the number of winners after seeing the
+ * seed could pick winners too.
  */
 export function settingsOfDraw(
   list: Uint8Array,
@@ -39,9 +30,6 @@ export function settingsOfDraw(
 
 /**
  * Adds the settings that a program needs to read its table as the page did. They're fixed with the list like any other.
- *
- * @param typed - The program's arguments, which win.
- * @param added - Those of its table.
  */
 export function withTableArgs(typed: readonly string[], added: readonly string[] = []): readonly string[] {
   return [...typed, ...added.filter((arg) => !typed.some((own) => own.split("=")[0] === arg.split("=")[0]))];
@@ -54,12 +42,9 @@ function othersThan(settings: LaterSettings["settings"], args: readonly string[]
 /**
  * The settings that came for a list.
  *
- * @param later - Of the form.
- * @param list - As the program gets it now.
- * @param args - The program's arguments now.
  * @returns None for any other list than the one that was fixed, nor with other settings.
  */
-export function settingsForList(
+export function getListSettings(
   later: LaterSettings | undefined,
   list: Uint8Array | undefined,
   args: readonly string[],
@@ -68,14 +53,8 @@ export function settingsForList(
   return later.fixed === undefined || later.fixed === othersThan(later.settings, args) ? later.settings : {};
 }
 
-/**
- * Puts the settings of an example into a form, those that belong to its list apart.
- *
- * @param program - Of the example.
- * @param options - Its settings.
- * @param list - Its table.
- */
-export function settingsOfExample(
+/** Puts the settings of an example into a form, those that belong to its list apart. */
+export function getExampleSettings(
   program: Pick<ProgramDescription, "options">,
   options: Readonly<Record<string, string>>,
   list: Uint8Array,
@@ -90,20 +69,14 @@ export function settingsOfExample(
   };
 }
 
-/**
- * Tells whether a package may be sent: a number that comes later has to be that of its own list.
- *
- * @param program - That the package has.
- * @param later - Of the form.
- * @param parts - What would be sent.
- */
-export function hasOwnNumber(
+/** Whether a package may be sent: its seed must belong to its own list. */
+export function hasMatchingSeed(
   program: Pick<ProgramDescription, "options">,
   later: LaterSettings | undefined,
   { manifest, files }: Package,
 ): boolean {
   const [list] = [...files].flatMap(([name, bytes]) => (name === manifest.program ? [] : [bytes]));
-  const settings = settingsForList(later, list, manifest.args);
+  const settings = getListSettings(later, list, manifest.args);
   return program.options.every(
     ({ name, comesLater }) => comesLater === undefined || manifest.args.includes(`${name}=${settings[name]}`),
   );

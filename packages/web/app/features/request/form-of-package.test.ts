@@ -7,11 +7,11 @@ import { engines } from "@quorate/sandbox";
 import { packageOfTasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
 import { buildParts } from "./build-parts.ts";
 import { type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
-import { formOfPackage } from "./form-of-package.ts";
+import { restoreForm } from "./form-of-package.ts";
 
 const data = [{ name: "sales.csv", bytes: utf8("region,amount\nNorth,5\n") }];
 
-function partsOf(draft: Partial<RequestDraft>, files: DraftFiles): Package {
+function buildPackage(draft: Partial<RequestDraft>, files: DraftFiles): Package {
   const built = buildParts({ ...emptyDraft, ...draft }, files, engines);
   assert.ok(built.problems === undefined);
   return built;
@@ -20,37 +20,37 @@ function partsOf(draft: Partial<RequestDraft>, files: DraftFiles): Package {
 /** As relays give it back: shared files are only named. */
 const sent = (pkg: Package): Package => decodePackage(encodePackage(pkg));
 
-it("a job of an earlier version becomes the form of its ready program again, without the number of a draw", async () => {
+it("restores a ready program's form from an older job, without the draw's seed", async () => {
   const draw = findProgram("draw@1.0");
   assert.ok(draw !== undefined);
   const program = { name: "draw.js", bytes: utf8(await draw.source()) };
   const list = [{ name: "list.csv", bytes: utf8("name\nAda\nBen\n") }];
   const args = "seats=1\nseed=ab\nfrom=block 5";
-  const form = formOfPackage(sent(partsOf({ args }, { program, data: list })), "May draw");
+  const form = restoreForm(sent(buildPackage({ args }, { program, data: list })), "May draw");
   assert.ok(form !== undefined);
   const { source, example, label } = form.draft;
   assert.deepEqual([source, example, form.draft.args, label], ["ready", "draw@1.0", "seats=1", "May draw"]);
   assert.deepEqual(form.files, { program, data: list });
 });
 
-it("somebody's own script comes back without the interpreter that ran it, and gives the same package", async () => {
+it("restores a custom script without its interpreter, and builds the same package", async () => {
   const files = { program: { name: "main.py", bytes: utf8("print(1)") }, data };
-  const before = partsOf({ args: "a\nb", stdin: "sales.csv" }, files);
-  const form = formOfPackage(sent(interpretedBy(await loadRuntime("python"), before)));
+  const before = buildPackage({ args: "a\nb", stdin: "sales.csv" }, files);
+  const form = restoreForm(sent(interpretedBy(await loadRuntime("python"), before)));
   assert.ok(form !== undefined);
   assert.equal(form.draft.source, "editor");
-  assert.deepEqual(partsOf(form.draft, form.files), before);
+  assert.deepEqual(buildPackage(form.draft, form.files), before);
 });
 
 it("a job of many inputs comes back with its program and shared data, and waits for new inputs", () => {
   const program = { name: "main.js", bytes: utf8("export default () => 1") };
-  const parts = partsOf({}, { program, data });
+  const parts = buildPackage({}, { program, data });
   const inputs = ["a.txt", "b.txt"].map((name) => ({ name, bytes: utf8(name) }));
   for (const [each, { tasks }] of [
     ["files", tasksOfFiles(inputs)],
     ["lines", tasksOfRows([{ rate: "1" }, { rate: "2" }], ["sales.csv", "{rate}"])],
   ] as const) {
-    const form = formOfPackage(sent(packageOfTasks(parts, tasks)));
+    const form = restoreForm(sent(packageOfTasks(parts, tasks)));
     assert.deepEqual([form?.draft.each, form?.files], [each, { program, data }]);
   }
 });

@@ -8,20 +8,18 @@ import type { Draft } from "./use-draft.ts";
 const MIB = 1024 * 1024;
 
 /**
- * The form that a package could be made of: for jobs whose own form this browser doesn't have, such as those of earlier versions.
+ * Rebuilds a form from a package, for jobs whose form isn't stored in this browser.
  *
- * @param pkg - Program and data of a job.
- * @param label - Of the job.
  * @returns Undefined where its program is missing. Of many inputs, none is in the form: it waits for new ones.
  */
-export function formOfPackage(pkg: Package, label: string = ""): Draft | undefined {
+export function restoreForm(pkg: Package, label: string = ""): Draft | undefined {
   const { manifest, files } = pkg;
   const name = programFileOf(pkg);
   const bytes = files.get(name);
   if (bytes === undefined) return undefined;
   const identified = identifyProgram(pkg);
   const ready = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
-  // What an interpreter is told stands before the script.
+  // The interpreter's own arguments come before the script.
   const args = name === manifest.program ? manifest.args : manifest.args.slice(manifest.args.indexOf(name) + 1);
   const later = ready?.options.filter(({ comesLater }) => comesLater !== undefined) ?? [];
   const isLater = (arg: string): boolean => later.some((option) => option.name in settingsOf([arg]));

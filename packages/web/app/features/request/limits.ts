@@ -13,12 +13,8 @@ const MAX_MEMORY_MIB = 4_096;
 const MAX_FUEL_MILLIONS = 9_007_199_254;
 const MAX_WALL_TIME_S = 604_800;
 
-/**
- * Limits that suit most programs of a language, as they are typed.
- *
- * @param program - Name of its file.
- */
-export function limitsFor(program: string): DraftLimits {
+/** Limits that suit most programs of a language, as they are typed. */
+export function getDefaultLimits(program: string): DraftLimits {
   const { fuel, memoryBytes, outputBytes, wallTimeMs } = resolveLimits({}, runtimeOf(program));
 
   return {
@@ -29,12 +25,8 @@ export function limitsFor(program: string): DraftLimits {
   };
 }
 
-/**
- * Whoever asks for more time means more work, so the compute limit follows.
- *
- * @param wallTimeS - As typed.
- */
-export function limitsOfTime(wallTimeS: string): Partial<DraftLimits> {
+/** More time implies more work, so the compute limit follows the time limit. */
+export function getLimitsForTime(wallTimeS: string): Partial<DraftLimits> {
   const seconds = wholeNumber(wallTimeS);
   return { wallTimeS, ...(seconds > 0 && { fuelMillions: String(Math.ceil(fuelFor(seconds * 1_000) / 1_000_000)) }) };
 }

@@ -4,15 +4,13 @@ import { readProgram } from "@quorate/sdk";
 import { readShared } from "../../lib/share.ts";
 import { story, storyTable } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
-import { settingsOfExample } from "./fixed-list.ts";
-import { limitsFor } from "./limits.ts";
+import { getExampleSettings } from "./fixed-list.ts";
+import { getDefaultLimits } from "./limits.ts";
 import type { Draft, StoredDraft } from "./use-draft.ts";
 
 /**
- * Puts a ready program into the form; the data stay.
+ * Puts a ready program into the form and keeps the data.
  *
- * @param stored - The form.
- * @param name - Of one of Quorate's.
  * @param published - Signed file of one that somebody else published.
  * @throws FatalError `LINK_INVALID` when there is none of this name.
  */
@@ -44,7 +42,7 @@ async function readyForm(
       source: "ready",
       example: `${program.name}@${program.version}`,
       published,
-      limits: limitsFor(file.name),
+      limits: getDefaultLimits(file.name),
       columns: {},
       ...once,
     },
@@ -55,16 +53,11 @@ async function readyForm(
 /** A program in a link: what somebody wrote, without any data. */
 type SharedProgram = { readonly name: string; readonly text: string; readonly args: string };
 
-/** Longest program that a link carries, characters of the link. */
-const LONGEST_LINK = 8_000;
+/** In characters. */
+const MAX_LINK_LENGTH = 8_000;
 
-/**
- * What a link to the program of a form has behind `#/request?`; undefined where it would be too long.
- *
- * @param draft - The form, without its data.
- * @param program - Of the form.
- */
-export function linkOf(
+/** The query of a link to the form's program. Undefined if it would be too long. */
+export function createLink(
   draft: Pick<RequestDraft, "source" | "example" | "published" | "args">,
   program: DraftFile | undefined,
 ): string | undefined {
@@ -79,24 +72,23 @@ export function linkOf(
     args: draft.args,
   };
   const part = toDenseLinkPart(shared);
-  return part.length > LONGEST_LINK ? undefined : `code=${part}`;
+  return part.length > MAX_LINK_LENGTH ? undefined : `code=${part}`;
 }
 
 /**
  * The form that a link asks for.
  *
- * @param query - Of the address.
  * @returns Undefined where the address asks for none.
  * @throws FatalError for a link that can't be read.
  */
-export async function formOfLink(query: URLSearchParams): Promise<Draft | undefined> {
+export async function parseLink(query: URLSearchParams): Promise<Draft | undefined> {
   const [name, code] = [query.get("program"), query.get("code")];
   if (code !== null) {
     const { name: file, text, args } = (readShared(code, "a link to a program") ?? {}) as SharedProgram;
     if (![file, text, args].every((part) => typeof part === "string"))
       throw new FatalError("LINK_INVALID", "This link has no program in it.");
     return {
-      draft: { ...emptyDraft, source: "editor", args, limits: limitsFor(file), label: "" },
+      draft: { ...emptyDraft, source: "editor", args, limits: getDefaultLimits(file), label: "" },
       files: { ...noFiles, program: { name: file, bytes: utf8(text) } },
     };
   }
@@ -112,7 +104,7 @@ export async function formOfLink(query: URLSearchParams): Promise<Draft | undefi
   return {
     draft: {
       ...form.draft,
-      ...settingsOfExample(program, story.settings, bytes),
+      ...getExampleSettings(program, story.settings, bytes),
       label: story.label,
     },
     files: { ...form.files, data: [{ name: story.file, bytes }] },

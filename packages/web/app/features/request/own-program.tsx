@@ -3,10 +3,10 @@ import { FileCode2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { Button, Choices, Disclosure, Wait } from "../../ui/index.ts";
 import type { DraftFile } from "./draft.ts";
+import { getHints } from "./editor-hints.ts";
 import { FileRow } from "./file-row.tsx";
-import { BLANK_PROGRAMS, engineWords, isSource } from "./files.ts";
-import { limitsFor } from "./limits.ts";
-import { offers } from "./offers.ts";
+import { BLANK_PROGRAMS, describeEngine, isSource } from "./files.ts";
+import { getDefaultLimits } from "./limits.ts";
 import styles from "./request.module.css";
 import type { StoredDraft } from "./use-draft.ts";
 
@@ -20,7 +20,7 @@ export function OwnProgram({
   onEdit,
 }: {
   readonly stored: StoredDraft;
-  /** Makes the program one's own. */
+  /** Copies the program into the editor. */
   readonly onEdit: () => void;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
@@ -37,7 +37,7 @@ export function OwnProgram({
           value={program.name as Written}
           onChange={(name) => {
             changeFiles({ ...files, program: written(BLANK_PROGRAMS[name], name) });
-            change({ limits: limitsFor(name) });
+            change({ limits: getDefaultLimits(name) });
           }}
           options={[
             { id: "program.js", title: "JavaScript" },
@@ -48,7 +48,7 @@ export function OwnProgram({
       {draft.source === "ready" ? undefined : (
         <FileRow
           file={program}
-          note={engineWords(program.name, new Map([[program.name, program.bytes]]))}
+          note={describeEngine(program.name, new Map([[program.name, program.bytes]]))}
           icon={<FileCode2 size={18} aria-hidden />}
         />
       )}
@@ -65,7 +65,7 @@ export function OwnProgram({
           </Suspense>
           <Disclosure title="What a program can use">
             <ul className="stack-tight">
-              {offers(language).map(({ code, about }) => (
+              {getHints(language).map(({ code, about }) => (
                 <li key={code}>
                   <code>{code}</code> <span className="soft">{about}</span>
                 </li>

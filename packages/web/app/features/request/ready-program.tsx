@@ -5,7 +5,7 @@ import { type ReactNode, useEffect } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { settingTitle } from "../../parts/program-words.ts";
 import { Button, Disclosure, Note, Select, TextField } from "../../ui/index.ts";
-import { settingsOfExample } from "./fixed-list.ts";
+import { getExampleSettings } from "./fixed-list.ts";
 import { LaterNumber } from "./later-number.tsx";
 import styles from "./request.module.css";
 import { withNextRank } from "./table/ballots.ts";
@@ -14,7 +14,7 @@ import type { StoredDraft } from "./use-draft.ts";
 import type { Ready } from "./use-ready.ts";
 
 const NONE = "\u0000";
-/** Settings that are right as they are, but for a few. */
+/** Settings whose defaults suit almost everyone. */
 const RARE = new Set(["places", "decimal", "total-line", "lower"]);
 
 /** A ready program: which columns it reads, and its settings. */
@@ -113,7 +113,7 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
             const bytes = new TextEncoder().encode(example.text);
             changeFiles({ ...files, data: [{ name: example.file, bytes }] });
             change({
-              ...settingsOfExample(program, markTypedSeed(program, example.options), bytes),
+              ...getExampleSettings(program, markTypedSeed(program, example.options), bytes),
               columns: {},
               reading: { header: 1 },
             });

@@ -8,7 +8,7 @@ import { Advanced } from "./checkout/advanced.tsx";
 import { Checkout } from "./checkout/checkout.tsx";
 import type { Order } from "./checkout/next-step.tsx";
 import { headingsOf, isEmptyForm } from "./draft.ts";
-import { ProgramStep } from "./program-step.tsx";
+import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
 import { ResultPane } from "./result-pane.tsx";
 import { ShareProgram } from "./share-program.tsx";
@@ -80,7 +80,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     <div className={styles.layout}>
       <div className={styles.form} inert={paying.isBusy}>
         {stored.error === undefined ? undefined : <ErrorNote error={stored.error} />}
-        <ProgramStep stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
+        <ProgramSection stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
         {hasProgram ? (
           <ResultPane
             headings={headingsOf(draft)}

@@ -2,11 +2,11 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useAddressQuery } from "../../lib/location.ts";
 import { Button, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
 import { isDisposable } from "./draft.ts";
-import { formOfLink } from "./open-link.ts";
+import { parseLink } from "./open-link.ts";
 import { RequestForm } from "./request-form.tsx";
 import { type StoredDraft, useDraft } from "./use-draft.ts";
 
-/** A job, from nothing to its publication. */
+/** The page for a new job. */
 export default function RequestPage(): ReactNode {
   const stored = useDraft();
   const { isOpening, error } = useLinked(stored);
@@ -44,7 +44,7 @@ function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boole
     setError(undefined);
     const open = async (): Promise<void> => {
       const { stored: now } = latest.current;
-      const form = await formOfLink(new URLSearchParams(wanted));
+      const form = await parseLink(new URLSearchParams(wanted));
       if (form !== undefined) await now?.replace(form);
       else if (now !== undefined && isDisposable(now)) await now.clear();
     };

@@ -13,7 +13,7 @@ import type { Parts } from "./draft.ts";
 import { NeededLimits } from "./needed-limits.tsx";
 import styles from "./request.module.css";
 import { TriedTasks } from "./tasks/tried-tasks.tsx";
-import { tryWords } from "./try-words.ts";
+import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
 
 const wholes = new Intl.NumberFormat(locale);
@@ -127,7 +127,7 @@ function Tried({
   readonly isTrial: boolean;
   readonly outputLimit: number;
 }): ReactNode {
-  const { tone, title, text } = tryWords(ended);
+  const { tone, title, text } = describePreview(ended);
   const said = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   const output =
     said === "" ? undefined : (

@@ -2,7 +2,7 @@ import { type ReactNode, useMemo } from "react";
 import { addressOf } from "../../lib/share.ts";
 import { CopyTextButton } from "../../parts/shared-link.tsx";
 import { routes } from "../../routes.ts";
-import { linkOf } from "./open-link.ts";
+import { createLink } from "./open-link.ts";
 import type { StoredDraft } from "./use-draft.ts";
 
 /** Copies a link to the program, which others open with data of their own. */
@@ -11,7 +11,7 @@ export function ShareProgram({ stored: { draft, files } }: { readonly stored: St
   const { program } = files;
   // Not for each change of the form: the program is compressed for it.
   const link = useMemo(
-    () => linkOf({ source, example, published, args }, program),
+    () => createLink({ source, example, published, args }, program),
     [source, example, published, args, program],
   );
   if (link === undefined) return undefined;

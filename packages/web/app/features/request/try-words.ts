@@ -1,8 +1,8 @@
 import { FailureCause, nameOf } from "@quorate/core";
 import type { TriedRun } from "../../workers/run.ts";
 
-/** How a run in the browser ended, for people. */
-export type TryWords = {
+/** The message for a finished preview. */
+export type PreviewMessage = {
   readonly tone: "good" | "warn" | "bad";
   readonly title: string;
   readonly text: string;
@@ -17,21 +17,13 @@ const causes: Readonly<Record<FailureCause, string>> = {
   [FailureCause.ProgramInvalid]: "It can't be loaded. It isn't a valid module, or uses something that isn't there.",
 };
 
-/**
- * Why a program failed, in words; empty where only its own words tell.
- *
- * @param cause - Of the failure.
- */
-export function causeWords(cause: FailureCause): string {
+/** Explains why a program failed. Empty if only its own output can tell. */
+export function describeCause(cause: FailureCause): string {
   return causes[cause] ?? nameOf(FailureCause, cause);
 }
 
-/**
- * What a run in the browser means for sending the job.
- *
- * @param run - How it ended.
- */
-export function tryWords(run: TriedRun): TryWords {
+/** What a run in the browser means for sending the job. */
+export function describePreview(run: TriedRun): PreviewMessage {
   switch (run.kind) {
     case "ok":
       return { tone: "good", title: "It works", text: "Every provider gets exactly this result." };
@@ -39,10 +31,10 @@ export function tryWords(run: TriedRun): TryWords {
       return {
         tone: "bad",
         title: "The program can't finish",
-        text: `${causeWords(run.cause)} It would fail the same way everywhere, and you'd still pay.`.trim(),
+        text: `${describeCause(run.cause)} It would fail the same way everywhere, and you'd still pay.`.trim(),
       };
     case "report":
-      // What only this browser met says nothing about providers, who have more stack and memory.
+      // A limit of this browser says nothing about providers, who have more stack and memory.
       return {
         tone: "warn",
         title: "This browser can't tell",

@@ -1,6 +1,6 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import { useEffect, useState } from "react";
-import { contentKey } from "./build-parts.ts";
+import { getContentKey } from "./build-parts.ts";
 import type { Parts } from "./draft.ts";
 
 /** Key of what would be sent; undefined while it is computed. */
@@ -13,7 +13,7 @@ export function useContentKey(parts: Parts | undefined, tasks: Tasks | undefined
   useEffect(() => {
     if (parts === undefined) return;
     let isHere = true;
-    void contentKey(parts, tasks?.tasks).then((key) => {
+    void getContentKey(parts, tasks?.tasks).then((key) => {
       if (isHere) setState({ parts, tasks, key });
     });
     return () => {

@@ -3,9 +3,9 @@ import { openDatabase, putDurably } from "../../data/db.ts";
 import { ownForm } from "../../data/tab-forms.ts";
 import { type DraftFiles, emptyDraft, isDisposable, noFiles, type RequestDraft, readDraft } from "./draft.ts";
 
-const filesOf = (form: string): string => `${form}/files`;
+const getFilesKey = (form: string): string => `${form}/files`;
 /** What a link, or another job, has put aside. */
-const asideOf = (form: string): string => `aside/${form}`;
+const getAsideKey = (form: string): string => `aside/${form}`;
 
 /** Form and files, as they are stored. */
 export type Draft = { readonly draft: RequestDraft; readonly files: DraftFiles };
@@ -30,25 +30,25 @@ export type StoredDraft = Draft & {
 
 async function load(form: string): Promise<Draft> {
   const database = await openDatabase();
-  const [draft, files] = await Promise.all([database.get("drafts", form), database.get("drafts", filesOf(form))]);
+  const [draft, files] = await Promise.all([database.get("drafts", form), database.get("drafts", getFilesKey(form))]);
   return { draft: readDraft(draft), files: (files as DraftFiles | undefined) ?? noFiles };
 }
 
 async function store(form: string, { draft, files }: Draft): Promise<void> {
-  await putDurably("drafts", filesOf(form), files);
+  await putDurably("drafts", getFilesKey(form), files);
   await putDurably("drafts", form, draft);
 }
 
 async function forget(form: string): Promise<void> {
   await putDurably("drafts", form, undefined);
-  await putDurably("drafts", filesOf(form), undefined);
+  await putDurably("drafts", getFilesKey(form), undefined);
 }
 
 /** Replaces the form of this tab, for the next page that opens it. One that has something in it is put aside. */
 export async function storeDraft(next: Draft): Promise<void> {
   const form = await ownForm("request");
   const before = await load(form);
-  if (!isDisposable(before)) await store(asideOf(form), before);
+  if (!isDisposable(before)) await store(getAsideKey(form), before);
   await store(form, next);
 }
 
@@ -59,29 +59,23 @@ export async function deleteDraft(): Promise<void> {
 
 const jobForm = (jobId: string): string => `job/${jobId.toLowerCase()}`;
 
-/**
- * Keeps a form with the job that was made of it, to run it again.
- *
- * @param jobId - Job.
- * @param form - As it was sent.
- */
-export async function keepForm(jobId: string, form: Draft): Promise<void> {
+/** Keeps a form with the job that was made of it, to run it again. */
+export async function saveJobForm(jobId: string, form: Draft): Promise<void> {
   await store(jobForm(jobId), { draft: form.draft, files: form.files });
 }
 
 /**
  * The form that a job was made of.
  *
- * @param jobId - Job.
  * @returns Undefined in other browsers, and for jobs of earlier versions: `useForm` makes it again from the relays.
  */
-export async function formOf(jobId: string): Promise<Draft | undefined> {
+export async function loadJobForm(jobId: string): Promise<Draft | undefined> {
   const form = jobForm(jobId);
   const isKept = (await (await openDatabase()).getKey("drafts", form)) !== undefined;
   return isKept ? await load(form) : undefined;
 }
 
-/** Writes the newest value of one key, one write at a time: what was overtaken is never written. */
+/** Writes one key's latest value, one write at a time. Superseded values are skipped. */
 function createWriter(key: (form: string) => string): { put(value: unknown): Promise<void> } {
   let waiting: { readonly value: unknown } | undefined;
   let running: Promise<void> | undefined;
@@ -94,7 +88,7 @@ function createWriter(key: (form: string) => string): { put(value: unknown): Pro
         await putDurably("drafts", key(form), value);
       }
     } finally {
-      // In the same turn as the last look at what waits: nothing can come in between and be left behind.
+      // This runs in the same tick as the loop's last check, so no value can slip in and be missed.
       running = undefined;
     }
   };
@@ -113,7 +107,7 @@ export function useDraft(): StoredDraft | undefined {
   const [hasAside, setAside] = useState(false);
   const [error, setError] = useState<unknown>();
   const latest = useRef(state);
-  const writers = useMemo(() => ({ form: createWriter((form) => form), files: createWriter(filesOf) }), []);
+  const writers = useMemo(() => ({ form: createWriter((form) => form), files: createWriter(getFilesKey) }), []);
   const pending = useRef<Promise<unknown>>(Promise.resolve());
   const show = useCallback((next: Draft) => {
     latest.current = next;
@@ -123,7 +117,7 @@ export function useDraft(): StoredDraft | undefined {
     let isHere = true;
     const read = async (): Promise<void> => {
       const form = await ownForm("request");
-      const [loaded, aside] = await Promise.all([load(form), load(asideOf(form))]);
+      const [loaded, aside] = await Promise.all([load(form), load(getAsideKey(form))]);
       if (!isHere) return;
       setAside(!isDisposable(aside));
       show(loaded);
@@ -182,14 +176,14 @@ export function useDraft(): StoredDraft | undefined {
   const takeBack = useCallback(async () => {
     await pending.current.catch(() => {});
     const form = await ownForm("request");
-    const aside = await load(asideOf(form));
+    const aside = await load(getAsideKey(form));
     await store(form, aside);
-    await forget(asideOf(form));
+    await forget(getAsideKey(form));
     setAside(false);
     show(aside);
   }, [show]);
   const forgetAside = useCallback(async () => {
-    await forget(asideOf(await ownForm("request")));
+    await forget(getAsideKey(await ownForm("request")));
     setAside(false);
   }, []);
   const aside = useMemo(

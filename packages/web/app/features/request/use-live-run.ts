@@ -20,11 +20,9 @@ export type LiveRun =
 const PAUSE_MS = 400;
 
 /**
- * Runs a program in this browser: by itself after each change. Other languages than JavaScript wait to be asked the first time,
+ * Runs a program in this browser after each change. Languages other than JavaScript wait for a press the first time,
  * because their interpreters are large downloads.
  *
- * @param parts - What would be sent; undefined while something is missing.
- * @param tasks - What it runs for, unless it runs once: some of them run here.
  * @param onRan - It ran to its end; some tasks foretell all of them.
  */
 export function useLiveRun(
@@ -58,7 +56,7 @@ export function useLiveRun(
     const { signal } = controller;
     stopper.current = controller;
     const show = (state: LiveRun): void => {
-      // What was overtaken by another run says nothing.
+      // Ignore a run that a newer one has replaced.
       if (stopper.current === controller) setShown({ parts, tasks, state });
     };
     show({ kind: "loading" });

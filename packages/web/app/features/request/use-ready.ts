@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { missingSetting } from "../../parts/program-words.ts";
 import type { RequestDraft } from "./draft.ts";
-import { settingsForList, withTableArgs } from "./fixed-list.ts";
+import { getListSettings, withTableArgs } from "./fixed-list.ts";
 
 /** The ready program of a form. */
 export type Ready = {
@@ -30,9 +30,6 @@ const STAND_INS = { number: "0".repeat(64), source: "a trial, no draw" } as cons
 /**
  * The ready program that a form has, with its settings. The programs come with the first of them.
  *
- * @param draft - The form.
- * @param list - Its table as the program gets it.
- * @param tableArgs - Settings that come with that table.
  * @returns Undefined for other programs, and until it is loaded.
  */
 export function useReady(
@@ -59,7 +56,7 @@ export function useReady(
     const waiting = program.options.filter(({ comesLater }) => comesLater !== undefined);
     const typed = Object.entries(programs.settingsOf(args.split("\n")));
     const settings = Object.fromEntries(typed.filter(([name]) => !waiting.some((option) => option.name === name)));
-    const later = settingsForList(fixed, list, withTableArgs(args.split("\n"), tableArgs));
+    const later = getListSettings(fixed, list, withTableArgs(args.split("\n"), tableArgs));
     const missing = waiting.filter(({ name }) => !later[name]?.trim());
     const standIns = missing.map(({ name, comesLater = "number" }) => [name, STAND_INS[comesLater]]);
     const tried = { ...settings, ...later, ...Object.fromEntries(standIns) };

@@ -5,7 +5,7 @@ import { Amount, useToken } from "../../../connection/index.ts";
 import { formatAmount, formatDuration, wholeNumber } from "../../../lib/format.ts";
 import { Term } from "../../../parts/term.tsx";
 import { Checkbox, Disclosure, Table, TextField } from "../../../ui/index.ts";
-import { type DraftTerms, LONGEST_NAME, nameOfJob } from "../draft.ts";
+import { type DraftTerms, getJobName, MAX_NAME_LENGTH } from "../draft.ts";
 import { describeEndings } from "../terms/endings.ts";
 import type { TermsContext } from "../terms/read-terms.ts";
 import type { Terms } from "../terms/use-terms.ts";
@@ -39,9 +39,9 @@ export function Advanced({
         <TextField
           label="Name of the job"
           hint="Only you see it."
-          placeholder={nameOfJob(stored)}
+          placeholder={getJobName(stored)}
           value={draft.label}
-          onChange={(label) => change({ label: label.slice(0, LONGEST_NAME) })}
+          onChange={(label) => change({ label: label.slice(0, MAX_NAME_LENGTH) })}
         />
         <SecondRoundChoice stored={stored} terms={terms} jobs={batch?.jobs ?? 1} />
         <section className="stack">

@@ -20,6 +20,7 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
   const { draft, change } = stored;
   const card = useRef<HTMLDivElement>(null);
   const jobs = batch?.jobs ?? 1;
+  const runs = batch?.tasks.tasks.length ?? 0;
   const selected = terms === undefined ? [] : filterSelected(terms.candidates, terms.selection);
   const quote = terms?.options && getQuote(selected, { options: terms.options, secondPanel: draft.secondPanel, jobs });
   return (
@@ -37,8 +38,8 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
         {batch === undefined ? undefined : (
           <p className="soft small">
             {batch.seconds === undefined
-              ? `${count(batch.tasks.tasks.length, "run")}. The preview shows how many jobs they need.`
-              : `${count(batch.tasks.tasks.length, "run")}, in ${count(jobs, "job")} of about ${formatDuration(batch.seconds)} each.`}
+              ? `${count(runs, "run")}. The preview shows how many jobs they need.`
+              : `${count(runs, "run")}, in ${count(jobs, "job")} of about ${formatDuration(batch.seconds)} each.`}
           </p>
         )}
         {terms === undefined ? undefined : (

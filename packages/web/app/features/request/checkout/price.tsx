@@ -9,6 +9,7 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
   const { options, jobs, likelyCost, parts, maxTotal, max } = quote;
   const format = (amount: bigint): string => formatAmount(amount, unit);
   const ceiling = format(options.priceCeiling);
+  const [held, returned] = parts === undefined ? [] : [parts.escrow, parts.escrow - parts.total].map(format);
   const lines = [
     [`${options.seats * jobs} × ${ceiling} price limit`, max.seats],
     ["Standby fee", max.standby],
@@ -28,7 +29,7 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
             ? `That's for ${count(jobs, "job")}. You get back what providers don't earn.`
             : parts === undefined || parts.escrow === parts.total
               ? "The contract holds your money until the job ends. You get back what providers don't earn."
-              : `The contract holds ${format(parts.escrow)}. If all agree, ${format(parts.escrow - parts.total)} comes back.`}
+              : `The contract holds ${held}. If all agree, ${returned} comes back.`}
         </p>
       </section>
       <section className={styles.maximum} aria-label="Maximum">

@@ -3,11 +3,11 @@ import type { RunAttempt } from "@quorate/sdk/jobs";
 import { navigate } from "wouter/use-hash-location";
 import { chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
 import { routes } from "../../../routes.ts";
-import { LONGEST_NAME, nameOfJob, type Parts } from "../draft.ts";
-import { hasOwnNumber } from "../fixed-list.ts";
+import { getJobName, MAX_NAME_LENGTH, type Parts } from "../draft.ts";
+import { hasMatchingSeed } from "../fixed-list.ts";
 import { agreedEscrows, forgetUnsent } from "../job/begun.ts";
 import type { Quote } from "../terms/quote.ts";
-import { deleteDraft, keepForm } from "../use-draft.ts";
+import { deleteDraft, saveJobForm } from "../use-draft.ts";
 import type { Order } from "./next-step.tsx";
 
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
@@ -18,14 +18,14 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
   const { account, jobs } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
   return async (parts, { options, secondPanel, maxCost, maxTotal }, isReviewing) => {
-    if (draft.source === "ready" && !(ready && hasOwnNumber(ready.program, draft.later, parts))) {
+    if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The number that decides comes after that.");
     }
-    const label = nameOfJob(stored).slice(0, LONGEST_NAME) || undefined;
+    const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();
     try {
       if (draft.later !== undefined && account !== undefined) {
-        await (await import("../hold-number.ts")).checkSeed(jobs, parts, account.address);
+        await (await import("../check-seed.ts")).checkSeed(jobs, parts, account.address);
       }
       const { startRun } = await import("../workflow.ts");
       const { attempts } = await startRun(client, {
@@ -41,7 +41,7 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
       });
       const { jobId } = attempts[0] as RunAttempt;
       if (draft.companies !== undefined) await chooseFor(jobId, draft.companies);
-      await keepForm(jobId, stored);
+      await saveJobForm(jobId, stored);
       await stored.flush();
       await deleteDraft();
       if (!isReviewing) agreedEscrows.set(jobId, maxCost);

@@ -5,7 +5,9 @@ import { useTask } from "../../../lib/use-task.ts";
 import { routes } from "../../../routes.ts";
 import { Button, Card, ErrorNote } from "../../../ui/index.ts";
 
-/** Keys are stored, but nothing was published. A form is kept until its request is published, so it can be sent again. */
+/**
+ * Keys are stored, but nothing was published. A form is kept until its request is published, so it can be sent again.
+ */
 export function DraftedView({ jobId }: { readonly jobId: Hex }): ReactNode {
   const { error, run } = useTask();
   const discard = async (): Promise<void> => {

@@ -7,7 +7,7 @@ import { run } from "../../../workers/run.ts";
 import { buildParts } from "../build-parts.ts";
 import styles from "../request.module.css";
 import { prepareFiles } from "../table/prepare.ts";
-import { causeWords } from "../try-words.ts";
+import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
 import { useForm } from "./use-form.ts";
 
@@ -23,7 +23,7 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       if (form === undefined || form.draft.each !== undefined) return null;
       const built = buildParts(form.draft, await prepareFiles(form), engines);
       const ended = built.problems === undefined ? await run(built, signal) : undefined;
-      return ended?.kind === "failed" ? { said: ended.diagnostics.trim(), cause: causeWords(ended.cause) } : null;
+      return ended?.kind === "failed" ? { said: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });
   return (

@@ -11,19 +11,21 @@ import styles from "../request.module.css";
 import { agreedEscrows } from "./begun.ts";
 import { Diagnoses } from "./offers/diagnoses.tsx";
 import { OfferPayment } from "./offers/offer-payment.tsx";
-import { type OfferRow, offersState } from "./offers/offers.ts";
+import { getOffersState, type OfferRow } from "./offers/offers.ts";
 import { useOffers } from "./offers/use-offers.ts";
 import type { PageRun } from "./use-run.ts";
 import { reasonInUnits, sentence } from "./words.ts";
 
-/** A request that isn't paid yet. After a checkout it only waits. Otherwise it lists the offers and asks for payment. */
+/**
+ * A request that isn't paid yet. After a checkout it only waits. Otherwise it lists the offers and asks for payment.
+ */
 export function OffersView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
   const { jobId, request } = record;
   const now = useChainTime();
   const { policy, history, choose } = page.trust;
   const { received, error, isListening } = useOffers(record);
   const state = useMemo(
-    () => offersState({ jobId, request, policy, history, received, now: now ?? 0 }),
+    () => getOffersState({ jobId, request, policy, history, received, now: now ?? 0 }),
     [jobId, request, policy, history, received, now],
   );
   const { profiles } = useProfiles();

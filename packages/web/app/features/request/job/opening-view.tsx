@@ -17,7 +17,7 @@ const titles: Readonly<Record<OpeningStep["id"], string>> = {
 
 const purposes = { approve: "Approval", deposit: "Deposit", open: "Payment" } as const;
 
-/** An opening under way, or one that a page left half done. */
+/** A payment in progress, or one that was interrupted. */
 export function OpeningView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
   const { account } = useSession();
   const { jobId, request, selection, transactions, askedWalletAt } = record;

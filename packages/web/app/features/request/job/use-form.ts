@@ -3,8 +3,8 @@ import type { Hex } from "viem";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { readRuns, readWork } from "../../../data/task-runs.ts";
-import { formOfRun } from "../tasks/form-of-run.ts";
-import { type Draft, formOf, keepForm } from "../use-draft.ts";
+import { restoreBatchForm } from "../tasks/form-of-run.ts";
+import { type Draft, loadJobForm, saveJobForm } from "../use-draft.ts";
 
 /**
  * Finds the form that a job was made of: as this browser kept it, or made again from program and data on the relays.
@@ -16,20 +16,20 @@ export function useForm(): (jobId: Hex) => Promise<Draft | undefined> {
   const requester = useRequester();
   const { networkKey } = useSession();
   return async (jobId) => {
-    const kept = await formOf(jobId);
+    const kept = await loadJobForm(jobId);
     if (kept !== undefined) return kept;
     const run = (await readRuns(networkKey)).find(({ jobs }) =>
       Object.values(jobs).some((id) => id.toLowerCase() === jobId.toLowerCase()),
     );
     const work = run && (await readWork(run.id));
-    if (work !== undefined) return formOfRun(work);
-    const [record, pkg, { formOfPackage }] = await Promise.all([
+    if (work !== undefined) return restoreBatchForm(work);
+    const [record, pkg, { restoreForm }] = await Promise.all([
       jobStore.get(jobId) as Promise<JobRecord | undefined>,
       requester.fetchPackage(jobId),
       import("../form-of-package.ts"),
     ]);
-    const form = formOfPackage(pkg, record?.label);
-    if (form !== undefined) await keepForm(jobId, form);
+    const form = restoreForm(pkg, record?.label);
+    if (form !== undefined) await saveJobForm(jobId, form);
     return form;
   };
 }

@@ -9,7 +9,7 @@ import { jobStore } from "../../../data/stores.ts";
 import { spending } from "../../../market/index.ts";
 import { useOwnRuns } from "../../../parts/own-runs.ts";
 import type { RequestDraft } from "../draft.ts";
-import { formOf } from "../use-draft.ts";
+import { loadJobForm } from "../use-draft.ts";
 import { agreedEscrows, forgetUnsent } from "./begun.ts";
 import { type KnownJob, useKnownJob } from "./use-job.ts";
 
@@ -80,7 +80,7 @@ export function useRun(jobId: Hex): PageRun {
   const form = useQuery({
     queryKey: ["draft of", firstId],
     networkMode: "always",
-    queryFn: async () => (await formOf(firstId))?.draft ?? null,
+    queryFn: async () => (await loadJobForm(firstId))?.draft ?? null,
   });
   const draft = form.data ?? undefined;
   const trust = useJobTrust(firstId);

@@ -4,7 +4,7 @@ import { Role, Verdict } from "@quorate/core";
 import type { JobView, SeatView } from "@quorate/sdk";
 import { formatAmount } from "../../../lib/format.ts";
 import { moneyOf } from "./money.ts";
-import { diagnosisWords } from "./offers/diagnosis.ts";
+import { describeDiagnosis } from "./offers/diagnosis.ts";
 import { reasonInUnits, roleWords, sentence } from "./words.ts";
 
 const unit = { symbol: "tUSD", decimals: 6 };
@@ -67,8 +67,8 @@ describe("why nobody offers", () => {
     refused: 1,
     format,
   };
-  const say = (code: Parameters<typeof diagnosisWords>[0]["code"]): string =>
-    diagnosisWords({ code, message: "" }, facts).text;
+  const say = (code: Parameters<typeof describeDiagnosis>[0]["code"]): string =>
+    describeDiagnosis({ code, message: "" }, facts).text;
 
   it("is said with amounts in the token's unit", () => {
     assert.match(say("REQUESTER_CANNOT_FUND"), /cost up to 20\.00\stUSD, and you have 1\.00\stUSD/);

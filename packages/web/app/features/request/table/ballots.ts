@@ -1,12 +1,7 @@
 import type { ProgramColumn } from "@quorate/programs";
 import type { ColumnChoice } from "@quorate/tables";
 
-/**
- * A program's columns, always with one more choice of a ballot than has a column yet.
- *
- * @param needed - Columns of the program.
- * @param chosen - So far.
- */
+/** A program's columns, always with one more choice of a ballot than has a column yet. */
 export function withNextRank(needed: readonly ProgramColumn[], chosen: ColumnChoice): readonly ProgramColumn[] {
   const last = Math.max(1, ...Object.keys(chosen).map((name) => Number(name) || 0));
   const more = Array.from({ length: last - 1 }, (_, n) => ({

@@ -3,8 +3,8 @@ import { it } from "node:test";
 import { findProgram } from "@quorate/programs";
 import { emptyDraft } from "../draft.ts";
 import { withNextRank } from "./ballots.ts";
-import { howRead, whatWasRead } from "./how-read.ts";
-import { filesForOwn } from "./prepare.ts";
+import { describeReport, howRead } from "./how-read.ts";
+import { getCustomProgramFiles } from "./prepare.ts";
 import { openSheet, type ReadyTable, readSheet } from "./sheet.ts";
 
 // As a German Windows saves it.
@@ -39,7 +39,7 @@ it("a tender gets the columns that its weights name, also after they change", as
 
 it("the page accounts for lines and columns", async () => {
   const { sheet } = await prepare("totals", "Hours in May\n\ngroup,amount,note\nAda,10,\nBela,20,\nTotal,30,\n");
-  assert.deepEqual(whatWasRead(sheet?.report ?? assert.fail()), [
+  assert.deepEqual(describeReport(sheet?.report ?? assert.fail()), [
     "Used: 2 lines, 2 columns.",
     "Not used: note.",
     "Left out as a title: line 1.",
@@ -52,9 +52,9 @@ it("a BLT file reaches stv as it is", async () => {
   assert.equal((await prepare("stv", blt)).text, blt);
 });
 
-it("somebody's own program gets the whole table as CSV in UTF-8, under a name that a package can have", async () => {
+it("a custom program gets the whole table as CSV in UTF-8, under a name that a package can have", async () => {
   const files = { program: undefined, data: [{ name: "Zähler 1.xls.csv", bytes }] };
-  const [file] = (await filesForOwn({ draft: emptyDraft, files }, false)).data;
+  const [file] = (await getCustomProgramFiles({ draft: emptyDraft, files }, false)).data;
   assert.equal(file?.name, "Zahler_1.xls.csv");
   const text = 'Straße,Zähler,Stand,Telefon\nAm Ufer 1,"A, links",10.5,0151 2\nAm Ufer 2,B,,0151 3\n';
   assert.equal(new TextDecoder().decode(file?.bytes), text);

@@ -1,12 +1,8 @@
 import type { TableDoubt } from "@quorate/tables";
 import { listLines } from "./how-read.ts";
 
-/**
- * What the reader of tables asks, in the page's language, and in words that mean the same wherever people live: "1.234" doesn't.
- *
- * @param doubt - Of a table.
- */
-export function doubtWords(doubt: TableDoubt): TableDoubt {
+/** Translates the table reader's questions. They avoid numbers such as "1.234", whose meaning depends on the locale. */
+export function describeDoubt(doubt: TableDoubt): TableDoubt {
   const { option, column, line, lines = [], readings } = doubt;
   const worded = (question: string, meaningOf: (value: string | number, meaning: string) => string): TableDoubt => ({
     ...doubt,

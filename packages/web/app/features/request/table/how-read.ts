@@ -7,7 +7,6 @@ const delimiterWords: Readonly<Record<string, string>> = { ";": "semicolons", "\
 /**
  * Says how a table was read where it could have been read in another way.
  *
- * @param sheet - The table.
  * @returns Sentences; none where everything is as usual.
  */
 export function howRead({ rows, understood }: Sheet): readonly string[] {
@@ -35,7 +34,6 @@ export function howRead({ rows, understood }: Sheet): readonly string[] {
 /** Lines that a sentence names. */
 const MAX_NAMED = 12;
 
-/** @param lines - Their numbers. */
 export function listLines(lines: readonly number[]): string {
   const numbers = lines.slice(0, MAX_NAMED).join(", ") + (lines.length > MAX_NAMED ? ", …" : "");
   return lines.length === 1 ? `line ${numbers}` : `lines ${numbers}`;
@@ -44,10 +42,9 @@ export function listLines(lines: readonly number[]): string {
 /**
  * Accounts for the lines, columns and sheets of a table.
  *
- * @param report - Of the table.
  * @returns Sentences.
  */
-export function whatWasRead(report: TableReport): readonly string[] {
+export function describeReport(report: TableReport): readonly string[] {
   const { rows, used, unused, leftOut, hiddenLines, hiddenColumns, hiddenSheets = [], sheet } = report;
   const unread = hiddenSheets.filter((name) => name !== sheet);
   const reasons = new Map<string, number[]>();

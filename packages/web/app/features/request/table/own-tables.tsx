@@ -8,10 +8,10 @@ import { asItIs, useSheet } from "./prepare.ts";
 import type { Reading } from "./sheet.ts";
 import { SheetView } from "./sheet-view.tsx";
 
-/** Of tables that go as they are: somebody may bring hundreds. */
+/** Limits how many unconverted tables are shown, since there may be hundreds. */
 const MOST_SHOWN = 3;
 
-/** The tables of somebody's own program, as it gets them. */
+/** The tables as a custom program receives them. */
 export function OwnTables({ stored }: { readonly stored: StoredDraft }): ReactNode {
   const { data, each = [] } = stored.files;
   return [

@@ -22,28 +22,26 @@ export type Prepared = {
 /**
  * Puts the table of a ready program into the columns that it reads.
  *
- * @param form - As it is stored.
  * @returns What is sent; for other programs, and for a table in doubt, the files themselves.
  */
 export async function prepareFiles({ draft, files }: Draft): Promise<DraftFiles> {
   const [table, ...others] = files.data;
   if (draft.source !== "ready" || draft.columns === undefined || table === undefined) return files;
   const { openSheet } = await import("./sheet.ts");
-  const opened = await openSheet(table, draft, totalLineOf(draft));
+  const opened = await openSheet(table, draft, getTotalLine(draft));
   return { ...files, ...opened.prepare(draft.columns, draft.args, others).sent };
 }
 
-function totalLineOf({ args }: RequestDraft): string | undefined {
+function getTotalLine({ args }: RequestDraft): string | undefined {
   return /^total-line=(.*)$/m.exec(args)?.[1]?.trim();
 }
 
 /**
- * The files of a form, as somebody's own program gets them.
+ * The form's files as a custom program receives them.
  *
- * @param form - Before somebody brings a program.
  * @param isWritten - They write it in the editor.
  */
-export async function filesForOwn({ draft, files }: Draft, isWritten: boolean): Promise<DraftFiles> {
+export async function getCustomProgramFiles({ draft, files }: Draft, isWritten: boolean): Promise<DraftFiles> {
   const [first, ...others] = files.data;
   if (first === undefined) return files;
   const { readableFile } = await import("./readable.ts");
@@ -52,11 +50,7 @@ export async function filesForOwn({ draft, files }: Draft, isWritten: boolean): 
   return { ...files, data: [{ ...file, name }, ...others] };
 }
 
-/**
- * {@link prepareFiles}, as somebody changes the form.
- *
- * @param form - The form.
- */
+/** Runs {@link prepareFiles} whenever the form changes. */
 export function usePrepared({ draft, files }: Draft): Prepared {
   const isReady = draft.source === "ready";
   // People see how their table was understood before they choose a program. `OwnTables` shows those of an own one.
@@ -65,7 +59,7 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   const plain = useSheet(!isReady && isWaiting ? first : undefined, draft.reading);
   const table = isReady ? first : undefined;
   const { example, published, reading, columns, args } = draft;
-  const totalLine = totalLineOf(draft);
+  const totalLine = getTotalLine(draft);
   const open = useMemo(
     () =>
       table &&
@@ -94,7 +88,7 @@ export function useSheet(
   reading: RequestDraft["reading"],
   isSent = false,
 ): Pick<Prepared, "sheet" | "problem"> {
-  // The reader comes with the first table.
+  // The table reader loads on demand.
   const read = useMemo(
     () => file && (() => import("./sheet.ts").then(({ readSheet }) => readSheet(file, reading, isSent))),
     [file, reading, isSent],
@@ -121,7 +115,7 @@ function useRead<T>(read: (() => Promise<T>) | undefined): Read<T> {
   return state !== undefined && state.read === read ? state : {};
 }
 
-/** A file that goes as it is shows as a table where the program gets what is shown. No answer could change it, so nothing is asked. */
+/** An unconverted file is shown as a table only if that matches what the program gets. It raises no questions. */
 export function asItIs({ bytes }: DraftFile, sheet: Sheet | undefined): Sheet | undefined {
   const isSame = sheet !== undefined && writeTable([sheet.columns, ...sheet.rows]).trimEnd() === plainText(bytes);
   return isSame ? { ...sheet, doubts: [] } : undefined;

@@ -7,8 +7,6 @@ import { type Reading, readSheet } from "./sheet.ts";
 /**
  * Writes a table with all of its columns as CSV, in UTF-8 with commas.
  *
- * @param file - As it was brought. It stays with the result, to be read in another way.
- * @param reading - Answers to its doubts.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
 export async function converted(file: DraftFile, reading: Reading = {}): Promise<DraftFile> {
@@ -18,11 +16,8 @@ export async function converted(file: DraftFile, reading: Reading = {}): Promise
 }
 
 /**
- * What somebody's own program gets of a file, whichever of the two came first. Workbooks and tables in other encodings are converted.
- * Text in UTF-8 is converted only for the editor: a program that was brought expects the file as it is.
- *
- * @param file - Dropped or chosen.
- * @param how - Whether the program is written in the editor, and what somebody has said about the table already.
+ * Prepares a file for a custom program. Workbooks and tables in other encodings are converted. Text in UTF-8 is
+ * converted only for the editor: a program that was brought expects the file as it is.
  */
 export async function readableFile(
   file: DraftFile,
@@ -32,7 +27,7 @@ export async function readableFile(
   const isAnswered = Object.keys(reading ?? {}).length > 0;
   const isProse = /\.txt$/i.test(file.name);
   if (!isAnswered && isText(file.bytes) && (!isWritten || isProse)) return file;
-  // What is no table goes as it is.
+  // Anything other than a table is sent unchanged.
   const csv = await converted(file, reading).catch(() => file);
   return !isAnswered && plainText(csv.bytes) === plainText(file.bytes) ? file : csv;
 }

@@ -3,8 +3,8 @@ import type { ReactNode } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Disclosure, Note, Select, Table } from "../../../ui/index.ts";
 import styles from "../request.module.css";
-import { doubtWords } from "./doubt-words.ts";
-import { howRead, listLines, whatWasRead } from "./how-read.ts";
+import { describeDoubt } from "./doubt-words.ts";
+import { describeReport, howRead, listLines } from "./how-read.ts";
 import type { Sheet } from "./sheet.ts";
 
 const SHOWN_ROWS = 5;
@@ -39,7 +39,7 @@ export function SheetView({
           options={sheets.map((name) => ({ id: name, label: name }))}
         />
       )}
-      {doubts.map(doubtWords).map((doubt) => (
+      {doubts.map(describeDoubt).map((doubt) => (
         <Note key={`${doubt.option}${doubt.question}`} tone="warn">
           <p>
             {doubt.question} {doubt.text === undefined ? undefined : <code>{doubt.text}</code>}
@@ -69,7 +69,7 @@ export function SheetView({
       {rows.length <= SHOWN_ROWS ? undefined : (
         <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
       )}
-      {report === undefined ? undefined : <p>{whatWasRead(report).join(" ")}</p>}
+      {report === undefined ? undefined : <p>{describeReport(report).join(" ")}</p>}
       {read.length + totals.length === 0 && !hasAnswers ? undefined : (
         <Disclosure title="How it was read">
           <ul className="stack-tight">

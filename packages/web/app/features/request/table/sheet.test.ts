@@ -71,7 +71,7 @@ it("a formula that was never calculated isn't read as an empty cell", async () =
   assert.deepEqual(rows.map(String), ["A,1", "B,=B2*2", "C,"]);
 });
 
-it("an own program gets a table in another encoding as UTF-8, and text in UTF-8 as it is unless it's written here", async () => {
+it("converts other encodings for a custom program, and UTF-8 text only for the editor", async () => {
   const text = "Straße;Stand\r\nMühlweg;10,5\r\n";
   const gets = async (name: string, bytes: Uint8Array, isWritten: boolean): Promise<string> =>
     new TextDecoder().decode((await readableFile({ name, bytes }, { isWritten })).bytes);
@@ -83,7 +83,7 @@ it("an own program gets a table in another encoding as UTF-8, and text in UTF-8 
   assert.equal(await gets("a.csv", utf8("Ada\r\nBen\r\n"), true), "Ada\r\nBen\r\n");
 });
 
-it("an own program waits until somebody has said which sheet of a workbook it gets", async () => {
+it("a custom program waits until the user has picked a workbook's sheet", async () => {
   const [may, june] = ["1", "2"].map((sold) =>
     unzipSync(
       workbookOf([

@@ -21,14 +21,12 @@ import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 /** A table as it was understood, with its report once nothing is in doubt. */
 export type Sheet = InterpretedTable & { readonly report?: TableReport | undefined };
 
-/** What somebody said about a table that can be read in several ways. */
+/** The user's answers about an ambiguous table. */
 export type Reading = Omit<Answers, "columns">;
 
 /**
- * Reads a table as offices save it, with all of its columns.
+ * Reads a spreadsheet or CSV file with all of its columns.
  *
- * @param file - Dropped or chosen.
- * @param reading - Answers to its doubts.
  * @param isSent - Whether a program gets it. Then it has a report, and a cell without a reliable value is an error.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
@@ -59,9 +57,6 @@ export type OpenSheet = {
 /**
  * Reads a table for a ready program.
  *
- * @param file - Dropped or chosen.
- * @param form - The program, and the answers to the table's doubts.
- * @param totalLine - The program's setting `total-line`.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
 export async function openSheet(
@@ -124,7 +119,6 @@ export type SideBySide =
 /**
  * Puts two tables side by side, for a program that compares a column of each.
  *
- * @param files - Both of them, each with the answers to its doubts.
  * @returns One table, with the columns to compare where each file has only one, or both share only one.
  * @throws FatalError `TABLE_UNREADABLE`.
  */
@@ -137,15 +131,15 @@ export async function sideBySide(files: readonly DraftFile[]): Promise<SideBySid
     if (table.doubts.length > 0) return { place, sheet: table };
     tables.push(cells);
   }
-  const titleOf = (column: string, n: number): string => `${column} (${n + 1}: ${files[n]?.name})`;
-  const names = tables.flatMap(({ columns }, n) => columns.map((column) => titleOf(column, n)));
+  const getTitle = (column: string, n: number): string => `${column} (${n + 1}: ${files[n]?.name})`;
+  const names = tables.flatMap(({ columns }, n) => columns.map((column) => getTitle(column, n)));
   const lines = Array.from({ length: Math.max(...tables.map(({ rows }) => rows.length)) }, (_, line) =>
     tables.flatMap(({ columns, rows }) => columns.map((_, n) => rows[line]?.cells[n]?.trim() ?? "")),
   );
   const common = tables[0]?.columns.filter((column) => tables[1]?.columns.includes(column)) ?? [];
   const columns = tables.flatMap((table, n) => {
     const [only, other] = table.columns.length === 1 ? table.columns : common;
-    return only === undefined || other !== undefined ? [] : [[n === 0 ? "first" : "second", titleOf(only, n)]];
+    return only === undefined || other !== undefined ? [] : [[n === 0 ? "first" : "second", getTitle(only, n)]];
   });
   return {
     file: { name: "lists.csv", bytes: utf8(writeTable([names, ...lines])) },

@@ -18,9 +18,6 @@ type Explain = (work: TaskWork, failed: readonly number[], signal: AbortSignal) 
 /**
  * The results of a run so far. Where it tries tasks of an earlier one again, they stand among the others of that one.
  *
- * @param network - Key of its network.
- * @param run - As it is now.
- * @param signal - Ends the look at failures.
  * @param explain - Replaces running them here, for tests.
  * @returns Undefined once the run was forgotten.
  */

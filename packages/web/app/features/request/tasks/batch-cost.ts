@@ -38,7 +38,9 @@ export function getBatchCost(
   return { total, withoutResults };
 }
 
-/** Finds the jobs that a batch replaced, by the label that `Requester.map` gave them and by when they were requested. */
+/**
+ * Finds the jobs that a batch replaced, by the label that `Requester.map` gave them and by when they were requested.
+ */
 function findRequests(run: TaskRun, { runs, requests }: Parameters<typeof getBatchCost>[2]): readonly Hex[] {
   const { all } = jobsOf(run);
   const others = runs.filter(({ id }) => id !== run.id);

@@ -2,12 +2,8 @@ import type { TaskWork } from "../../../data/task-runs.ts";
 import { type DraftFile, readDraft } from "../draft.ts";
 import type { Draft } from "../use-draft.ts";
 
-/**
- * The form of a program that ran for many inputs, waiting for new ones.
- *
- * @param work - What the run computed.
- */
-export function formOfRun({ form, manifest, files }: TaskWork): Draft {
+/** The form of a program that ran for many inputs, waiting for new ones. */
+export function restoreBatchForm({ form, manifest, files }: TaskWork): Draft {
   const all = [...files].map(([name, bytes]): DraftFile => ({ name, bytes }));
   const program = all.find(({ name }) => name === manifest.program);
   return {

@@ -6,9 +6,6 @@ import type { Sheet } from "../table/sheet.ts";
 /**
  * Reads what the program of a form runs for.
  *
- * @param each - Lines of a table, or files.
- * @param files - The table, or the files.
- * @param form - Arguments as typed, and the one column that the program gets.
  * @returns No tasks while the table is in doubt.
  * @throws FatalError `USAGE_TASKS`, `TABLE_UNREADABLE`.
  */

@@ -11,7 +11,7 @@ import type { TaskResults } from "./all-results.ts";
 import { TaskTable } from "./task-table.tsx";
 import { tryAgain } from "./try-again.ts";
 
-/** What spreadsheets take in a cell. */
+/** The limit of a spreadsheet cell. */
 const LONGEST_CELL = 32_000;
 
 /** One table of all results, and what to do about those that are missing. */

@@ -13,23 +13,23 @@ import {
 } from "../../../data/task-runs.ts";
 import { explain } from "../../../lib/explain.ts";
 
-/** What a run is at. */
+/** The current step of a batch. */
 export type RunStep = "paying" | "working" | "checking" | "returning";
 
-/** Gas of the transactions that a job needs of who asks, twice over. */
+/** Twice the gas that a requester needs for one job. */
 const GAS_PER_JOB = 4_000_000n;
 
 /** What {@link runTasks} works with. */
 export type RunPorts = {
   /** Key of the run's network. */
   readonly network: string;
-  /** Of the account that asks and pays. */
+  /** The client of the account that requests and pays. */
   readonly client: JobClient;
   /** That account, if it's one of the run's own. */
   readonly purse: MarketClient | undefined;
   /** The owner's wallet, which fills it. */
   readonly wallet: MarketClient;
-  /** Somebody waits for a prompt: gas may cost more than when that account was filled. */
+  /** The user expects a wallet prompt, so the account can be topped up if gas has become more expensive. */
   readonly mayAsk: boolean;
   /** The user asked to request jobs without results again, and saw what that can cost. */
   readonly retry: boolean;
@@ -43,8 +43,6 @@ export type RunPorts = {
 /**
  * Works on a run until all jobs have ended, from wherever it was. What is open goes on without it.
  *
- * @param id - Run.
- * @param ports - Accounts, signal, who is told.
  * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
  */
 export async function runTasks(id: string, ports: RunPorts): Promise<void> {

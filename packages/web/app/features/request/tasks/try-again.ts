@@ -4,18 +4,12 @@ import type { TaskRun } from "../../../data/task-runs.ts";
 import type { DraftFile } from "../draft.ts";
 import { storeDraft } from "../use-draft.ts";
 import type { TaskResults } from "./all-results.ts";
-import { formOfRun } from "./form-of-run.ts";
+import { restoreBatchForm } from "./form-of-run.ts";
 
-/**
- * Fills in the form with the program and the inputs that it failed for.
- *
- * @param run - Run.
- * @param all - Its results.
- * @param failed - Numbers of the tasks.
- */
+/** Fills in the form with the program and the inputs that it failed for. */
 export async function tryAgain(run: TaskRun, { work, rows }: TaskResults, failed: readonly number[]): Promise<void> {
-  const { draft, files } = formOfRun(work);
-  // Where this run tried some of another one again, its own tasks are fewer than the lines of the table.
+  const { draft, files } = restoreBatchForm(work);
+  // A batch that retries part of another has fewer tasks than the table has rows.
   const own = failed.map((number) => work.tasks[run.again?.numbers.indexOf(number) ?? number] as MapTask);
   const table =
     taskTable(

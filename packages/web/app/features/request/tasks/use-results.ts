@@ -2,12 +2,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { TaskRun } from "../../../data/task-runs.ts";
 import { allResults, type TaskResults } from "./all-results.ts";
 
-/**
- * The results of a run, as they come.
- *
- * @param network - Key of its network.
- * @param run - As it is now.
- */
+/** The results of a run, as they come. */
 export function useResults(
   network: string,
   run: TaskRun,

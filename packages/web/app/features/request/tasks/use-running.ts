@@ -9,11 +9,7 @@ import { emptyPurse, type RunPorts, type RunStep, runTasks } from "./run-tasks.t
 /** Runs that somebody started on this page: their wallet may be asked. */
 const begun = new Set<string>();
 
-/**
- * Lets the page of a run begin at once.
- *
- * @param id - Run.
- */
+/** Lets the page of a run begin at once. */
 export function begin(id: string): void {
   begun.add(id);
 }
@@ -32,11 +28,7 @@ export type Running = {
   readonly takeBack: () => void;
 };
 
-/**
- * Works on a run while its page is open, one tab at a time.
- *
- * @param run - As it is now.
- */
+/** Works on a run while its page is open, one tab at a time. */
 export function useRunning(run: TaskRun): Running {
   const { id, purse: key, owner, purseState, wishes } = run;
   const { jobs: wallet, networkKey: network, account } = useSession();
@@ -90,7 +82,7 @@ export function useRunning(run: TaskRun): Running {
   );
   const { all, paid } = jobsOf(run);
   const isOver = isComplete(run) && (purse === undefined || purseState === "empty");
-  // A wallet asks only whom it expects: somebody who pressed a button.
+  // The wallet prompts only after the user pressed a button.
   const isSilent = isFull || account?.isBurner === true || paid === all;
   const canJudge = policy.accept !== "history" || isCurrent;
   const mayStart = canStart && canJudge && !isOver && (isSilent || begun.has(id));

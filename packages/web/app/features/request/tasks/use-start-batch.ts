@@ -59,10 +59,10 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
 /** Whether these are still the inputs that failed: the form may have been filled in with others since. */
 async function isAgain(again: TaskRun["again"], { manifest, rows }: Omit<TaskWork, "form">): Promise<boolean> {
   const before = again === undefined ? undefined : await readWork(again.id);
-  const columnsOf = ([row = {}]: TaskWork["rows"]): string => Object.keys(row).join();
+  const listColumns = ([row = {}]: TaskWork["rows"]): string => Object.keys(row).join();
   return (
     before?.manifest.program === manifest.program &&
-    columnsOf(before.rows) === columnsOf(rows) &&
+    listColumns(before.rows) === listColumns(rows) &&
     again?.numbers.length === rows.length
   );
 }

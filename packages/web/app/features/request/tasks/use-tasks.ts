@@ -13,11 +13,7 @@ export type KnownTasks =
 
 const missing = { lines: "Drop the table whose lines your program runs for.", files: "Drop the files it runs for." };
 
-/**
- * Reads the table of the form, or its files, as tasks.
- *
- * @param stored - The form.
- */
+/** Reads the table of the form, or its files, as tasks. */
 export function useTasks({ draft, files }: StoredDraft): KnownTasks {
   const { each, column, args } = draft;
   const given = files.each;
@@ -31,7 +27,7 @@ export function useTasks({ draft, files }: StoredDraft): KnownTasks {
     const settle = (known: KnownTasks): void => {
       if (isHere) setState({ of, known });
     };
-    // The reader of tables comes with the first one.
+    // The table reader loads on demand.
     import("./read-tasks.ts")
       .then(({ readTasks }) => readTasks(kind, inputs, of.typed))
       .then(

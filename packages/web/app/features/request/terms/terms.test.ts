@@ -25,7 +25,7 @@ function getOptions(terms: Parameters<typeof readTerms>[0], changes: Partial<Ter
   return options;
 }
 
-describe("terms without typing", () => {
+describe("default terms", () => {
   it("follow what providers ask and the plan", () => {
     const options = getOptions({});
     assert.equal(options.priceCeiling, 140n * unit);
@@ -78,7 +78,7 @@ describe("terms that the market would refuse", () => {
     ["an amount beyond the ledger", { bond: `${10n ** 24n}` }, "bond", /more than the market can hold/],
   ];
   for (const [name, terms, field, words] of cases) {
-    it(`${name}: said beside the field`, () => {
+    it(`${name}: reported at the field`, () => {
       const { problems, options } = readTerms(terms, context);
       assert.equal(options, undefined);
       assert.match((problems as Record<string, string>)[field] ?? "", words);
@@ -125,7 +125,7 @@ describe("endings", () => {
     assert.equal(undecided?.paid, 30n * unit);
   });
 
-  it("without a majority to spare have no dissent that leaves an answer", () => {
+  it("don't include a dissenter when every provider has to agree", () => {
     assert.equal(
       describeEndings(getOptions({ seats: "2", spares: "0" })).some(
         ({ title }) => title === "One gives a different answer",

@@ -6,7 +6,7 @@ import { useBalances, useRequester, useSession, useToken } from "../../../../con
 import { formatAmount } from "../../../../lib/format.ts";
 import { Note } from "../../../../ui/index.ts";
 import { RunAgain } from "../run-again.tsx";
-import { diagnosisWords } from "./diagnosis.ts";
+import { describeDiagnosis } from "./diagnosis.ts";
 
 const DIAGNOSE_MS = 5_000;
 
@@ -40,7 +40,7 @@ export function Diagnoses({
     ({ code }) => !isEarly || (code !== "NO_ANSWER_YET" && code !== "ALL_OFFERS_REFUSED"),
   );
   const words = (shown ?? []).map((diagnosis) =>
-    diagnosisWords(diagnosis, {
+    describeDiagnosis(diagnosis, {
       record,
       needed: getMaxJobCost(request),
       available: balances === undefined ? undefined : balances.wallet + balances.jobs.free,

@@ -1,7 +1,7 @@
 import type { JobRecord, OfferDiagnosis } from "@quorate/sdk";
 import { count } from "../../../../lib/format.ts";
 
-/** What the words need beside the code. */
+/** The facts that a diagnosis's message refers to. */
 export type DiagnosisFacts = {
   readonly record: Pick<JobRecord, "request" | "requirements">;
   /** Most that the job can need, base units. */
@@ -14,22 +14,17 @@ export type DiagnosisFacts = {
   readonly format: (amount: bigint) => string;
 };
 
-/** Why nothing, or too little, came; and what to do. */
+/** Why offers are missing, and what to do. */
 export type DiagnosisWords = {
   readonly code: OfferDiagnosis["code"];
   readonly title: string;
   readonly text: string;
-  /** It passes by waiting. */
+  /** Waiting may resolve it. */
   readonly isWait: boolean;
 };
 
-/**
- * A diagnosis of the SDK for people: amounts in the token's unit.
- *
- * @param diagnosis - From `diagnoseOffers`.
- * @param facts - Of the job.
- */
-export function diagnosisWords(diagnosis: OfferDiagnosis, facts: DiagnosisFacts): DiagnosisWords {
+/** Turns an SDK diagnosis into a message, with amounts in the token's unit. */
+export function describeDiagnosis(diagnosis: OfferDiagnosis, facts: DiagnosisFacts): DiagnosisWords {
   const { code } = diagnosis;
   const { request, requirements } = facts.record;
   switch (code) {

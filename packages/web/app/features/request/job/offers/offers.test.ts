@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Request, Role } from "@quorate/core";
 import { parseTrustPolicy, type ReceivedOffer } from "@quorate/sdk";
-import { addOffer, offersState } from "./offers.ts";
+import { addOffer, getOffersState } from "./offers.ts";
 
 const jobId = `0x${"0a".repeat(32)}` as const;
 const account = (digit: number) => `0x${String(digit).repeat(40)}` as const;
@@ -27,15 +27,15 @@ const offer = (digit: number, price: bigint): ReceivedOffer => ({
 const received = [offer(1, 40n), offer(2, 20n), offer(3, 30n), offer(4, 10n)];
 const trusting = (...digits: number[]) =>
   parseTrustPolicy({ version: 1, allow: digits.map((digit) => ({ provider: account(digit) })) });
-const stateOf = (policy: ReturnType<typeof trusting>, now = 500) =>
-  offersState({ jobId, request, policy, history: new Map(), received, now });
+const getState = (policy: ReturnType<typeof trusting>, now = 500) =>
+  getOffersState({ jobId, request, policy, history: new Map(), received, now });
 
 describe("offers", () => {
-  it("are judged anew by each policy, whatever was judged when they came", () => {
-    const nobody = stateOf(trusting());
+  it("are judged by the current policy, not the one they arrived under", () => {
+    const nobody = getState(trusting());
     assert.equal(nobody.selection.complete, false);
     assert.ok(nobody.rows.every(({ role }) => role === undefined));
-    const some = stateOf(trusting(1, 2, 3));
+    const some = getState(trusting(1, 2, 3));
     assert.equal(some.selection.complete, true);
     assert.deepEqual(
       some.rows.map(
@@ -55,19 +55,19 @@ describe("offers", () => {
     );
   });
 
-  it("that the policy takes and nobody needs are told from refused ones", () => {
-    const all = stateOf(trusting(1, 2, 3, 4));
+  it("that are trusted but not needed are distinguished from refused ones", () => {
+    const all = getState(trusting(1, 2, 3, 4));
     const last = all.rows.at(-1);
     assert.equal(last?.isPassedOver, true);
     assert.match(last?.reasons.join() ?? "", /went to a better offer/);
-    assert.match(stateOf(trusting(1)).rows.at(-1)?.reasons.join() ?? "", /not on the allow list/);
+    assert.match(getState(trusting(1)).rows.at(-1)?.reasons.join() ?? "", /not on the allow list/);
   });
 
-  it("end with their time", () => {
-    assert.equal(stateOf(trusting(1, 2, 3), 1_000).selection.complete, false);
+  it("can't be selected once they expire", () => {
+    assert.equal(getState(trusting(1, 2, 3), 1_000).selection.complete, false);
   });
 
-  it("are listed once, however often they come", () => {
+  it("are listed once, however often they arrive", () => {
     const once = addOffer([], offer(1, 40n));
     assert.equal(addOffer(once, offer(1, 40n)), once);
     const bad: ReceivedOffer = { kind: "unusable", sender: account(1), code: "X", reason: "y" };

@@ -35,19 +35,17 @@ export type OffersState = {
   readonly rows: readonly OfferRow[];
   readonly unusable: readonly UnusableOffer[];
   readonly selection: Selection;
-  /** Received offers with the judgements of now. */
+  /** The received offers, judged by the current policy. */
   readonly judged: readonly ReceivedOffer[];
 };
 
 const order = ["seat", "spare", "shadow"] as const;
 
 /**
- * Judges what was received by the policy of now, and picks the panel: at once, from what was read when each offer came. The SDK
- * looks at the chain again before anything is paid.
- *
- * @param input - Job, policy, what came, time of the chain.
+ * Judges the offers by the current policy and picks the panel, using the facts read when each arrived. The SDK checks
+ * the chain again before paying.
  */
-export function offersState(input: {
+export function getOffersState(input: {
   readonly jobId: Hex;
   readonly request: Request;
   readonly policy: TrustPolicy;
@@ -100,12 +98,7 @@ function compareRows(a: OfferRow, b: OfferRow): number {
   return a.received.offer.provider < b.received.offer.provider ? -1 : 1;
 }
 
-/**
- * Adds an offer to those that came; the same one twice is one.
- *
- * @param received - So far.
- * @param next - New one.
- */
+/** Adds an offer unless it's a duplicate. */
 export function addOffer(received: readonly ReceivedOffer[], next: ReceivedOffer): readonly ReceivedOffer[] {
   const isKnown = received.some((item) =>
     item.kind === "offer" && next.kind === "offer"

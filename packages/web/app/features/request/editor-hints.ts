@@ -1,7 +1,7 @@
 /** Something that a program can use. */
-export type Offer = { readonly code: string; readonly about: string };
+export type Hint = { readonly code: string; readonly about: string };
 
-const all: Readonly<Record<string, readonly Offer[]>> = {
+const all: Readonly<Record<string, readonly Hint[]>> = {
   javascript: [
     { code: "files.names()", about: "names of your files" },
     { code: 'files.text("table.csv")', about: "a file as text" },
@@ -42,11 +42,7 @@ const all: Readonly<Record<string, readonly Offer[]>> = {
   ],
 };
 
-/**
- * What a program can use beside its language.
- *
- * @param language - As `@quorate/runtimes` names it, or `javascript`.
- */
-export function offers(language: string): readonly Offer[] {
+/** The hints for a language, named as in `@quorate/runtimes`, or `javascript`. */
+export function getHints(language: string): readonly Hint[] {
   return all[language] ?? [];
 }

@@ -7,10 +7,10 @@ import { DataCard } from "./data-card.tsx";
 import { type DraftLimits, emptyDraft, once } from "./draft.ts";
 import { type Example, loadExample } from "./examples.ts";
 import { BLANK_PROGRAMS } from "./files.ts";
-import { limitsFor, limitsOfTime } from "./limits.ts";
+import { getDefaultLimits, getLimitsForTime } from "./limits.ts";
 import { chooseProgram } from "./open-link.ts";
 import { OwnProgram, written } from "./own-program.tsx";
-import { filesForOwn, type Prepared } from "./table/prepare.ts";
+import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
 import { HowOften } from "./tasks/how-often.tsx";
 import type { KnownTasks } from "./tasks/use-tasks.ts";
 import type { StoredDraft } from "./use-draft.ts";
@@ -21,7 +21,7 @@ const ReadyProgram = lazy(() => import("./ready-program.tsx"));
 const NO_STDIN = "-";
 
 /** The data, and the program that runs on it. */
-export function ProgramStep({
+export function ProgramSection({
   stored,
   known,
   ready,
@@ -51,7 +51,7 @@ export function ProgramStep({
     });
   };
   const write = async (): Promise<void> => {
-    const own = await filesForOwn(stored.latest(), true);
+    const own = await getCustomProgramFiles(stored.latest(), true);
     changeFiles({ ...own, program: written(BLANK_PROGRAMS["program.js"], "program.js") });
     change({
       source: "editor",
@@ -59,7 +59,7 @@ export function ProgramStep({
       args: "",
       stdin: "",
       reading: undefined,
-      limits: limitsFor("program.js"),
+      limits: getDefaultLimits("program.js"),
       ...once,
     });
   };
@@ -146,7 +146,7 @@ export function ProgramStep({
   );
 }
 
-/** What most programs need not care about. */
+/** Options that most programs don't need. */
 function Options({
   stored: { draft, files, change },
   problems,
@@ -235,7 +235,7 @@ function Limits({
         inputMode="numeric"
         hint="After that, a provider gives up."
         value={limits.wallTimeS}
-        onChange={(wallTimeS) => onChange(limitsOfTime(wallTimeS))}
+        onChange={(wallTimeS) => onChange(getLimitsForTime(wallTimeS))}
         error={problems.wallTimeS}
       />
     </div>
