@@ -157,15 +157,15 @@ describe("an index that lies is refused", () => {
     ],
     "that lags behind": [/has not read as far as block 60000/, sourceOf(events, { header: async () => undefined })],
     "with an event that never happened": [
-      /block 77 of your nodes does not hold/,
+      /block 77 on your RPC endpoints lacks an event/,
       sourceOf([first, eventAt(77), second]),
     ],
     "with an event of a block that is not the chain's": [
-      /block 3 of your nodes does not hold/,
+      /block 3 on your RPC endpoints lacks an event/,
       sourceOf([{ ...first, blockHash: testHash(9) }]),
     ],
     "with another event in a block that has one": [
-      /block 500 of your nodes does not hold/,
+      /block 500 on your RPC endpoints lacks an event/,
       sourceOf([eventAt(3), { ...second, topics: [testHash(5)] }]),
     ],
     "with other words of the same event": [
