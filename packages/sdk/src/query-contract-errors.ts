@@ -167,7 +167,7 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
     reason: "The question is answered, but nothing in this call says who asked or which proof was used",
     advice: "Use `readAnswerTo` with the question's quote and nullifier. Contracts call answerTo.",
     retry: false,
-    docsPath: "integrate/contracts.md#is-this-the-answer",
+    docsPath: "integrate/contracts.md#read-a-querys-answer",
   },
   VerifierChanged: {
     code: "VERIFIER_CHANGED",

@@ -8,7 +8,7 @@ import { delimiter, dirname, join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { promisify } from "node:util";
 import { until } from "@quorate/testkit";
-import { readExample } from "../support/examples.ts";
+import { readTutorial } from "../support/examples.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { installCommandFromGit } from "../support/installed.ts";
 
@@ -51,14 +51,14 @@ function processesOf(path: string): number[] {
     .map(Number);
 }
 
-/** Runs one of the README's examples on the market of these tests. Returns what it prints. */
-async function runExample(name: "job" | "question"): Promise<string> {
-  const example = readExample(name);
+/** Runs a tutorial on the market of these tests. Returns what it prints. */
+async function runTutorial(name: "first-job" | "first-query"): Promise<string> {
+  const script = readTutorial(name);
   const env = { ...process.env, PATH: [dirname(cli), dirname(process.execPath), process.env.PATH].join(delimiter) };
-  return (await promisify(execFile)("bash", ["-e", "-c", example], { cwd: folder, env, timeout: 240_000 })).stdout;
+  return (await promisify(execFile)("bash", ["-e", "-c", script], { cwd: folder, env, timeout: 240_000 })).stdout;
 }
 
-test("a killed market leaves no process behind; the next one starts clean, runs the guides' job and question, refuses a second market, and ends on Ctrl-C", async () => {
+test("a killed market leaves no process behind; the next one starts clean, runs both tutorials, refuses a second market, and ends on Ctrl-C", async () => {
   const killed = start("--port", String(await freePorts(6)));
   await until(() => /starting the customer/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
@@ -73,12 +73,15 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   assert.match(await (await fetch(web)).text(), /<script type="module"/);
   assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
 
-  const [job, question] = await Promise.all([runExample("job"), runExample("question")]);
+  const [job, question] = await Promise.all([runTutorial("first-job"), runTutorial("first-query")]);
   assert.match(
     question ?? "",
     /^(True|False): (annual income is at least 100[^\n]*)\n.*^\1\nThe receipt is good(?:\. Yes:|, and its answer is no\. No: it is not true that) \2\. As registered by/ms,
   );
-  const winners = (JSON.parse(job ?? "") as { winners: { name: string }[] }).winners.map(({ name }) => name);
+  assert.match(job, /^Accepted by [23] of 3 providers .* as the result of Fair draw/m);
+  assert.match(job, /^North: 160\nSouth: 80$/m);
+  const draw = JSON.parse(readFileSync(join(folder, "winners.json"), "utf8")) as { winners: { name: string }[] };
+  const winners = draw.winners.map(({ name }) => name);
   assert.equal(new Set(winners).size, 3);
   const names = readFileSync(join(folder, "names.csv"), "utf8").split("\n");
   assert.ok(

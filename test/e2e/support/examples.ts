@@ -3,12 +3,21 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/lib/workspace.ts";
 
+function readShellBlocks(page: string): readonly string[] {
+  return Array.from(readFileSync(join(root, page), "utf8").matchAll(/^```sh\n(.*?)^```/gms), ([, code = ""]) => code);
+}
+
 /** The README's commands for a first job or question, after those that select the requester's account. */
 export function readExample(name: "job" | "question"): string {
-  const blocks = [...readFileSync(join(root, "README.md"), "utf8").matchAll(/^```sh\n(.*?)^```/gms)].map(
-    ([, code]) => code,
-  );
+  const blocks = readShellBlocks("README.md");
   return ["export QUORATE_HOME", name === "job" ? "quorate job run" : "quorate query ask"]
-    .map((marker) => blocks.find((code) => code?.includes(marker)) ?? assert.fail(`README.md doesn't show ${marker}`))
+    .map((marker) => blocks.find((code) => code.includes(marker)) ?? assert.fail(`README.md doesn't show ${marker}`))
+    .join("");
+}
+
+/** All commands of a tutorial, except those that install Quorate and start the market. */
+export function readTutorial(name: "first-job" | "first-query"): string {
+  return readShellBlocks(`docs/start/${name}.md`)
+    .filter((code) => !code.includes("quorate devnet start"))
     .join("");
 }

@@ -73,7 +73,7 @@ function installedBy(guide: string): readonly string[] {
 }
 
 test("guides install all packages that theirs need", () => {
-  for (const guide of ["integrate/sdk.md", "integrate/proofs.md", "integrate/contracts.md"]) {
+  for (const guide of ["integrate/sdk.md", "integrate/receipts.md", "integrate/contracts.md"]) {
     const names = installedBy(guide);
     const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
     const missing = needed.filter(

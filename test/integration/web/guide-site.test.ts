@@ -1,4 +1,4 @@
-// The site of docs/use/queries.md with a market for tests. With a real one, and a person who shows her income, it plays in test/e2e/web.
+// The site of docs/integrate/receipts.md with a market for tests. With a real one, and a person who shows her income, it plays in test/e2e/web.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

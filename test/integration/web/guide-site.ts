@@ -15,7 +15,7 @@ export type GuideSite = { readonly url: string; stop(): Promise<void> };
  * @throws Error with what it said when it ends.
  */
 export async function startGuideSite(settings: string, port: number): Promise<GuideSite> {
-  const guide = readFileSync(join(root, "docs/use/queries.md"), "utf8");
+  const guide = readFileSync(join(root, "docs/integrate/receipts.md"), "utf8");
   const sample = guide.split("<!-- example: site.mjs -->\n")[1]?.match(/^```js\n([\s\S]*?)\n```$/m)?.[1];
   assert.ok(sample !== undefined, "the guide has a sample site.mjs");
   // Below the repository, so that it finds its packages.

@@ -1,4 +1,4 @@
-// The samples of docs/integrate/proofs.md for sites: as their authors' compiler, browser and Node see them.
+// The samples of docs/integrate/receipts.md for sites: as their authors' compiler, browser and Node see them.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { launchChromium } from "../../../scripts/lib/chromium.ts";
 import { TSC } from "../../../scripts/lib/compile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 
-const guide = readFileSync(join(root, "docs/integrate/proofs.md"), "utf8");
+const guide = readFileSync(join(root, "docs/integrate/receipts.md"), "utf8");
 let folder = "";
 
 /** Writes a sample of the guide where it finds the packages. */
@@ -88,6 +88,6 @@ describe("samples for sites", { timeout: 120_000 }, () => {
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const run = spawnSync(process.execPath, ["--test", "site.test.mjs"], { cwd: folder, encoding: "utf8", env });
     assert.equal(run.status, 0, run.stdout);
-    assert.match(run.stdout, /the door opens for a yes alone/);
+    assert.match(run.stdout, /only a valid yes opens the door/);
   });
 });

@@ -37,7 +37,7 @@ export async function awaitRound(
         throw new RetryableError(
           "BEACON_UNREACHABLE",
           `No relay has round ${round} of ${beacon.name} yet. Your list stays locked, and you haven't paid for a job. Try again later: the same round decides.`,
-          { docsPath: "use/programs.md#where-the-seed-comes-from" },
+          { docsPath: "use/programs.md#seed-sources" },
         );
       }
     }

@@ -87,7 +87,7 @@ async function chooseBeacon(
   throw new RetryableError(
     "BEACON_UNREACHABLE",
     "No relay of the drand beacon gave a valid answer. Nothing was locked. Check your connection, and try again.",
-    { docsPath: "use/programs.md#where-the-seed-comes-from" },
+    { docsPath: "use/programs.md#seed-sources" },
   );
 }
 

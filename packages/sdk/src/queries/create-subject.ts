@@ -329,7 +329,7 @@ function codeNotTaken(cause: unknown): FatalError {
   return new FatalError(
     "CANNOT_ANSWER",
     "The provider doesn't know this code. It may have a typo, or it was used or has expired. Check it, or ask the provider for a new one.",
-    { cause, docsPath: "use/queries.md#be-asked" },
+    { cause, docsPath: "use/queries.md#give-consent" },
   );
 }
 
@@ -339,7 +339,7 @@ function keyNotKnown(cause: unknown): never {
   throw new FatalError(
     "CANNOT_ANSWER",
     "The provider has nobody with your key. It may have changed your ID details since you enrolled. Ask it to check them, or for a new code.",
-    { cause, docsPath: "use/queries.md#be-asked" },
+    { cause, docsPath: "use/queries.md#give-consent" },
   );
 }
 

@@ -20,7 +20,7 @@ export function readEnrolmentCode(text: string): string {
     throw new FatalError(
       "ENROLMENT_CODE_INVALID",
       `An enrollment code has 16 letters and digits, like 7K2M-9QXR-4TWA-B3CD. ${letters.length === 16 ? "This one has a character that codes never have" : `This one has ${letters.length}`}. Compare it with what the provider gave you.`,
-      { docsPath: "use/queries.md#be-asked" },
+      { docsPath: "use/queries.md#give-consent" },
     );
   }
   return letters.replace(/(.{4})(?=.)/g, "$1-");
