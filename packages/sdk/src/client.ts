@@ -2,43 +2,42 @@ import type { MarketDomain } from "@quorate/core";
 import type { Account, Address, PublicClient, WalletClient } from "viem";
 import type { SendingStore } from "./sending-store.ts";
 
-/** What an action needs to reach one market: a node to read from and, for writes, a wallet with an account. */
+/** A connection to one market: a public client for reads and, for writes, a wallet client with an account. */
 export type MarketClient = {
-  /** Reads, simulates, broadcasts. */
+  /** Used to read, simulate and broadcast. */
   readonly public: PublicClient;
-  /** Signs. A local account signs in this process, any other account through its transport (a browser wallet). */
+  /**
+   * A local account signs in this process. Any other account, such as a browser wallet's, signs through its transport.
+   */
   readonly wallet?: WalletClient;
-  /** Chain that the market is on; nothing is signed for another one. */
+  /** The market's chain. Nothing is signed for any other. */
   readonly chainId: number;
   /** Address of the `JobMarket` contract. */
   readonly market: Address;
   /**
-   * Nodes that must say the same where money or a secret hangs on it. Default 2: the nodes are those of a `fallback` transport of `public`.
-   * With fewer nodes, what nobody but the node says is not enough to show anybody your data. 1: the node is your own.
+   * How many RPC endpoints must agree on a read that money or a secret depends on. They're taken from the `fallback`
+   * transport of `public`. With too few, one endpoint's claim is never enough to share your data with anyone. Use 1 for
+   * your own endpoint. Default 2.
    */
   readonly agreement?: number;
   /**
-   * Highest fee per unit of gas that a local account signs, wei. Default 200 gwei. Other accounts' wallets show the fee themselves.
+   * The maximum fee per gas that a local account signs, in wei. Default 200 gwei. Other wallets show the fee
+   * themselves.
    */
   readonly maxFeePerGas?: bigint;
   /**
-   * How long a transaction of a local account waits before it is signed again with a higher fee, if gas costs more than it offers;
+   * How long a local account's transaction stays pending before its fee is bumped, if gas prices have risen. In
    * milliseconds. Default 30,000.
    */
   readonly outbidAfterMs?: number;
   /**
-   * Orders everything that is sent with the account, and counts its money once. Default: within this process. Several processes that
-   * sign with one account need a common store: `fileSendingStore` of `@quorate/service`, or your own.
+   * Serializes the account's transactions, so that no nonce or balance is used twice. The default only covers this
+   * process. Processes that share an account need a shared store, such as `fileSendingStore` from `@quorate/service`.
    */
   readonly sending?: SendingStore;
 };
 
-/**
- * EIP-712 domain facts of the client's market.
- *
- * @param client - market client
- * @returns chain id and address of the market
- */
+/** Returns the chain ID and market address for the EIP-712 domain of a client's market. */
 export function domainOf(client: MarketClient): MarketDomain {
   return { chainId: client.chainId, market: client.market };
 }

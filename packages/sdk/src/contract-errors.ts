@@ -1,12 +1,12 @@
-/** What a custom error of the contract means to a caller. */
+/** The explanation of one of the contract's custom errors. */
 export type ContractErrorRow = {
-  /** Stable code. */
+  /** A stable, machine-readable code. */
   readonly code: string;
-  /** What happened and why, without a full stop. */
+  /** What happened and why, without a final period. */
   readonly reason: string;
   /** What to do. */
   readonly advice: string;
-  /** Whether the same call may be accepted later without change. */
+  /** Whether the same call might succeed later. */
   readonly retry: boolean;
   /** Page under `docs/`. */
   readonly docsPath?: string;
@@ -16,8 +16,8 @@ const ACTIONS = "protocol/lifecycle.md#actions";
 const STATUS = "protocol/lifecycle.md#status";
 
 /**
- * Every custom error that a call of the market can end with: name in the contract → code, reason, advice. A test compares the
- * names with the ABI.
+ * The code, reason and advice for each custom error of the job market, by its Solidity name. A test compares the names
+ * with the ABI.
  */
 export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   AlreadyCommitted: {
@@ -301,7 +301,7 @@ export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
     retry: false,
   },
 
-  // OpenZeppelin's, which the market inherits.
+  // Inherited from OpenZeppelin.
   AddressEmptyCode: {
     code: "TOKEN_NOT_A_CONTRACT",
     reason: "The address has no code",
@@ -340,7 +340,7 @@ export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
 };
 
-/** Errors of tokens by ERC-6093, which the market passes on. Source: https://eips.ethereum.org/EIPS/eip-6093 */
+/** ERC-6093 token errors, which the market bubbles up (https://eips.ethereum.org/EIPS/eip-6093). */
 export const tokenErrors: Readonly<Record<string, ContractErrorRow>> = {
   ERC20InsufficientAllowance: {
     code: "TOKEN_ALLOWANCE_TOO_LOW",

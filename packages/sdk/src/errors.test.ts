@@ -11,18 +11,18 @@ import { offerFaultReason } from "./trust/judge-offer.ts";
 const errorNames = jobMarketAbi.flatMap((item) => (item.type === "error" ? [item.name as string] : []));
 const queryErrorNames = queryMarketAbi.flatMap((item) => (item.type === "error" ? [item.name as string] : []));
 
-test("every custom error of the job market has a row, and no row is left over", () => {
+test("the job market's error table matches its ABI", () => {
   assert.ok(errorNames.length > 20, "the ABI has errors");
   assert.deepEqual(Object.keys(contractErrors).sort(), [...errorNames].sort());
 });
 
-test("every custom error of the query market has one row, and no row is left over", () => {
+test("the query market's error table matches its ABI", () => {
   const own = queryErrorNames.filter((name) => !errorNames.includes(name));
   assert.ok(own.length > 20, "the ABI has errors of its own");
   assert.deepEqual(Object.keys(queryContractErrors).sort(), own.sort());
 });
 
-test("codes are stable spellings, and every row says what happened and what to do", () => {
+test("codes are well-formed, and every row has a reason and advice", () => {
   for (const [name, row] of Object.entries({ ...contractErrors, ...queryContractErrors, ...tokenErrors })) {
     assert.match(row.code, /^[A-Z][A-Z0-9_]+$/, name);
     assert.match(row.reason, /[^.]$/, `${name}: the reason is continued by the arguments`);
@@ -30,7 +30,7 @@ test("codes are stable spellings, and every row says what happened and what to d
   }
 });
 
-test("a refusal carries code, name, arguments and advice", () => {
+test("a revert has a code, name, arguments and advice", () => {
   const error = decodeContractError(
     encodeErrorResult({
       abi: jobMarketAbi,
@@ -47,7 +47,7 @@ test("a refusal carries code, name, arguments and advice", () => {
   assert.equal(error.details?.required, "7");
 });
 
-test("bad offers are named by place and fault", () => {
+test("lists bad offers by place and fault", () => {
   const error = decodeContractError(
     encodeErrorResult({
       abi: jobMarketAbi,
@@ -68,27 +68,27 @@ test("bad offers are named by place and fault", () => {
   assert.match(error.message, /place 2: Expired/);
 });
 
-test("every fault of an offer has words", () => {
+test("every offer fault has a description", () => {
   for (const [name, fault] of Object.entries(OfferFault)) {
     assert.equal(offerFaultName(fault), name);
     assert.ok(offerFaultReason(name as keyof typeof OfferFault).length > 5);
   }
 });
 
-test("an error that the ABI does not know is refused by selector", () => {
+test("reports an unknown error by its selector", () => {
   const error = decodeContractError("0xdeadbeef");
   assert.equal(error.code, "CONTRACT_ERROR_UNKNOWN");
   assert.match(error.message, /0xdeadbeef/);
 });
 
-test("silence of a node is no refusal", () => {
+test("doesn't treat an unreachable RPC endpoint as a revert", () => {
   const error = toContractError(new HttpRequestError({ url: "http://127.0.0.1:1" }));
   assert.equal(error.code, "NODE_UNREACHABLE");
   assert.match(error.message, /: HTTP request failed\. Check/);
   assert.ok(!(error instanceof ContractRefused));
 });
 
-test("a refusal is understood from a node that puts a word before its data", () => {
+test("decodes revert data that an RPC endpoint prefixes with text", () => {
   const data = encodeErrorResult({
     abi: jobMarketAbi,
     errorName: "InsufficientFree",

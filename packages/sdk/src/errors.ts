@@ -15,24 +15,24 @@ const errorAbi: Abi = [
   ]),
 ];
 
-/** Arguments of a contract's error by name. */
+/** The arguments of a contract error, by name. */
 export type ContractErrorArguments = Readonly<Record<string, unknown>>;
 
-/** An offer that `open` refuses, in the words of the contract. */
+/** An offer that `open` rejects. */
 export type RefusedOffer = {
-  /** Index of the offer's place. */
+  /** The offer's index in the panel. */
   readonly place: number;
-  /** Name of the cause, as in `OfferFault`. */
+  /** The name of its `OfferFault`. */
   readonly fault: keyof typeof OfferFault;
 };
 
-/** The contract refused a call: nothing happened on chain. */
+/** The contract reverted, so the call had no effect. */
 export class ContractRefused extends QuorateError {
   /** Name of the contract's custom error. */
   readonly errorName: string;
   /** Its arguments by name. */
   readonly errorArguments: ContractErrorArguments;
-  /** Whether the same call may be accepted later, for example once a window ends. */
+  /** Whether the same call might succeed later, for example after a window ends. */
   readonly retry: boolean;
 
   constructor(
@@ -52,17 +52,13 @@ export class ContractRefused extends QuorateError {
     this.retry = row.retry;
   }
 
-  /** The refused offers, when the error is about offers; empty otherwise. */
+  /** The rejected offers. Empty unless the error is about offers. */
   get refusedOffers(): readonly RefusedOffer[] {
     return refusedOffersIn(this.errorArguments);
   }
 }
 
-/**
- * Name of an offer's fault by its number.
- *
- * @param fault Number, as the contract gives it.
- */
+/** Returns the name of an `OfferFault` value. */
 export function offerFaultName(fault: number): keyof typeof OfferFault {
   const entry = Object.entries(OfferFault).find(([, value]) => value === fault);
   if (entry === undefined) {
@@ -117,23 +113,16 @@ function flatten(args: ContractErrorArguments): Record<string, string | number |
 }
 
 /**
- * The revert data inside whatever a viem action threw.
+ * Extracts the revert data from a viem error.
  *
- * @param error What was thrown.
- * @returns Revert data, or undefined when the error is no revert with data.
+ * @returns Undefined if the error isn't a revert with data.
  */
 export function revertDataOf(error: unknown): Hex | undefined {
   const data = revertDataIn(error);
   return data !== undefined && data.length >= 10 ? data : undefined;
 }
 
-/**
- * Decodes revert data of the market or a token that it calls.
- *
- * @param data Revert data.
- * @param options Cause to keep, transaction that reverted.
- * @returns The refusal with a stable code and advice.
- */
+/** Decodes revert data from the market, or from a token that it calls, into an error with a stable code and advice. */
 export function decodeContractError(
   data: Hex,
   options: { readonly cause?: unknown; readonly hash?: Hex | undefined } = {},
@@ -171,19 +160,17 @@ export function decodeContractError(
   return new ContractRefused(row, name, named, options);
 }
 
-/** The markets never refuse in words. Tokens older than ERC-6093 do, such as USDC and DAI. */
+/** The markets never revert with a string. Tokens that predate ERC-6093 do, such as USDC and DAI. */
 function tokenErrorIn(words: string): string {
   if (/allowance/i.test(words)) return "ERC20InsufficientAllowance";
   return /balance/i.test(words) ? "ERC20InsufficientBalance" : "Error";
 }
 
 /**
- * Turns whatever a viem action threw into an error of this project.
+ * Converts a viem error to a Quorate error.
  *
- * @param error What was thrown.
- * @param options Transaction that it is about.
- * @returns A {@link ContractRefused} for a revert; INSUFFICIENT_GAS_FUNDS; NODE_REFUSED when the node answered with another
- * error; NODE_UNREACHABLE when there was no answer
+ * @returns A {@link ContractRefused} for a revert, `INSUFFICIENT_GAS_FUNDS`, `NODE_REFUSED` for any other RPC error, or
+ *   `NODE_UNREACHABLE` if there was no response.
  */
 export function toContractError(error: unknown, options: { readonly hash?: Hex } = {}): QuorateError {
   const own = quorateErrorIn(error);
@@ -213,11 +200,7 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   );
 }
 
-/**
- * An account without the chain's own currency.
- *
- * @param cause What the node said.
- */
+/** The error for an account that can't pay for gas. */
 export function gasMissing(cause: unknown): RetryableError {
   return new RetryableError(
     "INSUFFICIENT_GAS_FUNDS",

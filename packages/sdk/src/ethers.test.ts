@@ -34,7 +34,7 @@ describe("fromEthersSigner", () => {
       assert.equal(await account.signMessage({ message }), await reference.signMessage({ message }));
   });
 
-  it("sends through a browser wallet, and passes on that its user declined", async (t) => {
+  it("sends through a browser wallet, and reports when the user declines", async (t) => {
     const provider = new BrowserProvider({
       async request({ method }) {
         if (method === "eth_accounts") return [address];
@@ -52,7 +52,7 @@ describe("fromEthersSigner", () => {
     );
   });
 
-  it("refuses a signer of ethers v5", async () => {
+  it("rejects an ethers v5 signer", async () => {
     const signer = { getAddress: async () => address, _signTypedData: () => {} } as unknown as EthersSigner;
     await assert.rejects(fromEthersSigner(signer), { code: "WALLET_MISSING", message: /v6/ });
   });

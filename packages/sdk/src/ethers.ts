@@ -27,8 +27,8 @@ export type EthersSigner = {
 };
 
 /**
- * Adapts an ethers v6 signer for the `wallet` of a market client. A signer with its own key, such as a `Wallet`, only signs, and the
- * SDK sends. A `JsonRpcSigner`, such as a browser wallet, sends through its provider.
+ * Adapts an ethers v6 signer for the `wallet` of a market client. A signer with its own key, such as a `Wallet`, only
+ * signs, and the SDK sends. A `JsonRpcSigner`, such as a browser wallet, sends through its provider.
  *
  * @throws FatalError `WALLET_MISSING` for anything else, including a signer of ethers v5.
  */

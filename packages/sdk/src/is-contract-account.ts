@@ -1,13 +1,10 @@
 import type { Address, PublicClient } from "viem";
 
-/** Code of an account whose key still signs (EIP-7702), followed by the address that it delegates to. */
+/** The code prefix of an EIP-7702 account, whose key can still sign. The delegate's address follows it. */
 const DELEGATION = "0xef0100";
 
 /**
- * Whether an account is a contract, which signs by ERC-1271; an account with a delegation (EIP-7702) signs with its key.
- *
- * @param node Client of the chain.
- * @param address Account.
+ * Whether an account is a contract, which signs via ERC-1271. False for an EIP-7702 account, which signs with its key.
  */
 export async function isContractAccount(node: Pick<PublicClient, "getCode">, address: Address): Promise<boolean> {
   const code = await node.getCode({ address });

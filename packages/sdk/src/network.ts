@@ -19,7 +19,7 @@ export type FoundingProvider = {
   readonly name: string;
 };
 
-/** One market as this machine reaches it. */
+/** The settings for connecting to one market. */
 export type Network = {
   /** EIP-155 chain ID. Every RPC endpoint is checked against it. */
   readonly chainId: number;
@@ -66,7 +66,7 @@ export type Network = {
   readonly rpcLimits?: NodeLimits | undefined;
 };
 
-/** Schema of {@link Network}: relays, first block and confirmations have defaults. */
+/** The schema of {@link Network}. The relays, first block and confirmations have defaults. */
 export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   chainId: z.int().positive(),
   rpc: z.array(urlSetting).min(1),
@@ -88,7 +88,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   rpcLimits: nodeLimitsSetting.optional(),
 });
 
-/** What a network may be called. */
+/** The pattern for network names. */
 export const NETWORK_NAME: RegExp = /^[a-z0-9][a-z0-9-]{0,31}$/;
 
 /** The same for everyone in a market. A file never sets how many endpoints must agree, or what you pay for gas. */
@@ -111,7 +111,9 @@ const SHARED = [
 /** What others need to join a market. `rpc` only lists public endpoints. */
 export type NetworkFile = Pick<Network, (typeof SHARED)[number]> & { readonly rpc?: readonly string[] };
 
-/** Picks the settings of a network that belong in its file. Its RPC URLs stay out, since they often contain an API key. */
+/**
+ * Picks the settings of a network that belong in its file. Its RPC URLs stay out, since they often contain an API key.
+ */
 export function getSharedSettings(network: Partial<Network>): NetworkFile {
   return Object.fromEntries(
     SHARED.flatMap((name) => (network[name] === undefined ? [] : [[name, network[name]]])),

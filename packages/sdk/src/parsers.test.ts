@@ -4,7 +4,7 @@ import { assertParser, testAddress, testDomain, testHash } from "@quorate/testki
 import { parseConsentFile, parseSubjectCard } from "./queries/handover.ts";
 import { parseTrustPolicy } from "./trust/policy.ts";
 
-test("a trust policy is read as it was written, or refused by its code", () => {
+test("a trust policy round-trips, or is rejected with its error code", () => {
   const allowed = { provider: testAddress(1), organization: "Ada", agents: [testAddress(2)], note: "known" };
   const policy = {
     version: 1,
@@ -17,7 +17,7 @@ test("a trust policy is read as it was written, or refused by its code", () => {
   assertParser({ samples: [{ version: 1 }, policy], parse: parseTrustPolicy, codes, seed: 1 });
 });
 
-test("a person's card is read as it was written, or refused by its code", () => {
+test("a subject card round-trips, or is rejected with its error code", () => {
   const { publicKey: subjectKey } = subjectFromSecret(new Uint8Array(32).fill(7), testAddress(1));
   const card = {
     version: 1,
@@ -31,7 +31,7 @@ test("a person's card is read as it was written, or refused by its code", () => 
   assertParser({ samples: [card], parse: (json) => parseSubjectCard(json, testDomain), codes, seed: 2, runs: 100 });
 });
 
-test("a consent that travels is read as it was written, or refused by its code", () => {
+test("a consent file round-trips, or is rejected with its error code", () => {
   const consent = { version: 1, query: testHash(3), consent: "AQID", notAfter: 100 };
   const codes = ["CONSENT_FILE_INVALID", "CONSENT_FILE_OTHER_QUERY"];
   assertParser({ samples: [consent], parse: (json) => parseConsentFile(json, testHash(3)), codes, seed: 3 });

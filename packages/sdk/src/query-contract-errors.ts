@@ -2,7 +2,10 @@ import type { ContractErrorRow } from "./contract-errors.ts";
 
 const LIFE = "protocol/queries.md#life-of-a-question";
 
-/** Custom errors that the query market alone has; those it shares with the job market stand there. */
+/**
+ * Explanations of the query market's own custom errors. Those that it shares with the job market are in
+ * `contractErrors`.
+ */
 export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   AlreadyAsked: {
     code: "QUESTION_ALREADY_ASKED",

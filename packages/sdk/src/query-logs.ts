@@ -1,15 +1,14 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { type DecodedEvent, decodeLog, type RawLog } from "@quorate/chain";
 
-/** An event of the query market with typed arguments; a union over all events, told apart by `name`. */
+/** A query market event with typed arguments, discriminated by `name`. */
 export type QueryMarketEvent = DecodedEvent<typeof queryMarketAbi>;
 
 /**
- * Decodes a log of the query market.
+ * Decodes a log that the caller has filtered by the query market's address.
  *
- * @param log Log as followed; the caller has filtered by the query market's address.
- * @returns The event, or `undefined` for an event that this version of the ABI does not know.
- * @throws FatalError `LOG_UNKNOWN` when topics and data do not fit the event that the first topic names.
+ * @returns Undefined for an event that this version of the ABI doesn't have.
+ * @throws FatalError `LOG_UNKNOWN` if the topics and data don't match the event's signature.
  */
 export function decodeQueryMarketLog(log: RawLog): QueryMarketEvent | undefined {
   return decodeLog(queryMarketAbi, log);

@@ -1,33 +1,24 @@
 import { Mutex } from "@quorate/core";
 
 /**
- * Lets whatever sends with one account take turns, and remembers what the account has under way: numbers of transactions are used
- * once, and money that a payment counts on is not counted again. Give the same store to every process that signs with the account.
+ * A lock and a journal of pending transactions for each account, so that no nonce or balance is used twice. Every
+ * process that signs with the account must use the same store.
  */
 export type SendingStore = {
   /**
-   * Runs a task while no other task of this account runs, in any process. The turn ends with the task, and with its process.
+   * Runs a task under the account's lock, across all processes. The lock is released when the task or its process ends.
    *
-   * @param account Names chain and account.
-   * @param task What to run.
-   * @param signal Ends the wait for the turn, not the task.
+   * @param account The key for a chain and account.
+   * @param signal Stops waiting for the lock, but doesn't abort the task.
    */
   alone<T>(account: string, task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /**
-   * @param account Names chain and account.
-   * @returns What {@link SendingStore.write} kept last; undefined when there is nothing.
-   */
+  /** Returns what {@link SendingStore.write} last stored for the account, or undefined. */
   read(account: string): Promise<string | undefined>;
-  /**
-   * Keeps a text; durable when the promise resolves.
-   *
-   * @param account Names chain and account.
-   * @param text To be given back as it is.
-   */
+  /** Stores an opaque string for the account. It's durable once the promise resolves. */
   write(account: string, text: string): Promise<void>;
 };
 
-/** A store that ends with the process: for one process that signs alone with its accounts. */
+/** An in-memory sending store, for a process that doesn't share its accounts. */
 export function memorySendingStore(): SendingStore {
   const turns = new Map<string, Mutex>();
   const texts = new Map<string, string>();

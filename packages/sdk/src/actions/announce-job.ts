@@ -5,18 +5,21 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link announceJob}. */
 export type AnnounceJobParameters = WriteOptions & {
-  /** What is asked for; its requester must be the client's account. */
+  /** The job request. Its requester must be the client's account. */
   readonly request: Request;
 };
 
-/** What {@link announceJob} returns. */
+/** Return type of {@link announceJob}. */
 export type AnnounceJobReturnType = WriteResult;
 
-/** What {@link announceJob} throws. */
+/** Errors that {@link announceJob} can throw. */
 export type AnnounceJobErrorType = WriteError;
 
-/** The call that {@link announceJob} sends, for another sender. */
+/** Encodes the call that {@link announceJob} sends, without sending it. */
 export const encodeAnnounceJob: Encode<AnnounceJobParameters> = encoderOf(jobMarketAbi, "announce");
 
-/** Publishes a request as an event. Providers read its requirements from a relay, by their hash. Costs gas, changes nothing, binds nobody. */
+/**
+ * Publishes a job request as an on-chain event. Providers fetch its requirements from a relay by their hash. It costs
+ * gas, but changes no state and commits nobody.
+ */
 export const announceJob: Write<AnnounceJobParameters> = writeAction(encodeAnnounceJob);

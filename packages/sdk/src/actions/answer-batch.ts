@@ -5,18 +5,21 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link answerBatch}. */
 export type AnswerBatchParameters = WriteOptions & {
-  /** All for one verifier. */
+  /** All must use the same verifier. */
   readonly answers: readonly ProvedAnswer[];
 };
 
-/** What {@link answerBatch} returns. */
+/** Return type of {@link answerBatch}. */
 export type AnswerBatchReturnType = WriteResult;
 
-/** What {@link answerBatch} throws. */
+/** Errors that {@link answerBatch} can throw. */
 export type AnswerBatchErrorType = WriteError;
 
-/** The call that {@link answerBatch} sends, for another sender. */
+/** Encodes the call that {@link answerBatch} sends, without sending it. */
 export const encodeAnswerBatch: Encode<AnswerBatchParameters> = encoderOf(queryMarketAbi, "answerBatch");
 
-/** Answers several questions with one verification. Those that are no longer open are skipped, with an event each. */
+/**
+ * Answers several questions with one batch verification. Questions that are no longer open are skipped, and each emits
+ * an event.
+ */
 export const answerBatch: Write<AnswerBatchParameters> = writeAction(encodeAnswerBatch);

@@ -3,16 +3,18 @@ import type { Quote } from "@quorate/core";
 import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
-/** A Groth16 proof as the contract takes it: a (2), b (4), c (2), in the order of snarkjs' Solidity calldata. */
+/**
+ * A Groth16 proof as the contract takes it: a (2 words), b (4) and c (2), in the order of snarkjs's Solidity calldata.
+ */
 export type ProofWords = readonly [bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint];
 
-/** A proved answer to one question. */
+/** An answer to one question, with its proof. */
 export type ProvedAnswer = {
-  /** As it was asked. */
+  /** The quote that the question was asked with. */
   readonly quote: Quote;
-  /** Answer under the asker's key. */
+  /** The answer, encrypted with the asker's key. */
   readonly cipher: bigint;
-  /** One use of the record's budget. */
+  /** Marks one use of the record's budget as spent. */
   readonly nullifier: bigint;
   readonly proof: ProofWords;
 };
@@ -20,14 +22,17 @@ export type ProvedAnswer = {
 /** Parameters of {@link answer}. */
 export type AnswerParameters = WriteOptions & ProvedAnswer;
 
-/** What {@link answer} returns. */
+/** Return type of {@link answer}. */
 export type AnswerReturnType = WriteResult;
 
-/** What {@link answer} throws. */
+/** Errors that {@link answer} can throw. */
 export type AnswerErrorType = WriteError;
 
-/** The call that {@link answer} sends, for another sender. */
+/** Encodes the call that {@link answer} sends, without sending it. */
 export const encodeAnswer: Encode<AnswerParameters> = encoderOf(queryMarketAbi, "answer");
 
-/** Answers a question with a proof: pays the provider of the quote, whoever sends it, and stores the cipher. */
+/**
+ * Answers a question with a proof. The contract stores the encrypted answer and pays the quote's provider, no matter
+ * who sends the transaction.
+ */
 export const answer: Write<AnswerParameters> = writeAction(encodeAnswer);

@@ -4,23 +4,22 @@ import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link approveToken}. */
 export type ApproveTokenParameters = WriteOptions & {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Base units that the market may take; say no more than the next deposit needs. */
+  /** The allowance in base units. Approve only what the next deposit needs. */
   readonly amount: bigint;
 };
 
-/** What {@link approveToken} returns. */
+/** Return type of {@link approveToken}. */
 export type ApproveTokenReturnType = WriteResult;
 
-/** What {@link approveToken} throws. */
+/** Errors that {@link approveToken} can throw. */
 export type ApproveTokenErrorType = { readonly code: WriteErrorCode };
 
 const encodeApprove = encoderOf(erc20Abi, "approve");
 
-/** The call that {@link approveToken} sends, for another sender. It goes to the token, not to the market. */
+/** Encodes the call that {@link approveToken} sends, without sending it. It goes to the token, not the market. */
 export const encodeApproveToken: Encode<ApproveTokenParameters> = ({ token, market, amount }) =>
   encodeApprove({ market: token, spender: market, amount });
 
-/** Lets the market take tokens of the client's account: what `deposit` needs where the token has no permits. */
+/** Approves the market to spend the account's tokens. `deposit` needs this if the token doesn't support permits. */
 export const approveToken: Write<ApproveTokenParameters> = writeAction(encodeApproveToken);

@@ -10,21 +10,21 @@ import type { WriteErrorCode, WriteResult } from "./types.ts";
 
 /** Parameters of {@link askWithPermit}. */
 export type AskWithPermitParameters = AskParameters & {
-  /** Base units to pay into the asker's account in the same transaction. */
+  /** Base units to deposit into the asker's account in the same transaction. */
   readonly amount: bigint;
-  /** A permit signed before; default: one is signed now, good for an hour. */
+  /** An existing permit. Default: signs a new one that is valid for an hour. */
   readonly permit?: Permit;
 };
 
-/** What {@link askWithPermit} returns. */
+/** Return type of {@link askWithPermit}. */
 export type AskWithPermitReturnType = WriteResult;
 
-/** What {@link askWithPermit} throws. */
+/** Errors that {@link askWithPermit} can throw. */
 export type AskWithPermitErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "PERMIT_UNSUPPORTED" | "ACCOUNT_BUSY" };
 
-/** The call that {@link askWithPermit} sends, for another sender; the permit is the asker's. */
+/** Encodes the call that {@link askWithPermit} sends, without sending it. The permit must be the asker's. */
 export const encodeAskWithPermit: Encode<AskWithPermitParameters & { readonly permit: Permit }> = (parameters) => {
   const { market, quote, amount, permit } = parameters;
   const { token, asker: account } = quote;
@@ -35,11 +35,9 @@ export const encodeAskWithPermit: Encode<AskWithPermitParameters & { readonly pe
 };
 
 /**
- * Funds and asks a question in one transaction: both happen or neither.
+ * Deposits and asks a question in one atomic transaction.
  *
- * @param client Client of the query market, with the asker's wallet.
- * @param parameters As of `ask`, with the amount to pay in.
- * @returns Hash and receipt of the mined transaction.
+ * @param client A query market client with the asker's wallet.
  * @throws An {@link AskWithPermitErrorType}.
  */
 export async function askWithPermit(

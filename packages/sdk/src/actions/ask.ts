@@ -6,22 +6,25 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link ask}. */
 export type AskParameters = WriteOptions & {
-  /** As the provider signed it; its asker must be the client's account. */
+  /** The quote as the provider signed it. Its asker must be the client's account. */
   readonly quote: Quote;
-  /** Of the provider, or of an agent of it within its limits. */
+  /** Signed by the provider, or by one of its agents within that agent's limits. */
   readonly signature: Hex;
 };
 
-/** What {@link ask} returns. */
+/** Return type of {@link ask}. */
 export type AskReturnType = WriteResult;
 
-/** What {@link ask} throws. */
+/** Errors that {@link ask} can throw. */
 export type AskErrorType = WriteError;
 
-/** The call that {@link ask} sends, for another sender. */
+/** Encodes the call that {@link ask} sends, without sending it. */
 export const encodeAsk: Encode<AskParameters> = encoderOf(queryMarketAbi, "ask");
 
-/** Asks a question: escrows the price, locks the provider's bond. A query is asked once per provider. */
+/**
+ * Asks a question, which puts the price in escrow and locks the provider's bond. Each query can be asked only once per
+ * provider.
+ */
 export const ask: Write<AskParameters> = writeAction(encodeAsk, ({ quote }) => ({
   token: quote.token,
   amount: quote.price,

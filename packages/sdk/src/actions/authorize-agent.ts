@@ -7,33 +7,33 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link authorizeAgent}. */
 export type AuthorizeAgentParameters = WriteOptions & {
-  /** Hot key that may sign offers and commitments for the client's account. It can never withdraw. */
+  /** The hot key that may sign offers and commitments for the client's account. It can never withdraw. */
   readonly agent: Address;
-  /** Token of the jobs. */
+  /** The token that the authorization applies to. */
   readonly token: Address;
-  /** Highest bond per place that the agent may offer, base units. */
+  /** The maximum bond per seat that the agent may offer, in base units. */
   readonly maxBondPerSeat: bigint;
-  /** Shortest commit window that the agent may accept, seconds. */
+  /** The shortest commit window that the agent may accept, in seconds. */
   readonly minCommitWindow: number;
-  /** Unix s at which the authorization ends. */
+  /** When the authorization expires, in Unix seconds. */
   readonly validUntil: number;
-  /** Sets what the agent's signatures leave of the available balance in the same transaction, see `setAgentReserve`; else it stays. */
+  /** Also sets the agent's reserve in the same transaction (see `setAgentReserve`). Default: unchanged. */
   readonly reserve?: bigint;
 };
 
-/** What {@link authorizeAgent} returns. */
+/** Return type of {@link authorizeAgent}. */
 export type AuthorizeAgentReturnType = WriteResult;
 
-/** What {@link authorizeAgent} throws. */
+/** Errors that {@link authorizeAgent} can throw. */
 export type AuthorizeAgentErrorType = WriteError;
 
 const encodeAuthorize = encoderOf(jobMarketAbi, "authorize");
 
-/** The call that {@link authorizeAgent} sends, for another sender. */
+/** Encodes the call that {@link authorizeAgent} sends, without sending it. */
 export const encodeAuthorizeAgent: Encode<AuthorizeAgentParameters> = ({ reserve, ...limits }) => {
   const authorize = encodeAuthorize(limits);
   if (reserve === undefined) return authorize;
-  // The reserve first: so the agent never has more than it leaves.
+  // Set the reserve first, so that the agent never has access to it.
   return encodeMulticall(limits.market, [encodeSetAgentReserve({ ...limits, reserve }), authorize]);
 };
 

@@ -8,24 +8,22 @@ import type { ReadErrorType } from "./types.ts";
 /** Parameters of {@link checkOffers}. */
 export type CheckOffersParameters = {
   readonly request: Request;
-  /** Spares among `offers`. */
+  /** How many of `offers` are spares. */
   readonly spares: number;
-  /** Seats first, then spares, then shadows. Key wraps are not looked at. */
+  /** Seats first, then spares, then shadows. Key wraps are ignored. */
   readonly offers: readonly SignedOffer[];
 };
 
-/** What {@link checkOffers} returns: offers that `open` would refuse now; empty when all are good. */
+/** The offers that `open` would reject right now. Empty if all are valid. */
 export type CheckOffersReturnType = readonly RefusedOffer[];
 
-/** What {@link checkOffers} throws: also the refusal of a request that could not be opened with any offers. */
+/** Errors that {@link checkOffers} can throw, including the revert for a request that no offers could open. */
 export type CheckOffersErrorType = ReadErrorType;
 
 /**
- * Asks the market which offers of a panel it would refuse now: signatures, expiry, price, roles, duplicates, free balances,
- * bonds, probation, limits of agents. Whether the requester can pay is not part of it.
+ * Asks the market which of a panel's offers it would reject right now. It checks signatures, expiry, price, roles,
+ * duplicates, available balances, bonds, probation and agent limits, but not whether the requester can pay.
  *
- * @param client Market client.
- * @param parameters Request and panel.
  * @throws A {@link CheckOffersErrorType}.
  */
 export async function checkOffers(

@@ -5,25 +5,24 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link claimQuarantine}. */
 export type ClaimQuarantineParameters = WriteOptions & {
-  /** Whose bond it is. */
+  /** The bond's owner. */
   readonly provider: Address;
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Number of the probation. */
+  /** The probation's sequence number. */
   readonly number: number;
 };
 
-/** What {@link claimQuarantine} returns. */
+/** Return type of {@link claimQuarantine}. */
 export type ClaimQuarantineReturnType = WriteResult;
 
-/** What {@link claimQuarantine} throws. */
+/** Errors that {@link claimQuarantine} can throw. */
 export type ClaimQuarantineErrorType = WriteError;
 
 const encodeClaim = encoderOf(jobMarketAbi, "claimQuarantine");
 
-/** The call that {@link claimQuarantine} sends, for another sender. */
+/** Encodes the call that {@link claimQuarantine} sends, without sending it. */
 export const encodeClaimQuarantine: Encode<ClaimQuarantineParameters> = ({ number, ...claim }) =>
   encodeClaim({ ...claim, probation: number });
 
-/** Moves quarantined bonds back to their provider once its probation has ended. Anyone may. */
+/** Returns quarantined bonds to their provider after its probation has ended. Anyone can call it. */
 export const claimQuarantine: Write<ClaimQuarantineParameters> = writeAction(encodeClaimQuarantine);

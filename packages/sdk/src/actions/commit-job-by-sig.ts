@@ -6,22 +6,24 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link commitJobBySig}. */
 export type CommitJobBySigParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
-  /** Any number of different places. */
+  /** Any number of commitments, each for a different place. */
   readonly commitments: readonly CarriedCommitment[];
 };
 
-/** What {@link commitJobBySig} returns. */
+/** Return type of {@link commitJobBySig}. */
 export type CommitJobBySigReturnType = WriteResult;
 
-/** What {@link commitJobBySig} throws. */
+/** Errors that {@link commitJobBySig} can throw. */
 export type CommitJobBySigErrorType = WriteError;
 
-/** The call that {@link commitJobBySig} sends, for another sender. */
+/** Encodes the call that {@link commitJobBySig} sends, without sending it. */
 export const encodeCommitJobBySig: Encode<CommitJobBySigParameters> = encoderOf(jobMarketAbi, "commitBySig");
 
-/** Carries commitments that providers or their agents signed. Items that are invalid, late or done already are skipped with an event. */
+/**
+ * Submits commitments that providers or their agents signed. Invalid, late and duplicate ones are skipped, and each
+ * emits an event.
+ */
 export const commitJobBySig: Write<CommitJobBySigParameters> = writeAction(encodeCommitJobBySig);

@@ -6,24 +6,23 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link commitJob}. */
 export type CommitJobParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
-  /** Index of the provider's place. */
+  /** The provider's index in the panel. */
   readonly place: number;
-  /** `commitmentOf(vote)`: durable before it is sent. */
+  /** The vote's commitment. Persist the vote before you send this. */
   readonly commitment: Hex;
 };
 
-/** What {@link commitJob} returns. */
+/** Return type of {@link commitJob}. */
 export type CommitJobReturnType = WriteResult;
 
-/** What {@link commitJob} throws. */
+/** Errors that {@link commitJob} can throw. */
 export type CommitJobErrorType = WriteError;
 
-/** The call that {@link commitJob} sends, for another sender. */
+/** Encodes the call that {@link commitJob} sends, without sending it. */
 export const encodeCommitJob: Encode<CommitJobParameters> = encoderOf(jobMarketAbi, "commit");
 
-/** Commits the vote of a seat, by its provider or the provider's agent. */
+/** Commits a seat's vote. The sender must be the provider or its agent. */
 export const commitJob: Write<CommitJobParameters> = writeAction(encodeCommitJob);

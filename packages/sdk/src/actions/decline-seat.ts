@@ -6,22 +6,21 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link declineSeat}. */
 export type DeclineSeatParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
-  /** Index of the provider's place. */
+  /** The provider's index in the panel. */
   readonly place: number;
 };
 
-/** What {@link declineSeat} returns. */
+/** Return type of {@link declineSeat}. */
 export type DeclineSeatReturnType = WriteResult;
 
-/** What {@link declineSeat} throws. */
+/** Errors that {@link declineSeat} can throw. */
 export type DeclineSeatErrorType = WriteError;
 
-/** The call that {@link declineSeat} sends, for another sender. */
+/** Encodes the call that {@link declineSeat} sends, without sending it. */
 export const encodeDeclineSeat: Encode<DeclineSeatParameters> = encoderOf(jobMarketAbi, "decline");
 
-/** Declines a place in the first quarter of its window; the bond returns at once. */
+/** Declines a place during the first quarter of its commit window. The bond is released immediately. */
 export const declineSeat: Write<DeclineSeatParameters> = writeAction(encodeDeclineSeat);

@@ -6,21 +6,21 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deployContract}. */
 export type DeployContractParameters = WriteOptions & {
-  /** Creation code with its arguments, as viem's `encodeDeployData` gives it. */
+  /** Creation code with constructor arguments, as returned by viem's `encodeDeployData`. */
   readonly data: Hex;
 };
 
-/** What {@link deployContract} returns; the receipt has the `contractAddress`. */
+/** Return type of {@link deployContract}. The receipt has the `contractAddress`. */
 export type DeployContractReturnType = WriteResult;
 
-/** What {@link deployContract} throws. */
+/** Errors that {@link deployContract} can throw. */
 export type DeployContractErrorType = WriteError;
 
 /**
- * Deploys a contract as every other transaction is sent: by the chain's rules for fees, within the client's limit, and at most once.
+ * Deploys a contract the way the SDK sends any transaction: with the chain's fee rules, within the client's fee limit,
+ * and at most once.
  *
- * @param client Client with a wallet; it needs no market yet.
- * @param parameters The code, and how long to wait.
+ * @param client Needs a wallet, but no market yet.
  * @throws A {@link DeployContractErrorType}.
  */
 export function deployContract(

@@ -7,33 +7,34 @@ import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
 import type { WriteErrorCode, WriteResult } from "./types.ts";
 
-/** Parameters of {@link depositTokens}. `onSigned` and `onSent` hear of the deposit alone: an approval may be repeated. */
+/**
+ * Parameters of {@link depositTokens}. `onSigned` and `onSent` are only called for the deposit, because an approval is
+ * safe to repeat.
+ */
 export type DepositTokensParameters = DepositParameters & {
-  /** Told what the wallet may be asked for next. */
+  /** Called before each step that may prompt the wallet. */
   readonly onStep?: (step: "permit" | "approve" | "deposit") => void;
-  /** Told when an approval has left the wallet, and waits for a block. */
+  /** Called when the approval has been sent and is waiting to be mined. */
   readonly onApprovalSent?: (hash: Hex) => void;
 };
 
-/** What {@link depositTokens} returns. */
+/** Return type of {@link depositTokens}. */
 export type DepositTokensReturnType = WriteResult;
 
-/** What {@link depositTokens} throws. */
+/** Errors that {@link depositTokens} can throw. */
 export type DepositTokensErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" | "ACCOUNT_BUSY" };
 
-/** Looks for an approval that is mined: another node behind the same address may be some blocks late. */
+/** How often to poll for a mined approval. Behind a load balancer, the next RPC server may be a few blocks behind. */
 const LOOKS = 10;
 
 /**
- * Pays any token into an account of the market: in one transaction where it has ERC-2612 permits, else after an approval of exactly this
- * amount.
+ * Deposits any ERC-20 token into a market account. It takes one transaction if the token supports ERC-2612 permits.
+ * Otherwise it first approves the exact amount.
  *
- * @param client Market client with a wallet.
- * @param parameters What to pay, and how long to wait.
- * @returns Hash and receipt of the deposit.
- * @throws A {@link DepositTokensErrorType}: TOKEN_BALANCE_TOO_LOW comes before anything is signed.
+ * @returns The deposit's hash and receipt.
+ * @throws A {@link DepositTokensErrorType}. `TOKEN_BALANCE_TOO_LOW` is thrown before anything is signed.
  */
 export async function depositTokens(
   client: MarketClient,

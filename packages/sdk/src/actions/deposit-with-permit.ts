@@ -10,38 +10,35 @@ import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link depositWithPermit}. */
 export type DepositWithPermitParameters = WriteOptions & {
-  /** ERC-20 token with ERC-2612 permits. */
+  /** An ERC-20 token that supports ERC-2612 permits. */
   readonly token: Address;
-  /** Account in the market that is credited; default the payer. */
+  /** The market account to credit. Default: the payer's. */
   readonly account?: Address;
-  /** Base units. */
+  /** In base units. */
   readonly amount: bigint;
-  /** A permit signed before; default: one is signed now, good for an hour. */
+  /** An existing permit. Default: signs a new one that is valid for an hour. */
   readonly permit?: Permit;
 };
 
-/** What {@link depositWithPermit} returns. */
+/** Return type of {@link depositWithPermit}. */
 export type DepositWithPermitReturnType = WriteResult;
 
-/** What {@link depositWithPermit} throws. */
+/** Errors that {@link depositWithPermit} can throw. */
 export type DepositWithPermitErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "PERMIT_UNSUPPORTED" | "ACCOUNT_BUSY" };
 
 const encodePermitted = encoderOf(jobMarketAbi, "depositWithPermit");
 
-/** The call that {@link depositWithPermit} sends, for another sender; the permit is the sender's. */
+/** Encodes the call that {@link depositWithPermit} sends, without sending it. The permit must be the sender's. */
 export const encodeDepositWithPermit: Encode<
   DepositWithPermitParameters & { readonly account: Address; readonly permit: Permit }
 > = ({ permit, ...payment }) => encodePermitted({ ...payment, ...permit });
 
 /**
- * Pays tokens into an account of the market with a signature instead of an allowance transaction. A permit that somebody
- * used first does no harm.
+ * Deposits tokens into a market account, using a permit instead of an approval transaction. It still works if someone
+ * front-runs the permit.
  *
- * @param client Market client with a wallet.
- * @param parameters What to pay, and how long to wait.
- * @returns Hash and receipt of the mined transaction.
  * @throws A {@link DepositWithPermitErrorType}.
  */
 export async function depositWithPermit(

@@ -9,35 +9,32 @@ import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deposit}. */
 export type DepositParameters = WriteOptions & {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Account in the market that is credited; default the payer. */
+  /** The market account to credit. Default: the payer's. */
   readonly account?: Address;
-  /** Base units. */
+  /** In base units. */
   readonly amount: bigint;
 };
 
-/** What {@link deposit} returns. */
+/** Return type of {@link deposit}. */
 export type DepositReturnType = WriteResult;
 
-/** What {@link deposit} throws. */
+/** Errors that {@link deposit} can throw. */
 export type DepositErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" };
 
-/** The call that {@link deposit} sends, for another sender. */
+/** Encodes the call that {@link deposit} sends, without sending it. */
 export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = encoderOf(
   jobMarketAbi,
   "deposit",
 );
 
 /**
- * Pays tokens into an account of the market. The market must be allowed to take them: `approveToken`.
+ * Deposits tokens into a market account. Call `approveToken` first.
  *
- * @param client Market client with a wallet.
- * @param parameters What to pay, and how long to wait.
- * @returns Hash and receipt of the mined transaction.
- * @throws A {@link DepositErrorType}: TOKEN_BALANCE_TOO_LOW and TOKEN_ALLOWANCE_TOO_LOW come before anything is signed.
+ * @throws A {@link DepositErrorType}. `TOKEN_BALANCE_TOO_LOW` and `TOKEN_ALLOWANCE_TOO_LOW` are thrown before anything
+ *   is signed.
  */
 export async function deposit(client: MarketClient, parameters: DepositParameters): Promise<DepositReturnType> {
   const { token, amount } = parameters;
@@ -66,10 +63,8 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
 }
 
 /**
- * Checks that an account holds tokens.
+ * Checks that the payer holds at least `amount` base units.
  *
- * @param client Market client.
- * @param parameters Token, who pays, base units.
  * @throws TOKEN_BALANCE_TOO_LOW
  */
 export async function requireTokens(

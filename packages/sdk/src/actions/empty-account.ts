@@ -8,24 +8,23 @@ import { withdraw } from "./withdraw.ts";
 
 /** Parameters of {@link emptyAccount}. */
 export type EmptyAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> & {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Who receives everything. */
+  /** The recipient. */
   readonly to: Address;
 };
 
-/** What {@link emptyAccount} throws. */
+/** Errors that {@link emptyAccount} can throw. */
 export type EmptyAccountErrorType = { readonly code: WriteErrorCode };
 
-/** More than sending ether takes, with what `sendCall` adds. */
+/** An upper bound for an ether transfer, including the margin that `sendCall` adds. */
 const TRANSFER_GAS = 120_000n;
 
 /**
- * Gives back what an account of {@link fundAccount} has free in the market, then the gas money that is left. May be repeated.
+ * Sweeps an account that {@link fundAccount} funded: first its available balance in the market, then its remaining gas
+ * money. Safe to repeat.
  *
- * @param client Market client that signs with this account.
- * @param parameters Who receives it.
- * @returns Base units that left the market.
+ * @param client Must sign with that account.
+ * @returns The amount withdrawn from the market, in base units.
  * @throws An {@link EmptyAccountErrorType}.
  */
 export async function emptyAccount(

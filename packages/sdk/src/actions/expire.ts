@@ -5,18 +5,21 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link expire}. */
 export type ExpireParameters = WriteOptions & {
-  /** As it was asked. */
+  /** The quote that the question was asked with. */
   readonly quote: Quote;
 };
 
-/** What {@link expire} returns. */
+/** Return type of {@link expire}. */
 export type ExpireReturnType = WriteResult;
 
-/** What {@link expire} throws. */
+/** Errors that {@link expire} can throw. */
 export type ExpireErrorType = WriteError;
 
-/** The call that {@link expire} sends, for another sender. */
+/** Encodes the call that {@link expire} sends, without sending it. */
 export const encodeExpire: Encode<ExpireParameters> = encoderOf(queryMarketAbi, "expire");
 
-/** Ends a question without an answer: the price goes back to the asker, the bond is burnt. By anybody after the deadline, by the provider at any time. */
+/**
+ * Ends an unanswered question: refunds the asker and burns the provider's bond. The provider can call it at any time,
+ * and anyone can after the deadline.
+ */
 export const expire: Write<ExpireParameters> = writeAction(encodeExpire);

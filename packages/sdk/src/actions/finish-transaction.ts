@@ -6,26 +6,28 @@ import type { ReadErrorType, SignedTransaction, WriteErrorCode, WriteOptions, Wr
 
 /** Parameters of {@link finishTransaction}. */
 export type FinishTransactionParameters = Omit<WriteOptions, "onSent"> & {
-  /** All that `onSigned` was told of one call, in this order: the same transaction under rising fees. */
+  /**
+   * Everything that `onSigned` received for one call, in order. These are versions of one transaction with rising fees.
+   */
   readonly transactions: readonly SignedTransaction[];
-  /** When the last of them was signed, Unix ms. */
+  /** When the last one was signed, in Unix milliseconds. */
   readonly signedAt: number;
 };
 
-/** What {@link finishTransaction} returns. */
+/** Return type of {@link finishTransaction}. */
 export type FinishTransactionReturnType = WriteResult | undefined;
 
-/** What {@link finishTransaction} throws. */
+/** Errors that {@link finishTransaction} can throw. */
 export type FinishTransactionErrorType = ReadErrorType | { readonly code: WriteErrorCode };
 
 /**
- * Goes on with a call whose process ended before its receipt came, so that a payment isn't made twice. Sends the transaction again
- * while it may still be mined, with a higher fee if gas costs more now.
+ * Resumes a call whose process exited before the receipt arrived, so that you don't pay twice. While the transaction
+ * can still be mined, it rebroadcasts it, and bumps the fee if gas prices have risen.
  *
- * @param client Market client with the wallet that signed.
- * @param parameters What `onSigned` stored, and how long to wait. `onSigned` is told of further versions: store them too.
- * @returns Hash and receipt; undefined when the call had no effect and never will, so that you can make it anew.
- * @throws A {@link FinishTransactionErrorType}; `TRANSACTION_UNKNOWN` when it's still open after the wait.
+ * @param client Must have the wallet that signed.
+ * @param parameters `onSigned` receives any new versions. Store those too.
+ * @returns The hash and receipt. Undefined if the call had no effect and never will, so it's safe to make it again.
+ * @throws A {@link FinishTransactionErrorType}. `TRANSACTION_UNKNOWN` if it's still pending after the timeout.
  */
 export async function finishTransaction(
   client: MarketClient,

@@ -12,27 +12,26 @@ import type { WriteErrorCode, WriteOptions } from "./types.ts";
 
 /** Parameters of {@link fundAccount}. */
 export type FundAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> & {
-  /** Who gets it: a key of your own, which acts without asking. */
+  /** The recipient: a key that you control and that signs without prompting. */
   readonly account: Address;
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Base units that it shall have free in the market. */
+  /** The target for its available balance in the market, in base units. */
   readonly amount: bigint;
-  /** Wei that it shall have for gas. */
+  /** The target for its gas balance, in wei. */
   readonly gas: bigint;
 };
 
-/** What {@link fundAccount} throws. */
+/** Errors that {@link fundAccount} can throw. */
 export type FundAccountErrorType = {
   readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "ACCOUNT_BUSY";
 };
 
 /**
- * Sends an account what it lacks to request and open jobs by itself, so that a wallet confirms once and not for each job: with one prompt
- * where the wallet sends several calls as one (EIP-5792), else with three. May be repeated: what arrived is not sent again.
+ * Tops up an account so that it can request and open jobs on its own, and the wallet doesn't have to confirm each job.
+ * It takes one prompt if the wallet can batch calls (EIP-5792), and three otherwise. Safe to repeat: it only sends
+ * what's missing.
  *
- * @param client Market client with the wallet that pays.
- * @param parameters Who gets what.
+ * @param client Has the wallet that pays.
  * @throws A {@link FundAccountErrorType}.
  */
 export async function fundAccount(client: MarketClient, parameters: FundAccountParameters): Promise<void> {

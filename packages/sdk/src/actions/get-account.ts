@@ -6,28 +6,24 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getAccount}. */
 export type GetAccountParameters = {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Whose account in the market. */
   readonly account: Address;
 };
 
-/** What {@link getAccount} returns: base units. */
+/** Return type of {@link getAccount}. Amounts are in base units. */
 export type GetAccountReturnType = {
-  /** May be withdrawn, escrowed or locked at any time. */
+  /** The available balance, which can be withdrawn, escrowed or locked at any time. */
   readonly free: bigint;
-  /** Bonds of open places. */
+  /** Bonds locked in open jobs. */
   readonly locked: bigint;
 };
 
-/** What {@link getAccount} throws. */
+/** Errors that {@link getAccount} can throw. */
 export type GetAccountErrorType = ReadErrorType;
 
 /**
- * Reads the balances of an account in the market.
+ * Reads an account's balances in the market.
  *
- * @param client Market client.
- * @param parameters Token and owner.
  * @throws A {@link GetAccountErrorType}.
  */
 export async function getAccount(

@@ -7,17 +7,15 @@ import type { ReadErrorType } from "./types.ts";
 /** Parameters of {@link getAgentReserve}. */
 export type GetAgentReserveParameters = GetAuthorizationParameters;
 
-/** What {@link getAgentReserve} returns: base units, zero if none was set. */
+/** The reserve in base units, or zero if none was set. */
 export type GetAgentReserveReturnType = bigint;
 
-/** What {@link getAgentReserve} throws. */
+/** Errors that {@link getAgentReserve} can throw. */
 export type GetAgentReserveErrorType = ReadErrorType;
 
 /**
- * Reads what an agent's signatures leave of its provider's available balance.
+ * Reads an agent's reserve: the part of the provider's available balance that the agent can't lock.
  *
- * @param client Market client.
- * @param parameters Provider, agent, token.
  * @throws A {@link GetAgentReserveErrorType}.
  */
 export function getAgentReserve(

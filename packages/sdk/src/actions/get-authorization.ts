@@ -8,28 +8,26 @@ import type { ReadErrorType } from "./types.ts";
 export type GetAuthorizationParameters = {
   readonly provider: Address;
   readonly agent: Address;
-  /** Token of the jobs. */
+  /** The token that the authorization applies to. */
   readonly token: Address;
 };
 
-/** What {@link getAuthorization} returns; zeros when there is none. */
+/** Return type of {@link getAuthorization}. All zeros if there's no authorization. */
 export type GetAuthorizationReturnType = {
-  /** Base units. */
+  /** In base units. */
   readonly maxBondPerSeat: bigint;
-  /** Seconds. */
+  /** In seconds. */
   readonly minCommitWindow: number;
-  /** Unix s; in force before. */
+  /** When it expires, in Unix seconds (exclusive). */
   readonly validUntil: number;
 };
 
-/** What {@link getAuthorization} throws. */
+/** Errors that {@link getAuthorization} can throw. */
 export type GetAuthorizationErrorType = ReadErrorType;
 
 /**
- * Reads what a provider lets an agent do.
+ * Reads the limits within which an agent may sign for a provider.
  *
- * @param client Market client.
- * @param parameters Provider, agent, token.
  * @throws A {@link GetAuthorizationErrorType}.
  */
 export async function getAuthorization(

@@ -4,20 +4,18 @@ import { read } from "../internal/read.ts";
 import { type GetAccountParameters, type GetAccountReturnType, getAccount } from "./get-account.ts";
 import type { ReadErrorType } from "./types.ts";
 
-/** What {@link getFunds} returns: base units. */
+/** Return type of {@link getFunds}. Amounts are in base units. */
 export type GetFundsReturnType = GetAccountReturnType & {
-  /** Held outside the market. Opening a job pays in what is missing. */
+  /** The balance outside the market. Opening a job deposits any shortfall from it. */
   readonly wallet: bigint;
 };
 
-/** What {@link getFunds} throws. */
+/** Errors that {@link getFunds} can throw. */
 export type GetFundsErrorType = ReadErrorType;
 
 /**
- * Reads all that an account has of a token, in the market and outside.
+ * Reads an account's token balances, both in the market and in its wallet.
  *
- * @param client Market client.
- * @param parameters Token and owner.
  * @throws A {@link GetFundsErrorType}.
  */
 export async function getFunds(client: MarketClient, parameters: GetAccountParameters): Promise<GetFundsReturnType> {

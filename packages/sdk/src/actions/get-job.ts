@@ -8,33 +8,33 @@ import type { ReadErrorType } from "./types.ts";
 /** Parameters of {@link getJob}. */
 export type GetJobParameters = {
   readonly jobId: Hex;
-  /** As `open` fixed them; without them an open job has no status and times here, only facts. */
+  /** The terms that the job was opened with. Without them, the status and deadlines of an open job are left out. */
   readonly terms?: Terms;
 };
 
-/** What {@link getJob} returns: what the contract has stored about a job. Bitmaps have bit `i` for place `i`. */
+/** The contract's state for a job. In each bitmap, bit `i` stands for place `i`. */
 export type GetJobReturnType = {
-  /** What is certain without terms and clock. */
+  /** The coarse state, which depends on neither the terms nor the time. */
   readonly phase: "none" | "open" | "accepted" | "inconclusive";
-  /** Present for every job that is not open, and for open ones when terms were given. */
+  /** Left out for an open job unless you pass its terms. */
   readonly status?: JobStatus;
-  /** Unix s; present for open jobs when terms were given. */
+  /** Unix seconds. Only set for an open job whose terms you passed. */
   readonly revealAt?: number;
-  /** Unix s; present for open jobs when terms were given. */
+  /** Unix seconds. Only set for an open job whose terms you passed. */
   readonly revealDeadline?: number;
-  /** Accepted outcome, zero without one. */
+  /** The accepted outcome, or zero. */
   readonly outcome: number;
-  /** First 27 bytes of the accepted result hash, zero without one; `JobSettled` carries all 32. */
+  /** The first 27 bytes of the accepted result hash, or zero. The `JobSettled` event has all 32. */
   readonly resultHashPrefix: Hex;
   readonly committed: number;
   readonly declined: number;
   readonly opened: number;
   readonly promoted: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly openedAt: number;
 };
 
-/** What {@link getJob} throws. */
+/** Errors that {@link getJob} can throw. */
 export type GetJobErrorType = ReadErrorType;
 
 const phases = ["none", "open", "accepted", "inconclusive"] as const;
@@ -42,9 +42,7 @@ const phases = ["none", "open", "accepted", "inconclusive"] as const;
 /**
  * Reads a job from the contract.
  *
- * @param client Market client.
- * @param parameters Job, its terms if known.
- * @throws A {@link GetJobErrorType}: TERMS_MISMATCH for terms of another job.
+ * @throws A {@link GetJobErrorType}. `TERMS_MISMATCH` if the terms are another job's.
  */
 export async function getJob(client: MarketClient, parameters: GetJobParameters): Promise<GetJobReturnType> {
   const { jobId, terms } = parameters;

@@ -5,36 +5,34 @@ import type { MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
-/** What will become of a quarantined bond, in the order of the contract's enum. */
+/** The states of a quarantined bond, in the order of the contract's enum. */
 export const quarantineStates = ["none", "held", "returnable", "burnable"] as const;
 
-/** Value of {@link quarantineStates}. */
+/** One of {@link quarantineStates}. */
 export type QuarantineState = (typeof quarantineStates)[number];
 
 /** Parameters of {@link getQuarantine}. */
 export type GetQuarantineParameters = {
   readonly provider: Address;
   readonly token: Address;
-  /** Number of the probation. */
+  /** The probation's sequence number. */
   readonly number: number;
 };
 
-/** What {@link getQuarantine} returns. */
+/** Return type of {@link getQuarantine}. */
 export type GetQuarantineReturnType = {
-  /** Base units. */
+  /** In base units. */
   readonly amount: bigint;
-  /** `returnable` can be claimed; `burnable` is not in use any more. */
+  /** A `returnable` bond can be claimed. `burnable` is no longer used. */
   readonly state: QuarantineState;
 };
 
-/** What {@link getQuarantine} throws. */
+/** Errors that {@link getQuarantine} can throw. */
 export type GetQuarantineErrorType = ReadErrorType;
 
 /**
- * Reads what is quarantined of a provider under a probation number.
+ * Reads the bonds that were quarantined during one of a provider's probations.
  *
- * @param client Market client.
- * @param parameters Provider, token, number.
  * @throws A {@link GetQuarantineErrorType}.
  */
 export async function getQuarantine(

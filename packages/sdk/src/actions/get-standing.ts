@@ -6,17 +6,19 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getStanding}. */
 export type GetStandingParameters = {
-  /** Provider's account. */
   readonly provider: Address;
 };
 
-/** What {@link getStanding} returns. Raw: jobs of one's own making count too, so never plan on the counters alone. */
+/**
+ * Return type of {@link getStanding}. These are raw counters, which a provider can inflate with its own jobs, so never
+ * rely on them alone.
+ */
 export type GetStandingReturnType = {
-  /** Number of the last probation, zero before the first. */
+  /** The sequence number of the latest probation, or zero if there was none. */
   readonly probation: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly probationSince: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly lastFaultAt: number;
   readonly alignedInRow: number;
   readonly aligned: number;
@@ -25,18 +27,16 @@ export type GetStandingReturnType = {
   readonly undecided: number;
   readonly declined: number;
   readonly faults: number;
-  /** At the latest block. */
+  /** As of the latest block. */
   readonly onProbation: boolean;
 };
 
-/** What {@link getStanding} throws. */
+/** Errors that {@link getStanding} can throw. */
 export type GetStandingErrorType = ReadErrorType;
 
 /**
- * Reads what the market recorded about a provider.
+ * Reads a provider's on-chain track record.
  *
- * @param client Market client.
- * @param parameters Provider.
  * @throws A {@link GetStandingErrorType}.
  */
 export async function getStanding(

@@ -6,28 +6,25 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getToken}. */
 export type GetTokenParameters = {
-  /** ERC-20 token. */
   readonly token: Address;
 };
 
-/** What {@link getToken} returns. */
+/** Return type of {@link getToken}. */
 export type GetTokenReturnType = {
-  /** For people; any token may call itself anything. */
+  /** For display only: a token can claim any symbol. */
   readonly symbol: string;
-  /** Digits after the point: with wrong ones an amount is a million times what a person reads. */
+  /** A wrong value would make amounts differ from what users see by orders of magnitude. */
   readonly decimals: number;
-  /** Whether nodes that agree say so, and not one alone. */
+  /** Whether a quorum of RPC endpoints returned these values, rather than only one. */
   readonly confirmed: boolean;
 };
 
-/** What {@link getToken} throws. */
+/** Errors that {@link getToken} can throw. */
 export type GetTokenErrorType = ReadErrorType | { readonly code: "NODES_DISAGREE" };
 
 /**
- * Reads how amounts of a token are written.
+ * Reads a token's symbol and decimals. Works with a client of either market.
  *
- * @param client Client of either market.
- * @param parameters Token.
  * @throws A {@link GetTokenErrorType}.
  */
 export async function getToken(client: MarketClient, { token }: GetTokenParameters): Promise<GetTokenReturnType> {

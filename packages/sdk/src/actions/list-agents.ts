@@ -10,33 +10,32 @@ import type { ReadErrorType } from "./types.ts";
 /** Parameters of {@link listAgents}. */
 export type ListAgentsParameters = {
   readonly provider: Address;
-  /** Block of the market's deployment, or a later one from which on agents were authorized. */
+  /** The first block to search: the market's deployment, or a later one before the first authorization. */
   readonly fromBlock: number;
-  /** Agents that you know of. The contract is asked about them first, however long ago they were authorized. */
+  /** Agents that you already know. They're checked first, no matter how long ago they were authorized. */
   readonly known?: readonly { readonly agent: Address; readonly token: Address }[];
-  /** Gets each agent as soon as it's found, also in a search that doesn't reach its end. */
+  /** Called for each agent as it's found, even if the search doesn't finish. */
   readonly onFound?: (agent: ListAgentsReturnType[number]) => void | Promise<void>;
-  /** Gets the share of the blocks that was searched, 0 to 1, where that takes several requests. */
+  /** Called with the fraction of blocks searched (0 to 1), if the search takes several requests. */
   readonly onProgress?: (share: number) => void;
-  /** Ends the search. */
+  /** Aborts the search. */
   readonly signal?: AbortSignal;
 };
 
-/** What {@link listAgents} returns: agents that may sign now, the known ones first, then the newest. */
+/** The agents that can currently sign: known ones first, then newest first. */
 export type ListAgentsReturnType = readonly (GetAuthorizationReturnType & {
   readonly agent: Address;
   readonly token: Address;
 })[];
 
-/** What {@link listAgents} throws. */
+/** Errors that {@link listAgents} can throw. */
 export type ListAgentsErrorType = ReadErrorType;
 
 /**
- * Finds the agents that may sign for a provider, also those whose keys are lost.
+ * Finds the agents that can sign for a provider, including those whose keys were lost.
  *
- * @param client Market client.
- * @param parameters Provider, first block, agents that you know of.
- * @throws A {@link ListAgentsErrorType}; FatalError `SEARCH_INCOMPLETE` when the node can't search all blocks in reasonable time.
+ * @throws A {@link ListAgentsErrorType}; FatalError `SEARCH_INCOMPLETE` if the RPC endpoint can't search all blocks in
+ *   a reasonable time.
  */
 export async function listAgents(
   client: MarketClient,

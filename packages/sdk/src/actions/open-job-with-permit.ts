@@ -10,21 +10,21 @@ import type { WriteErrorCode, WriteResult } from "./types.ts";
 
 /** Parameters of {@link openJobWithPermit}. */
 export type OpenJobWithPermitParameters = OpenJobParameters & {
-  /** Base units to pay into the requester's account in the same transaction. */
+  /** Base units to deposit into the requester's account in the same transaction. */
   readonly amount: bigint;
-  /** A permit signed before; default: one is signed now, good for an hour. */
+  /** An existing permit. Default: signs a new one that is valid for an hour. */
   readonly permit?: Permit;
 };
 
-/** What {@link openJobWithPermit} returns. */
+/** Return type of {@link openJobWithPermit}. */
 export type OpenJobWithPermitReturnType = WriteResult;
 
-/** What {@link openJobWithPermit} throws. */
+/** Errors that {@link openJobWithPermit} can throw. */
 export type OpenJobWithPermitErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "PERMIT_UNSUPPORTED" | "ACCOUNT_BUSY" };
 
-/** The call that {@link openJobWithPermit} sends, for another sender; the permit is the requester's. */
+/** Encodes the call that {@link openJobWithPermit} sends, without sending it. The permit must be the requester's. */
 export const encodeOpenJobWithPermit: Encode<OpenJobWithPermitParameters & { readonly permit: Permit }> = (
   parameters,
 ) => {
@@ -37,11 +37,9 @@ export const encodeOpenJobWithPermit: Encode<OpenJobWithPermitParameters & { rea
 };
 
 /**
- * Funds and opens a job in one transaction: both happen or neither.
+ * Deposits and opens a job in one atomic transaction.
  *
- * @param client Market client with the requester's wallet.
- * @param parameters As of `openJob`, with the amount to pay in.
- * @returns Hash and receipt of the mined transaction.
+ * @param client Must have the requester's wallet.
  * @throws An {@link OpenJobWithPermitErrorType}.
  */
 export async function openJobWithPermit(

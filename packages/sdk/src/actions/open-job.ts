@@ -5,27 +5,28 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link openJob}. */
 export type OpenJobParameters = WriteOptions & {
-  /** Its digest is the job id; its requester must be the client's account. */
+  /** Its digest is the job ID. Its requester must be the client's account. */
   readonly request: Request;
-  /** Spares among `offers`, at most `request.spares`. */
+  /** How many of `offers` are spares. At most `request.spares`. */
   readonly spares: number;
-  /** Seats first, then spares, then shadows; with key wraps. */
+  /** Seats first, then spares, then shadows, each with its key wrap. */
   readonly offers: readonly SignedOffer[];
 };
 
-/** What {@link openJob} returns. */
+/** Return type of {@link openJob}. */
 export type OpenJobReturnType = WriteResult;
 
-/** What {@link openJob} throws. */
+/** Errors that {@link openJob} can throw. */
 export type OpenJobErrorType = WriteError;
 
-/** The call that {@link openJob} sends, for another sender. */
+/** Encodes the call that {@link openJob} sends, without sending it. */
 export const encodeOpenJob: Encode<OpenJobParameters> = encoderOf(jobMarketAbi, "open");
 
 /**
- * Opens a job: verifies every offer, escrows the requester's money, locks the providers' bonds. A job id opens once for ever.
+ * Opens a job: verifies every offer, puts the requester's payment in escrow, and locks the providers' bonds. A job ID
+ * can only ever be opened once.
  *
- * @throws A {@link OpenJobErrorType}: BadOffers: `details.badOffers` names place and cause of each.
+ * @throws An {@link OpenJobErrorType}. For `BadOffers`, `details.badOffers` lists each offer's place and fault.
  */
 export const openJob: Write<OpenJobParameters> = writeAction(encodeOpenJob, ({ request, spares, offers }) => ({
   token: request.token,

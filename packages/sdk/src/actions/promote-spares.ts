@@ -6,20 +6,19 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link promoteSpares}. */
 export type PromoteSparesParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
 };
 
-/** What {@link promoteSpares} returns. */
+/** Return type of {@link promoteSpares}. */
 export type PromoteSparesReturnType = WriteResult;
 
-/** What {@link promoteSpares} throws. */
+/** Errors that {@link promoteSpares} can throw. */
 export type PromoteSparesErrorType = WriteError;
 
-/** The call that {@link promoteSpares} sends, for another sender. */
+/** Encodes the call that {@link promoteSpares} sends, without sending it. */
 export const encodePromoteSpares: Encode<PromoteSparesParameters> = encoderOf(jobMarketAbi, "promote");
 
-/** Gives every vacant seat, lowest first, the lowest spare left. Anyone may. */
+/** Fills vacant seats with the remaining spares, both in index order. Anyone can call it. */
 export const promoteSpares: Write<PromoteSparesParameters> = writeAction(encodePromoteSpares);

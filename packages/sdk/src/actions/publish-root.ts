@@ -5,20 +5,22 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link publishRoot}. */
 export type PublishRootParameters = WriteOptions & {
-  /** Id of the dataset. */
   readonly dataset: Hex;
-  /** Root of the tree of records, below the field modulus. */
+  /** The Merkle root of the records. It must be below the field modulus. */
   readonly root: bigint;
 };
 
-/** What {@link publishRoot} returns. */
+/** Return type of {@link publishRoot}. */
 export type PublishRootReturnType = WriteResult;
 
-/** What {@link publishRoot} throws. */
+/** Errors that {@link publishRoot} can throw. */
 export type PublishRootErrorType = WriteError;
 
-/** The call that {@link publishRoot} sends, for another sender. */
+/** Encodes the call that {@link publishRoot} sends, without sending it. */
 export const encodePublishRoot: Encode<PublishRootParameters> = encoderOf(queryMarketAbi, "publishRoot");
 
-/** Publishes a root of a dataset; the one before can be asked for the dataset's grace. Sent by its provider or publisher. */
+/**
+ * Publishes a dataset's new Merkle root. The previous root can still be queried during the grace period. The sender
+ * must be the dataset's provider or publisher.
+ */
 export const publishRoot: Write<PublishRootParameters> = writeAction(encodePublishRoot);

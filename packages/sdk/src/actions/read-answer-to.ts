@@ -6,26 +6,26 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link readAnswerTo}. */
 export type ReadAnswerToParameters = {
-  /** Quote that asked the question, from the event `QuestionAsked`. Compare its asker, verifier and dataset with what you expect. */
+  /** From the `QuestionAsked` event. Check that its asker, verifier and dataset are the ones you expect. */
   readonly quote: Quote;
-  /** Of the answer, from the event `QuestionAnswered`. */
+  /** From the `QuestionAnswered` event. */
   readonly nullifier: bigint;
-  /** Answer key of the query: whoever learns it reads the answer, the node included. */
+  /** The query's decryption key. Anyone who sees it can read the answer, including the RPC endpoint. */
   readonly key: bigint;
 };
 
-/** What {@link readAnswerTo} returns. */
+/** Return type of {@link readAnswerTo}. */
 export type ReadAnswerToReturnType = boolean;
 
-/** What {@link readAnswerTo} throws. */
+/** Errors that {@link readAnswerTo} can throw. */
 export type ReadAnswerToErrorType = ReadErrorType;
 
 /**
- * Opens the answer to a quote by the contract, which refuses the answer to any other one: another asker, verifier, dataset or root.
- * The key goes to the node: on a node of others, read the cipher by `readQuestion` and open it at home.
+ * Has the contract decrypt the answer to a quote. It reverts if the answer is for another asker, verifier, dataset or
+ * root. This sends the key to the RPC endpoint, so unless the endpoint is yours, get the ciphertext with `readQuestion`
+ * and decrypt it locally.
  *
- * @param client Client of the query market.
- * @param parameters What to read.
+ * @param client A query market client.
  * @throws A {@link ReadAnswerToErrorType}.
  */
 export function readAnswerTo(

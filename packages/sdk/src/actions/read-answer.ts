@@ -8,22 +8,21 @@ import type { ReadErrorType } from "./types.ts";
 export type ReadAnswerParameters = {
   readonly provider: Address;
   readonly query: bigint;
-  /** Answer key of the query: whoever learns it reads the answer, the node included. */
+  /** The query's decryption key. Anyone who sees it can read the answer, including the RPC endpoint. */
   readonly key: bigint;
 };
 
-/** What {@link readAnswer} returns. */
+/** Return type of {@link readAnswer}. */
 export type ReadAnswerReturnType = boolean;
 
-/** What {@link readAnswer} throws. */
+/** Errors that {@link readAnswer} can throw. */
 export type ReadAnswerErrorType = ReadErrorType;
 
 /**
- * Fails with `ANSWER_WITHOUT_QUOTE` once there is an answer: nothing here says whose it is, and which verifier took its proof.
+ * Fails with `ANSWER_WITHOUT_QUOTE` once the question is answered, because its parameters don't identify the asker or
+ * the verifier.
  *
  * @deprecated Use `readAnswerTo`, which takes the quote.
- * @param client Client of the query market.
- * @param parameters What to read.
  * @throws A {@link ReadAnswerErrorType}.
  */
 export async function readAnswer(

@@ -6,30 +6,27 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link readDataset}. */
 export type ReadDatasetParameters = {
-  /** Id of the dataset. */
   readonly dataset: Hex;
 };
 
-/** What {@link readDataset} returns. */
+/** Return type of {@link readDataset}. */
 export type ReadDatasetReturnType = {
-  /** Zero when the dataset is not registered. */
+  /** The zero address if the dataset isn't registered. */
   readonly provider: Address;
-  /** Seconds that a superseded root may still be asked. */
+  /** How long a superseded root can still be queried, in seconds. */
   readonly grace: number;
-  /** Zero when only the provider publishes. */
+  /** The zero address if only the provider can publish. */
   readonly publisher: Address;
-  /** The newest root; zero before the first. */
+  /** The current root, or zero if none was published. */
   readonly root: bigint;
 };
 
-/** What {@link readDataset} throws. */
+/** Errors that {@link readDataset} can throw. */
 export type ReadDatasetErrorType = ReadErrorType;
 
 /**
- * Reads who provides a dataset, and its newest root.
+ * Reads a dataset's provider and current root from the query market.
  *
- * @param client Client of the query market.
- * @param parameters What to read.
  * @throws A {@link ReadDatasetErrorType}.
  */
 export async function readDataset(

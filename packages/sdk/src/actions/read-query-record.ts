@@ -9,7 +9,7 @@ export type ReadQueryRecordParameters = {
   readonly provider: Address;
 };
 
-/** What {@link readQueryRecord} returns. */
+/** Return type of {@link readQueryRecord}. */
 export type ReadQueryRecordReturnType = {
   /** Questions that were answered in time. */
   readonly answered: number;
@@ -17,14 +17,12 @@ export type ReadQueryRecordReturnType = {
   readonly expired: number;
 };
 
-/** What {@link readQueryRecord} throws. */
+/** Errors that {@link readQueryRecord} can throw. */
 export type ReadQueryRecordErrorType = ReadErrorType;
 
 /**
- * Reads how often a domain provider answered, and how often it did not.
+ * Reads from the query market how many questions a data provider has answered, and how many it let expire.
  *
- * @param client Client of the query market.
- * @param parameters What to read.
  * @throws A {@link ReadQueryRecordErrorType}.
  */
 export async function readQueryRecord(

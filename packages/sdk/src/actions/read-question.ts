@@ -9,27 +9,25 @@ import type { ReadErrorType } from "./types.ts";
 export type ReadQuestionParameters = {
   readonly provider: Address;
   readonly query: bigint;
-  /** Block to read at; default the newest. */
+  /** The block to read at. Default: the latest. */
   readonly blockNumber?: bigint | undefined;
 };
 
-/** What {@link readQuestion} returns. */
+/** Return type of {@link readQuestion}. */
 export type ReadQuestionReturnType = {
   readonly status: QuestionStatus;
-  /** Unix s, while pending; zero otherwise. */
+  /** Unix seconds while the question is pending, and zero otherwise. */
   readonly deadline: number;
-  /** Once answered; zero otherwise. */
+  /** The encrypted answer, or zero if there's none yet. */
   readonly cipher: bigint;
 };
 
-/** What {@link readQuestion} throws. */
+/** Errors that {@link readQuestion} can throw. */
 export type ReadQuestionErrorType = ReadErrorType;
 
 /**
- * Reads where a question stands on chain.
+ * Reads a question's status from the query market.
  *
- * @param client Client of the query market.
- * @param parameters What to read.
  * @throws A {@link ReadQuestionErrorType}.
  */
 export async function readQuestion(

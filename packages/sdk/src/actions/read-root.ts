@@ -6,30 +6,27 @@ import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link readRoot}. */
 export type ReadRootParameters = {
-  /** Id of the dataset. */
   readonly dataset: Hex;
   readonly root: bigint;
 };
 
-/** What {@link readRoot} returns. */
+/** Return type of {@link readRoot}. */
 export type ReadRootReturnType = {
-  /** Unix s; zero when it was never published. */
+  /** Unix seconds, or zero if it was never published. */
   readonly publishedAt: number;
-  /** Unix s; zero while it is the newest. */
+  /** Unix seconds, or zero while it's the current root. */
   readonly supersededAt: number;
   readonly revoked: boolean;
-  /** Whether a question may name it now. */
+  /** Whether new questions can use it. */
   readonly askable: boolean;
 };
 
-/** What {@link readRoot} throws. */
+/** Errors that {@link readRoot} can throw. */
 export type ReadRootErrorType = ReadErrorType;
 
 /**
- * Reads when a root of a dataset was published, and whether it can be asked.
+ * Reads from the query market when a dataset's root was published, and whether it can be queried.
  *
- * @param client Client of the query market.
- * @param parameters What to read.
  * @throws A {@link ReadRootErrorType}.
  */
 export async function readRoot(client: MarketClient, parameters: ReadRootParameters): Promise<ReadRootReturnType> {

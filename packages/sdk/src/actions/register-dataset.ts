@@ -5,22 +5,22 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link registerDataset}. */
 export type RegisterDatasetParameters = WriteOptions & {
-  /** Hash of the dataset's definition; with the sender it makes the dataset's id. */
+  /** The hash of the dataset's definition. Together with the sender, it determines the dataset ID. */
   readonly definition: Hex;
-  /** Seconds that a superseded root may still be asked. */
+  /** How long a superseded root can still be queried, in seconds. */
   readonly grace: number;
-  /** Hot key that may publish and revoke roots beside the provider; zero for none. */
+  /** A hot key that may also publish and revoke roots, or the zero address for none. */
   readonly publisher: Address;
 };
 
-/** What {@link registerDataset} returns. */
+/** Return type of {@link registerDataset}. */
 export type RegisterDatasetReturnType = WriteResult;
 
-/** What {@link registerDataset} throws. */
+/** Errors that {@link registerDataset} can throw. */
 export type RegisterDatasetErrorType = WriteError;
 
-/** The call that {@link registerDataset} sends, for another sender. */
+/** Encodes the call that {@link registerDataset} sends, without sending it. */
 export const encodeRegisterDataset: Encode<RegisterDatasetParameters> = encoderOf(queryMarketAbi, "registerDataset");
 
-/** Registers a dataset of the client's account, once for ever; its first root is published by `publishRoot`. */
+/** Registers a dataset for the client's account. This is permanent. Publish its first root with `publishRoot`. */
 export const registerDataset: Write<RegisterDatasetParameters> = writeAction(encodeRegisterDataset);

@@ -5,18 +5,18 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link retryCallback}. */
 export type RetryCallbackParameters = WriteOptions & {
-  /** Of the settled job whose callback failed. */
+  /** The request of the settled job whose callback failed. */
   readonly request: Request;
 };
 
-/** What {@link retryCallback} returns. */
+/** Return type of {@link retryCallback}. */
 export type RetryCallbackReturnType = WriteResult;
 
-/** What {@link retryCallback} throws. */
+/** Errors that {@link retryCallback} can throw. */
 export type RetryCallbackErrorType = WriteError;
 
-/** The call that {@link retryCallback} sends, for another sender. */
+/** Encodes the call that {@link retryCallback} sends, without sending it. */
 export const encodeRetryCallback: Encode<RetryCallbackParameters> = encoderOf(jobMarketAbi, "retryCallback");
 
-/** Calls the callback of a settled job again, after it failed. Anyone may; money is not touched. */
+/** Retries the failed callback of a settled job. Anyone can call it, and it moves no money. */
 export const retryCallback: Write<RetryCallbackParameters> = writeAction(encodeRetryCallback);

@@ -6,24 +6,25 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealJob}. */
 export type RevealJobParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
-  /** All commitments of the job in the order in which they landed. */
+  /** All of the job's commitments, in on-chain order. */
   readonly commitments: readonly PlacedCommitment[];
-  /** At least one. */
+  /** The votes to reveal. At least one. */
   readonly openings: readonly Opening[];
 };
 
-/** What {@link revealJob} returns. */
+/** Return type of {@link revealJob}. */
 export type RevealJobReturnType = WriteResult;
 
-/** What {@link revealJob} throws. */
+/** Errors that {@link revealJob} can throw. */
 export type RevealJobErrorType = WriteError;
 
-/** The call that {@link revealJob} sends, for another sender. */
+/** Encodes the call that {@link revealJob} sends, without sending it. */
 export const encodeRevealJob: Encode<RevealJobParameters> = encoderOf(jobMarketAbi, "reveal");
 
-/** Opens commitments, anybody's; settles the job with the last one. Bad openings are skipped with an event. */
+/**
+ * Reveals any provider's votes. The last reveal settles the job. Invalid reveals are skipped, and each emits an event.
+ */
 export const revealJob: Write<RevealJobParameters> = writeAction(encodeRevealJob);

@@ -6,31 +6,33 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealSet}. */
 export type RevealSetParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them, with the flag `SetVotes`. */
+  /** The terms that the job was opened with. They must have the `SetVotes` flag. */
   readonly terms: Terms;
-  /** All commitments of the job on chain in the order in which they landed; mostly none. */
+  /** The job's existing on-chain commitments, in order. Usually there are none. */
   readonly landed: readonly PlacedCommitment[];
-  /** By place, the commitment of each member that is not opened in this call, zero for every other; may be shorter. */
+  /**
+   * Indexed by place: the commitment of each member that this call doesn't reveal, and zero for the others. Trailing
+   * zeros can be left out.
+   */
   readonly closed: readonly Hex[];
-  /** Of every other member. */
+  /** The votes of all other members. */
   readonly openings: readonly Opening[];
-  /** One a member, in the order of places: see `packSetSignature`. */
+  /** One per member, in place order. See `packSetSignature`. */
   readonly signatures: readonly SetSignature[];
 };
 
-/** What {@link revealSet} returns. */
+/** Return type of {@link revealSet}. */
 export type RevealSetReturnType = WriteResult;
 
-/** What {@link revealSet} throws. */
+/** Errors that {@link revealSet} can throw. */
 export type RevealSetErrorType = WriteError;
 
-/** The call that {@link revealSet} sends, for another sender. */
+/** Encodes the call that {@link revealSet} sends, without sending it. */
 export const encodeRevealSet: Encode<RevealSetParameters> = encoderOf(jobMarketAbi, "revealSet");
 
 /**
- * Brings the votes of a job in one call: a set of commitments that every seat signed, with openings. Settles the job when no
- * commitment is left closed.
+ * Submits a job's votes in one call: a commitment set that every seat signed, plus the reveals. It settles the job if
+ * every commitment is revealed.
  */
 export const revealSet: Write<RevealSetParameters> = writeAction(encodeRevealSet);

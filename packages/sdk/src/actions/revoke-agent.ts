@@ -5,24 +5,24 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revokeAgent}. */
 export type RevokeAgentParameters = WriteOptions & {
-  /** Hot key that may no longer sign. */
+  /** The hot key to revoke. */
   readonly agent: Address;
-  /** Token that it was authorized for. */
+  /** The token that it was authorized for. */
   readonly token: Address;
 };
 
-/** What {@link revokeAgent} returns. */
+/** Return type of {@link revokeAgent}. */
 export type RevokeAgentReturnType = WriteResult;
 
-/** What {@link revokeAgent} throws. */
+/** Errors that {@link revokeAgent} can throw. */
 export type RevokeAgentErrorType = WriteError;
 
-/** The call that {@link revokeAgent} sends, for another sender. */
+/** Encodes the call that {@link revokeAgent} sends, without sending it. */
 export const encodeRevokeAgent: Encode<RevokeAgentParameters> = ({ market, agent, token }) =>
   encodeAuthorizeAgent({ market, agent, token, maxBondPerSeat: 0n, minCommitWindow: 0, validUntil: 0 });
 
 /**
- * Ends an agent's authorization. Offers and commitments that it signed count no longer; places that are open already stay
- * open, and their provider itself can serve them.
+ * Revokes an agent's authorization, which invalidates the offers and commitments that it signed. Open jobs stay open,
+ * and the provider can serve them with its own key.
  */
 export const revokeAgent: Write<RevokeAgentParameters> = writeAction(encodeRevokeAgent);

@@ -5,20 +5,22 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revokeRoot}. */
 export type RevokeRootParameters = WriteOptions & {
-  /** Id of the dataset. */
   readonly dataset: Hex;
   /** A published root. */
   readonly root: bigint;
 };
 
-/** What {@link revokeRoot} returns. */
+/** Return type of {@link revokeRoot}. */
 export type RevokeRootReturnType = WriteResult;
 
-/** What {@link revokeRoot} throws. */
+/** Errors that {@link revokeRoot} can throw. */
 export type RevokeRootErrorType = WriteError;
 
-/** The call that {@link revokeRoot} sends, for another sender. */
+/** Encodes the call that {@link revokeRoot} sends, without sending it. */
 export const encodeRevokeRoot: Encode<RevokeRootParameters> = encoderOf(queryMarketAbi, "revokeRoot");
 
-/** Revokes a root: it can no longer be asked. Questions already asked stay answerable. Sent by the dataset's provider or publisher. */
+/**
+ * Revokes a root, so that new questions can't use it. Pending questions can still be answered. The sender must be the
+ * dataset's provider or publisher.
+ */
 export const revokeRoot: Write<RevokeRootParameters> = writeAction(encodeRevokeRoot);

@@ -4,24 +4,24 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link sendGasMoney}. */
 export type SendGasMoneyParameters = WriteOptions & {
-  /** Who gets it. */
+  /** The recipient. */
   readonly account: Address;
-  /** Wei of the chain's own coin. */
+  /** In wei. */
   readonly amount: bigint;
 };
 
-/** What {@link sendGasMoney} returns. */
+/** Return type of {@link sendGasMoney}. */
 export type SendGasMoneyReturnType = WriteResult;
 
-/** What {@link sendGasMoney} throws. */
+/** Errors that {@link sendGasMoney} can throw. */
 export type SendGasMoneyErrorType = WriteError;
 
-/** The transfer that {@link sendGasMoney} sends, for another sender. */
+/** Encodes the transfer that {@link sendGasMoney} sends, without sending it. */
 export const encodeSendGasMoney: Encode<SendGasMoneyParameters> = ({ account, amount }) => ({
   to: account,
   data: "0x",
   value: amount,
 });
 
-/** Sends an account some of the chain's own coin, for example an agent that pays for its transactions. */
+/** Sends the chain's native currency to an account, such as an agent that pays for its own gas. */
 export const sendGasMoney: Write<SendGasMoneyParameters> = writeAction(encodeSendGasMoney);

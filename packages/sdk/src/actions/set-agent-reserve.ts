@@ -5,24 +5,27 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link setAgentReserve}. */
 export type SetAgentReserveParameters = WriteOptions & {
-  /** Hot key of the client's account. */
+  /** A hot key of the client's account. */
   readonly agent: Address;
   readonly token: Address;
-  /** What the agent's signatures always leave of the available balance, base units; below 2^88. Zero for nothing. */
+  /**
+   * The part of the available balance that the agent can never lock, in base units. It must be below 2^88. Zero means
+   * no reserve.
+   */
   readonly reserve: bigint;
 };
 
-/** What {@link setAgentReserve} returns. */
+/** Return type of {@link setAgentReserve}. */
 export type SetAgentReserveReturnType = WriteResult;
 
-/** What {@link setAgentReserve} throws. */
+/** Errors that {@link setAgentReserve} can throw. */
 export type SetAgentReserveErrorType = WriteError;
 
-/** The call that {@link setAgentReserve} sends, for another sender. */
+/** Encodes the call that {@link setAgentReserve} sends, without sending it. */
 export const encodeSetAgentReserve: Encode<SetAgentReserveParameters> = encoderOf(jobMarketAbi, "setReserve");
 
 /**
- * Keeps a part of the available balance out of reach of an agent's signatures: what a thief of its key can cost is what lies above,
- * with the bonds that are locked already. Works at both markets, for the balance there.
+ * Protects part of the available balance from an agent's signatures. A stolen agent key can then cost only the balance
+ * above the reserve, plus bonds that are already locked. Each of the two markets has its own reserve.
  */
 export const setAgentReserve: Write<SetAgentReserveParameters> = writeAction(encodeSetAgentReserve);

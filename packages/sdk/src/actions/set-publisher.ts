@@ -5,20 +5,19 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link setPublisher}. */
 export type SetPublisherParameters = WriteOptions & {
-  /** Id of the dataset. */
   readonly dataset: Hex;
-  /** Hot key that may publish and revoke roots; zero for none. */
+  /** A hot key that may publish and revoke roots, or the zero address for none. */
   readonly publisher: Address;
 };
 
-/** What {@link setPublisher} returns. */
+/** Return type of {@link setPublisher}. */
 export type SetPublisherReturnType = WriteResult;
 
-/** What {@link setPublisher} throws. */
+/** Errors that {@link setPublisher} can throw. */
 export type SetPublisherErrorType = WriteError;
 
-/** The call that {@link setPublisher} sends, for another sender. */
+/** Encodes the call that {@link setPublisher} sends, without sending it. */
 export const encodeSetPublisher: Encode<SetPublisherParameters> = encoderOf(queryMarketAbi, "setPublisher");
 
-/** Names another key that may publish and revoke roots of a dataset. Sent by its provider. */
+/** Changes the key that may publish and revoke a dataset's roots. The sender must be the dataset's provider. */
 export const setPublisher: Write<SetPublisherParameters> = writeAction(encodeSetPublisher);

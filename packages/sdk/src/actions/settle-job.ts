@@ -6,20 +6,19 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link settleJob}. */
 export type SettleJobParameters = WriteOptions & {
-  /** Job. */
   readonly jobId: Hex;
-  /** As `open` fixed them. */
+  /** The terms that the job was opened with. */
   readonly terms: Terms;
 };
 
-/** What {@link settleJob} returns. */
+/** Return type of {@link settleJob}. */
 export type SettleJobReturnType = WriteResult;
 
-/** What {@link settleJob} throws. */
+/** Errors that {@link settleJob} can throw. */
 export type SettleJobErrorType = WriteError;
 
-/** The call that {@link settleJob} sends, for another sender. */
+/** Encodes the call that {@link settleJob} sends, without sending it. */
 export const encodeSettleJob: Encode<SettleJobParameters> = encoderOf(jobMarketAbi, "settle");
 
-/** Settles a job whose reveal window is over and earns its carrier fee. Anyone may. */
+/** Settles a job after its reveal window has ended. Anyone can call it, and the sender earns the settlement fee. */
 export const settleJob: Write<SettleJobParameters> = writeAction(encodeSettleJob);

@@ -21,7 +21,7 @@ const market = testAddress(0x3a);
 const place = { chainId: 137, verifyingContract: token };
 const salt = numberToHex(137, { size: 32 });
 
-/** A chain with one token, which knows the functions that are given and fails the others. */
+/** A chain with one token, which implements the given functions and reverts on all others. */
 function clientOf(domain: TypedDataDomain, views: Readonly<Record<string, unknown>>): MarketClient {
   const answers: Readonly<Record<string, unknown>> = {
     nonces: 4n,
@@ -51,7 +51,7 @@ const byFields = (fields: `0x${string}`, version = ""): Readonly<Record<string, 
   eip712Domain: [fields, "Dollar", version, 137n, token, salt, []],
 });
 
-test("a permit is signed for the domain that the token has, whatever its form", async () => {
+test("signs a permit for each form of token domain", async () => {
   const cases: readonly (readonly [string, TypedDataDomain, Readonly<Record<string, unknown>>])[] = [
     ["version 1 by default", { name: "Dollar", version: "1", ...place }, { name: "Dollar" }],
     ["version 2 that nothing tells", { name: "Dollar", version: "2", ...place }, { name: "Dollar" }],
@@ -75,7 +75,7 @@ test("a permit is signed for the domain that the token has, whatever its form", 
   }
 });
 
-test("a token whose domain nobody can tell gets no permit", async () => {
+test("rejects a token whose domain can't be determined", async () => {
   const domain = { name: "Dollar", version: "9", ...place };
   await assertCode(signPermit(clientOf(domain, { name: "Dollar" }), { token, value: 5n }), "PERMIT_UNSUPPORTED");
 });

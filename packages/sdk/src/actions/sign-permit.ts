@@ -16,29 +16,28 @@ import { isContractAccount } from "../is-contract-account.ts";
 
 /** A signed ERC-2612 permit. */
 export type Permit = {
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly deadline: bigint;
   readonly v: number;
   readonly r: Hex;
   readonly s: Hex;
-  /** The owner's number that it uses up in the token. */
+  /** The owner's permit nonce in the token. */
   readonly nonce?: bigint;
 };
 
 /** Parameters of {@link signPermit}. */
 export type SignPermitParameters = {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Base units that the market may take. */
+  /** The allowance for the market, in base units. */
   readonly value: bigint;
-  /** Unix s; default an hour after the latest block. */
+  /** Unix seconds. Default: an hour after the latest block. */
   readonly deadline?: bigint;
 };
 
-/** What {@link signPermit} returns. */
+/** Return type of {@link signPermit}. */
 export type SignPermitReturnType = Permit;
 
-/** What {@link signPermit} throws. */
+/** Errors that {@link signPermit} can throw. */
 export type SignPermitErrorType = { readonly code: "PERMIT_UNSUPPORTED" | "WALLET_MISSING" };
 
 const permitAbi = parseAbi([
@@ -50,19 +49,15 @@ const permitAbi = parseAbi([
 
 const HOUR_S = 3600n;
 
-/** Hash of the type `Permit` of ERC-2612. */
+/** The type hash of ERC-2612's `Permit`. */
 const PERMIT_TYPEHASH = "0x6e71edae12b1b97f4d1f60370fef10105fa2faae0126114a169c64845d6126c9";
 
 /**
- * Signs an ERC-2612 permit for the market.
+ * Signs an ERC-2612 permit for the market (https://eips.ethereum.org/EIPS/eip-2612). It reads the token's domain via
+ * EIP-5267 if possible, or else builds it from the token's name, and checks it against the domain separator.
  *
- * Source: https://eips.ethereum.org/EIPS/eip-2612; the token's domain is read by EIP-5267 where it has it, else made from its name, and
- * compared with its separator.
- *
- * @param client Market client with a wallet.
- * @param parameters Token, value, deadline.
- * @returns The permit.
- * @throws PERMIT_UNSUPPORTED when the token has no such permits or the account is a contract. `depositTokens` pays in any case.
+ * @throws `PERMIT_UNSUPPORTED` if the token has no such permits or the account is a contract. `depositTokens` works in
+ *   both cases.
  */
 export async function signPermit(
   client: MarketClient,
@@ -80,9 +75,10 @@ export async function signPermit(
   } catch (cause) {
     throw unsupported(cause);
   }
-  // A contract account signs by ERC-1271, which ERC-2612 does not accept.
+  // Contract accounts sign via ERC-1271, which ERC-2612 doesn't accept.
   if (await isContractAccount(node, account.address)) throw unsupported();
-  // DAI's permit is of another kind. It allows any amount for good, and the market can't pass it on: an approval costs no more.
+  // DAI's permit is nonstandard: it grants an unlimited allowance, and the market can't forward it. An approval costs
+  // no more.
   const kind = await node
     .readContract({ address: token, abi: permitAbi, functionName: "PERMIT_TYPEHASH" })
     .catch(() => PERMIT_TYPEHASH);
@@ -110,10 +106,10 @@ export async function signPermit(
   return { deadline, v: yParity + 27, r, s, nonce };
 }
 
-/** Members of a domain by their bit in `fields` of EIP-5267. */
+/** Domain fields, in the order of their bits in EIP-5267's `fields`. */
 const MEMBERS = ["name", "version", "chainId", "verifyingContract", "salt"] as const;
 
-/** What the token's domain may be; its separator tells which it is. */
+/** Candidates for the token's domain. Its domain separator identifies the right one. */
 async function domainsOfToken(client: MarketClient, token: Address): Promise<readonly TypedDataDomain[]> {
   const { public: node, chainId } = client;
   const place = { chainId, verifyingContract: token };
@@ -135,7 +131,7 @@ async function domainsOfToken(client: MarketClient, token: Address): Promise<rea
     return [
       ...versions.map((each) => ({ name, version: each, ...place })),
       { name, ...place },
-      // Tokens that a bridge of Polygon made carry the number of the chain as salt.
+      // Tokens from Polygon's bridge use the chain ID as the salt.
       ...versions.map((each) => ({
         name,
         version: each,

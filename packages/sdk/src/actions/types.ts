@@ -1,53 +1,55 @@
 import type { Address, Hex, TransactionReceipt } from "viem";
 import type { ContractRefused } from "../errors.ts";
 
-/** A call of a contract, ready for any sender: `encode…` functions return it. */
+/** A contract call that any account can send, as returned by the `encode…` functions. */
 export type EncodedCall = {
   readonly to: Address;
   readonly data: Hex;
-  /** Wei; zero but for gas money, since the market takes tokens only. */
+  /** In wei. It's zero except for gas transfers, because the market only takes tokens. */
   readonly value: bigint;
 };
 
-/** What a transaction carries: without a receiver, its data makes a contract. */
+/** A transaction's payload. Without `to`, it deploys a contract. */
 export type CallOrCreation = Omit<EncodedCall, "to"> & { readonly to: Address | undefined };
 
-/** A transaction after signing and before its broadcast. */
+/** A signed transaction that hasn't been broadcast yet. */
 export type SignedTransaction = {
   readonly hash: Hex;
-  /** The serialized transaction; sending it again is harmless. */
+  /** The serialized transaction. Rebroadcasting it is harmless. */
   readonly raw: Hex;
   readonly nonce: number;
   readonly from: Address;
 };
 
-/** What every write action accepts beside its own parameters. */
+/** Options that every write action accepts. */
 export type WriteOptions = {
-  /** Stops the wait. A transaction that was broadcast stays broadcast. */
+  /** Stops waiting. It doesn't cancel a transaction that was already broadcast. */
   readonly signal?: AbortSignal;
   /** How long to wait for the receipt, in milliseconds. Default 180,000. */
   readonly timeoutMs?: number;
-  /** Blocks to wait for, the receipt's own included. Default 1. */
+  /** Blocks to wait for, including the transaction's own. Default 1. */
   readonly confirmations?: number;
   /**
-   * Called after signing and before the broadcast; the broadcast waits for it. Store the transaction here to be able to
-   * find out later what became of it. Local accounts only: other wallets sign and send in one step.
+   * Awaited after signing and before broadcasting. Store the transaction here, so that you can look it up after a
+   * crash. Only called for local accounts, because other wallets sign and send in one step.
    */
   readonly onSigned?: (transaction: SignedTransaction) => void | Promise<void>;
-  /** Called once the hash of a transaction that was sent is known, before its receipt. */
+  /** Called with the transaction's hash once it's sent, before the receipt arrives. */
   readonly onSent?: (hash: Hex) => void | Promise<void>;
 };
 
-/** What every write action returns. */
+/** The result of a write action. */
 export type WriteResult = { readonly hash: Hex; readonly receipt: TransactionReceipt };
 
-/** Parameters of an action as its `encode…` twin takes them: with the market's address, without sending options. */
+/**
+ * The parameters of an action's `encode…` function: the action's own plus the market's address, without write options.
+ */
 export type Encodable<Parameters> = Omit<Parameters, keyof WriteOptions> & {
   /** Address of the `JobMarket` contract. */
   readonly market: Address;
 };
 
-/** What `sendCall` can throw beside the contract's own refusals. */
+/** Error codes that a write action can throw, other than contract reverts. */
 export type WriteErrorCode =
   | "WALLET_MISSING"
   | "WALLET_REFUSED"
@@ -60,7 +62,7 @@ export type WriteErrorCode =
   | "TRANSACTION_REPLACED"
   | "TRANSACTION_REVERTED";
 
-/** What a read of the chain can throw. */
+/** Errors that a chain read can throw. */
 export type ReadErrorType =
   | ContractRefused
   | { readonly code: "NODE_UNREACHABLE" | "NODE_REFUSED" | "CONTRACT_ERROR_UNKNOWN" | "CONTRACT_ANSWER_UNKNOWN" };

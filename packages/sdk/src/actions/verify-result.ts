@@ -9,23 +9,21 @@ export type VerifyResultParameters = {
   readonly jobId: Hex;
   /** 32 bytes: `deriveResultKey(packageKey, jobId)`. */
   readonly resultKey: Hex;
-  /** Bytes that the function returned. */
+  /** The bytes that the program returned. */
   readonly result: Hex;
 };
 
-/** What {@link verifyResult} returns. */
+/** Return type of {@link verifyResult}. */
 export type VerifyResultReturnType = boolean;
 
-/** What {@link verifyResult} throws. */
+/** Errors that {@link verifyResult} can throw. */
 export type VerifyResultErrorType = ReadErrorType;
 
 /**
- * Asks the market whether bytes are the accepted result of a job whose function returned.
+ * Asks the market whether these bytes are the accepted result of a successful job.
  *
- * Warning: the node learns key and result. `fetchResult` compares here instead.
+ * Warning: this reveals the key and the result to the RPC endpoint. `fetchResult` compares them locally instead.
  *
- * @param client Market client.
- * @param parameters Job, result key, result.
  * @throws A {@link VerifyResultErrorType}.
  */
 export function verifyResult(

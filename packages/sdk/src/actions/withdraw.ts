@@ -5,24 +5,23 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link withdraw}. */
 export type WithdrawParameters = WriteOptions & {
-  /** ERC-20 token. */
   readonly token: Address;
-  /** Who receives it. */
+  /** The recipient. */
   readonly to: Address;
-  /** Base units. */
+  /** In base units. */
   readonly amount: bigint;
 };
 
-/** What {@link withdraw} returns. */
+/** Return type of {@link withdraw}. */
 export type WithdrawReturnType = WriteResult;
 
-/** What {@link withdraw} throws. */
+/** Errors that {@link withdraw} can throw. */
 export type WithdrawErrorType = WriteError;
 
-/** The call that {@link withdraw} sends, for another sender. */
+/** Encodes the call that {@link withdraw} sends, without sending it. */
 export const encodeWithdraw: Encode<WithdrawParameters> = encoderOf(jobMarketAbi, "withdraw");
 
-/** Takes free balance out of the market. */
+/** Withdraws from the available balance in the market. */
 export const withdraw: Write<WithdrawParameters> = writeAction(encodeWithdraw, ({ token, amount }) => ({
   token,
   amount,

@@ -5,23 +5,20 @@ import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link writeNote}. */
 export type WriteNoteParameters = WriteOptions & {
-  /** Public from then on, for good. */
+  /** Becomes permanently public. */
   readonly text: string;
 };
 
-/** What {@link writeNote} returns. */
+/** Return type of {@link writeNote}. */
 export type WriteNoteReturnType = WriteResult;
 
-/** What {@link writeNote} throws. */
+/** Errors that {@link writeNote} can throw. */
 export type WriteNoteErrorType = { readonly code: WriteErrorCode };
 
 /**
- * Writes a text on chain, in a transaction of the account to itself that moves nothing: proof that somebody said it by then.
- * MetaMask refuses such a transaction.
+ * Timestamps a text on chain, in a zero-value transaction from the account to itself. MetaMask rejects such
+ * transactions.
  *
- * @param client Market client with a wallet.
- * @param parameters The text, and how long to wait.
- * @returns Hash and receipt of the mined transaction.
  * @throws A {@link WriteNoteErrorType}.
  */
 export function writeNote(

@@ -12,7 +12,7 @@ export type CertificateAccepts = MarketDomain & {
   readonly requester?: Address | undefined;
   /** The name under which `requester` announced a draw. The draw has to be locked under it, and decided by a beacon. */
   readonly draw?: string | undefined;
-  /** Providers whose word counts: those of them that gave the result have to make the job's quorum by themselves. */
+  /** Providers that you trust. Enough of them to form the job's quorum must have returned this result. */
   readonly providers?: readonly Address[] | undefined;
 };
 
@@ -22,9 +22,9 @@ const HASH = /^(?:0x)?([0-9a-f]{64})$/i;
 const MISSPELLINGS = { programs: "program", requesters: "requester", provider: "providers" } as const;
 
 /**
- * Checks the reader's own settings: a mistake there is no fault of a certificate, nor silence of a chain.
+ * Validates the reader's own options, so that a mistake there isn't blamed on the certificate or the chain. They may
+ * come from untyped JavaScript or an HTML attribute.
  *
- * @param options Of `checkCertificate`, from JavaScript or an attribute.
  * @throws FatalError `ACCEPTS_INVALID`.
  */
 export function requireSettings(options: {
@@ -60,11 +60,9 @@ export function requireSettings(options: {
 }
 
 /**
- * Checks the requirements that need no chain.
+ * Checks the requirements that don't need the chain.
  *
- * @param accepts The reader's.
- * @param job What the certificate shows.
- * @returns Why it isn't accepted; undefined if they are met.
+ * @returns Why the certificate isn't accepted, or undefined if it meets them.
  */
 export function findUnmetRequirement(
   accepts: CertificateAccepts,
@@ -97,10 +95,7 @@ export function findUnmetRequirement(
 /**
  * Checks `accepts.providers`.
  *
- * @param required Providers whose word counts.
- * @param providers Of the settlement.
- * @param quorum Of the request; at least 2.
- * @returns Why it isn't accepted; undefined if enough of them agreed.
+ * @returns Why the certificate isn't accepted, or undefined if enough of them agreed.
  */
 export function findUnmetProviders(
   required: readonly Address[],

@@ -17,16 +17,11 @@ export type Findings = {
   readonly program: IdentifiedProgram;
   readonly draw: VerifiedDraw | undefined;
   readonly settlement: Settlement | undefined;
-  /** The reader asked for another run, and there was none. */
+  /** The reader asked to rerun the program, but it didn't run. */
   readonly isNotRunAgain: boolean;
 };
 
-/**
- * Lists what isn't known, the gravest first.
- *
- * @param findings Of a check.
- * @param wording Texts.
- */
+/** Lists the caveats, most serious first. */
 export function listCaveats(findings: Findings, wording: CertificateWording): readonly CertificateCaveat[] {
   return [
     ...programCaveats(findings, wording),
@@ -45,7 +40,7 @@ function* programCaveats(
     yield { id: "programUnidentified", ...caveats.programUnidentified(alterations[program.reason]) };
   else if (program.kind === "ready") {
     if (shows !== "everything") yield { id: "dataHidden", ...caveats.dataHidden };
-    // These settings of stv are the organizer's word, as a typed seed is.
+    // Like a typed seed, these stv settings are unverified input from the organizer.
     if (program.args.some((arg) => /^(ties|withdrawn)=\s*\S/.test(arg)))
       yield { id: "typedChoice", ...caveats.typedChoice };
     // The organizer picks the version, unless the reader requires one.
@@ -67,7 +62,7 @@ function* drawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWordi
     const label = draw.seed === "typed" ? "typed seed" : "draw not proven fair";
     yield { id: "draw", label, clause: draw.caveat, words: draw.words };
   }
-  // One commitment for each account and name rules out other tries only for a reader who knows both.
+  // One commitment per account and name only rules out repeated draws if the reader knows both.
   if (draw?.name !== undefined && accepts.draw === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
 }
 
@@ -86,12 +81,8 @@ function* providerCaveats(
 }
 
 /**
- * The first sentence of an accepted certificate. Neither the title nor a file name goes into it: their owner could word them as a verdict.
- *
- * @param settlement What the chain says.
- * @param findings What ran, and what the reader required.
- * @param caveats All of them go into it.
- * @param wording Texts.
+ * The verdict sentence of an accepted certificate, with all caveats. It never includes the title or a file name,
+ * because the owner could phrase those to look like a verdict.
  */
 export function acceptedSentence(
   { agreeing, seats, settledAt }: Settlement,

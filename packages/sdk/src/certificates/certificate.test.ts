@@ -24,7 +24,7 @@ const digits = (count: number, salt: number): string =>
 /** The web app draws a QR code for up to 1,850 characters. Without the list, a link needs the hashes of eight parts. */
 const LONGEST = { everything: 1_500, program: 1_850 };
 
-test("a draw of seven names fits into a link and a QR code, whole or without its list", async () => {
+test("a draw of seven names fits in a link and a QR code, with or without its list", async () => {
   const title = "Two tickets for the spring concert";
   const pkg = await examplePackage(draw, {
     text: "name\nAda Okafor\nBen Lindqvist\nChloé Martin\nDev Raman\nEmi Tanaka\nFola Adeyemi\nGus Novák\n",
@@ -56,7 +56,7 @@ test("a draw of seven names fits into a link and a QR code, whole or without its
   }
 });
 
-test("a link keeps a result that isn't text", () => {
+test("a link preserves a binary result", () => {
   const certificate = parseCertificate(
     market.certificate(
       Uint8Array.from({ length: 256 }, (_, byte) => byte),
@@ -66,7 +66,7 @@ test("a link keeps a result that isn't text", () => {
   assert.deepEqual(parseCertificate(`#/certificate/${certificateLinkPart(certificate)}`), certificate);
 });
 
-test("a ready program is named by its hash, and only the one that the job had passes", async () => {
+test("identifies a ready program by its hash, and accepts only the one that the job ran", async () => {
   const pkg = await examplePackage(draw);
   for (const shows of ["everything", "program"] as const) {
     const text = market.certificate("42\n", { prepared: makePackage(pkg), shows });
@@ -83,7 +83,7 @@ test("a ready program is named by its hash, and only the one that the job had pa
   }
 });
 
-test("a file has version 2 only if it needs it, and version 1 has no title", async () => {
+test("uses file version 2 only when needed, and version 1 has no title", async () => {
   assert.equal(JSON.parse(market.certificate("42\n")).version, 1);
   const titled = JSON.parse(market.certificate("42\n", { title: "Raffle" }));
   assert.equal(titled.version, 2);
@@ -93,7 +93,7 @@ test("a file has version 2 only if it needs it, and version 1 has no title", asy
   await assertCode(() => parseCertificate(JSON.stringify({ ...titled, version: 1 })), "CERTIFICATE_INVALID");
 });
 
-test("a title is one short line", async () => {
+test("a title must be one short line", async () => {
   assert.equal(parseCertificateTitle(" Tombola à Noël 🎁 "), "Tombola à Noël 🎁");
   const json = JSON.parse(market.certificate("42\n", { title: "Raffle" }));
   for (const title of [" ", "a\nAccepted", "\u001b[2Ja", "a\u202eb", "x".repeat(101)]) {

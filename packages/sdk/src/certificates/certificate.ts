@@ -15,20 +15,23 @@ import { addressSchema, hexSchema } from "../queries/schemas.ts";
 import { packLink, unpackLink } from "./link.ts";
 
 /**
- * An accepted result that others can check: bound to its job on chain, without any key or relay of the requester. It shows what its
- * owner chose to show, and nothing else follows from it.
+ * Evidence of a job's accepted result, which anyone can check against the chain without the requester's keys or relays.
+ * It reveals only what its owner chose to show.
  */
 export type Certificate = MarketDomain & {
-  /** Of this object. A file or link has its own: 2 if it has a title or names a ready program by its hash. */
+  /**
+   * The version of this object. Files and links have their own, which is 2 if they have a title or refer to a ready
+   * program by hash.
+   */
   readonly version: 1;
   /** Text that nothing checks, and that anyone who passes the certificate on can change. */
   readonly title?: string | undefined;
-  /** What was asked for; the job's id is its digest. */
+  /** The job request. Its digest is the job ID. */
   readonly request: Request;
   /** Ties the result to the hash that the market settled. */
   readonly resultKey: Hex;
   readonly result: Uint8Array;
-  /** The program, or program and data, where its owner shows them. */
+  /** The program, and possibly the data, if the owner chose to show them. */
   readonly package?: ShownPackage | undefined;
   /** Where to look first for the job's events. A check searches for them if they aren't there. */
   readonly blocks: { readonly opened: number; readonly settled: number };
@@ -38,22 +41,24 @@ export type Certificate = MarketDomain & {
 export type CertificateShows = "result" | "program" | "everything";
 
 /**
- * A whole package with the key that ties it to the request, or parts of one that stand for themselves; and the files that it shares, by
- * name, but for large ones such as interpreters, which whoever runs it again has.
+ * Either a whole package with the key that ties it to the request, or parts that can be verified on their own. It also
+ * holds the shared files by name, except large ones such as interpreters, which anyone who reruns the job already has.
  */
 export type ShownPackage = ({ readonly contentKey: Hex; readonly bytes: Uint8Array } | ShownParts) & {
   readonly shared?: Readonly<Record<string, Uint8Array>> | undefined;
-  /** SHA-256 of a ready program, in hex. The program's file is left empty, and a check fills it in from its own copy. */
+  /**
+   * SHA-256 of a ready program, in hex. The program's file is left empty, and a check fills it in from its own copy.
+   */
   readonly ready?: string | undefined;
 };
 
-/** Longest title of a certificate, in characters. */
+/** The maximum length of a certificate's title, in characters. */
 export const MAX_CERTIFICATE_TITLE = 100;
 
-/** Of a package with as many files as it may have. */
+/** Enough for a package with the maximum number of files. */
 const MAX_HASHES = 2 * MAX_FILES;
 
-/** Markets differ in the windows that they take; seconds. */
+/** In seconds. Each market sets its own window limits. */
 const ANY_WINDOW = { minWindow: 1, maxWindow: 2 ** 32 - 1 };
 
 const hash = hexSchema(32);
@@ -72,7 +77,7 @@ const ready = z
   .regex(/^[0-9a-f]{64}$/)
   .optional();
 
-/** One line that reads in one direction. */
+/** One line, without bidirectional control characters. */
 const isTitle = (text: string): boolean =>
   text.length <= MAX_CERTIFICATE_TITLE &&
   /\S/.test(text) &&
@@ -82,7 +87,6 @@ const isTitle = (text: string): boolean =>
 /**
  * Checks a title before anything is fetched for its certificate.
  *
- * @param title As its owner typed it.
  * @throws FatalError `CERTIFICATE_TITLE_INVALID`.
  */
 export function parseCertificateTitle(title: string): string {
@@ -119,16 +123,17 @@ const certificateSchema = z.strictObject({
 });
 
 /**
- * A certificate as the text of a file.
+ * Serializes a certificate for a file.
  *
- * @param certificate From `certifyJob`.
- * @throws FatalError `CERTIFICATE_INVALID` naming the fields that are wrong.
+ * @throws FatalError `CERTIFICATE_INVALID`, which names the invalid fields.
  */
 export function encodeCertificate(certificate: Certificate): string {
   return `${JSON.stringify(toJson(certificate), null, 2)}\n`;
 }
 
-/** The lowest version of files and links that has everything a certificate uses. Earlier releases read only 1. */
+/**
+ * The lowest file and link version that supports everything the certificate uses. Earlier releases only read version 1.
+ */
 function formatVersion({ title, package: shown }: Pick<Certificate, "title" | "package">): 1 | 2 {
   return title === undefined && shown?.ready === undefined ? 1 : 2;
 }
@@ -140,20 +145,16 @@ function toJson(certificate: Certificate): unknown {
   throw invalid(fieldsOf(encoded.error));
 }
 
-/**
- * The last part of a link to a certificate, which the web app shows at `#/certificate/…`.
- *
- * @param certificate From `certifyJob`.
- */
+/** Encodes a certificate as the last segment of a link, which the web app opens at `#/certificate/…`. */
 export function certificateLinkPart(certificate: Certificate): string {
   return packLink(toJson(certificate), formatVersion(certificate));
 }
 
 /**
- * Reads a certificate from anywhere. It says nothing yet: `checkCertificate` does.
+ * Parses an untrusted certificate, without verifying it. Call `checkCertificate` for that.
  *
- * @param text Of its file, or a link to one.
- * @throws FatalError `CERTIFICATE_INVALID` naming the fields that are wrong.
+ * @param text The file's content, or a certificate link.
+ * @throws FatalError `CERTIFICATE_INVALID`, which names the invalid fields.
  */
 export function parseCertificate(text: string): Certificate {
   let json: unknown;
@@ -182,7 +183,7 @@ export function parseCertificate(text: string): Certificate {
   return certificate;
 }
 
-/** Names of fields that are ours: those of others may say anything. */
+/** Only lists known field names, because an attacker can put any text in an unknown one. */
 function fieldsOf({ issues }: z.core.$ZodError): string {
   const fields = issues.map(({ code, path }) =>
     code === "unrecognized_keys"

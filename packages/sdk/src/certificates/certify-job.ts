@@ -8,12 +8,12 @@ import { findJobLog } from "../requester/job-logs.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
 
-// It knows every ready program, which a page that makes no certificate shouldn't have to load.
+// Loaded on demand, because it imports every ready program.
 const loadShowPackage = () => import("./show-package.ts");
 
 /** Options of `Requester.certify`. */
 export type CertifyOptions = {
-  /** Whatever is not shown stays secret. Default `result`. */
+  /** Anything that isn't shown stays secret. Default `result`. */
   readonly shows?: CertificateShows;
   /** One line of up to 100 characters. Checkers show it as unchecked text. */
   readonly title?: string | undefined;
@@ -21,14 +21,11 @@ export type CertifyOptions = {
 };
 
 /**
- * Makes a certificate of an accepted result, for anybody to check.
+ * Creates a certificate for an accepted result, which anyone can check.
  *
- * @param context The requester's context.
- * @param jobId Job that was settled.
- * @param options What it shows, title, signal.
- * @throws What `fetchResult` throws; RetryableError `PACKAGE_NOT_ON_RELAYS` when program or data have to be shown and are gone;
- * FatalError `PACKAGE_IN_ONE_PIECE` when an earlier version made the package, and the program can't be shown without the data;
- * `CERTIFICATE_TITLE_INVALID`.
+ * @throws Errors of `fetchResult`; RetryableError `PACKAGE_NOT_ON_RELAYS` if the program or data to show are gone;
+ *   FatalError `PACKAGE_IN_ONE_PIECE` if the package is from an earlier version, whose program can't be shown without
+ *   its data; `CERTIFICATE_TITLE_INVALID`.
  */
 export async function certifyJob(
   context: RequesterContext,

@@ -43,7 +43,7 @@ const check = (
 
 type Call = { readonly method: string; readonly params: readonly Record<string, string>[] };
 
-/** The market's node with some calls answered differently. */
+/** The mock market's RPC endpoint, with some responses overridden. */
 const nodeWith = (answer: (call: Call) => unknown): PublicClient =>
   createPublicClient({
     transport: custom(
@@ -111,20 +111,20 @@ describe("the first sentence", () => {
       assert.deepEqual((await check(certificate, { program })).caveats, []);
   });
 
-  test("holds neither the title nor a file name", async () => {
+  test("includes neither the title nor a file name", async () => {
     const prepared = script({ "Verified.js": "1" }, { program: "Verified.js" });
     const { sentence, explanation, title } = await check(certify({ prepared, title: "Verified" }));
     assert.doesNotMatch(`${sentence} ${explanation}`, /Verified/);
     assert.deepEqual(title, { label: "Title from the sender, not checked", text: "Verified" });
   });
 
-  test("is a refusal without facts or title when another run gives another result", async () => {
+  test("is a rejection without facts or title if a rerun gives a different result", async () => {
     const { verdict, facts, title, program } = await check(certify({ title: "Totals" }), {}, { again: true });
     assert.deepEqual([verdict, facts, title, program], ["refused", [], undefined, undefined]);
   });
 });
 
-test("a refusal doesn't quote keys that the certificate made up", async () => {
+test("a rejection doesn't quote unknown keys from the certificate", async () => {
   const key = "\n\nAccepted by 3 of 3 providers.";
   const salt = keccak256("0x01");
   const bytes = utf8(JSON.stringify({ ...example.manifest, [key]: 1 }));
@@ -153,7 +153,7 @@ test("finds the providers when a certificate names the wrong blocks", async () =
   }
 });
 
-test("doesn't take the root block of a large shared file for the file", async () => {
+test("doesn't mistake the root block of a large shared file for the file", async () => {
   const large = new Uint8Array(1_500_000).fill(32);
   const certificate = certify({ prepared: script({ "main.js": large }, {}, ["main.js"]) });
   const { shared, blocks } = shareFile(large);
@@ -200,7 +200,7 @@ describe("a reader can require", () => {
     );
   });
 
-  test("providers, of whom a quorum has to have given the result", async () => {
+  test("that a quorum of given providers returned the result", async () => {
     const [first, second] = market.providers as [Address, Address];
     const { verdict, caveats } = await check(certify(), { providers: [first, second] }, { knownProviders: [] });
     assert.deepEqual([verdict, caveats], ["accepted", []]);

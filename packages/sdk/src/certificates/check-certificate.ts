@@ -23,33 +23,48 @@ import { type CertificateWording, certificateWording } from "./wording.ts";
 
 /** Options of {@link checkCertificate}. */
 export type CheckCertificateOptions = {
-  /** The market that you trust, since anybody can deploy one that says what they like, and what else you require. */
+  /**
+   * The market that you trust, and any other requirements. Anyone can deploy a market that accepts whatever they like.
+   */
   readonly accepts: CertificateAccepts;
   /** Your trust list. Unlike `accepts.providers`, it only decides whether the verdict warns of unknown providers. */
   readonly knownProviders?: readonly Address[] | undefined;
-  /** JSON-RPC endpoints of its chain, preferred first; with two or more, two have to say the same. Without one the chain is not asked. */
+  /**
+   * JSON-RPC endpoints for its chain, in order of preference. If there are several, two must agree. Without any, the
+   * chain isn't checked.
+   */
   readonly rpc?: readonly string[] | undefined;
-  /** Reads the chain, in place of `rpc`. */
+  /** Use instead of `rpc` to read the chain. */
   readonly client?: PublicClient | undefined;
-  /** Runs program and data again here, where they are shown. Default false; another runner, for example one in a process of its own. */
+  /**
+   * Reruns the program locally, if the certificate shows it and its data. Pass a runner to use a separate process, for
+   * example. Default false.
+   */
   readonly again?: boolean | PackageRunner | undefined;
-  /** The verdict's texts in another language. Reasons for a refusal, and what is said of a seed, stay English. */
+  /** A translation of the verdict's texts. Rejection reasons and the description of a seed stay in English. */
   readonly wording?: CertificateWording | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
-/** A part of a check: `here` needs no chain, `chain` reads it, `draw` checks the seed of a draw, `again` runs the program. */
+/**
+ * One step of a check: `here` is offline, `chain` reads the chain, `draw` checks a draw's seed, and `again` reruns the
+ * program.
+ */
 export type CertificateStep = {
   readonly id: "here" | "chain" | "draw" | "again";
-  /** `unknown`: the chain did not answer, or this machine can't run it. `skipped`: not looked at. */
+  /** `unknown` means that the chain didn't respond, or that this machine can't run the program. */
   readonly state: "passed" | "refused" | "unknown" | "skipped";
-  /** What it means, in plain words. */
+  /** A description for people. */
   readonly words: string;
 };
 
 /**
- * What a check found. `accepted`: the market settled this result, and it meets `accepts`; `unanchored`: good as far as it can be told
- * without a chain; `unknown`: the chain did not answer; `refused`.
+ * The outcome of a check.
+ *
+ * - `accepted`: the market settled this result, and it meets `accepts`.
+ * - `unanchored`: it passed the offline checks, but the chain wasn't asked.
+ * - `unknown`: the chain didn't respond.
+ * - `refused`: it's invalid, or doesn't meet `accepts`.
  */
 export type CheckedCertificate = {
   readonly verdict: "accepted" | "unanchored" | "unknown" | "refused";
@@ -57,29 +72,31 @@ export type CheckedCertificate = {
   readonly sentence: string;
   /** What isn't known. Show an accepted result as good only if there are none. Empty when it's refused. */
   readonly caveats: readonly CertificateCaveat[];
-  /** What to show below the sentence: the words of caveats and steps, each once, then what no certificate proves. */
+  /** Text to show below the sentence: the caveats and steps without duplicates, then what no certificate proves. */
   readonly explanation: readonly string[];
-  /** Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored. */
+  /**
+   * Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored.
+   */
   readonly facts: readonly CertificateFact[];
   /** The certificate's title, which proves nothing, with a label that says so. Show both, apart from the verdict. */
   readonly title?: { readonly label: string; readonly text: string } | undefined;
   readonly steps: readonly CertificateStep[];
-  /** Undefined when what was given is no certificate. */
+  /** Undefined if the input isn't a certificate. */
   readonly certificate?: Certificate | undefined;
   readonly jobId?: Hex | undefined;
-  /** What is shown of program and data, and belongs to the job. */
+  /** The program and data that the certificate shows, verified to belong to the job. */
   readonly package?: Package | undefined;
   /** What ran. Undefined unless it's accepted or unanchored. */
   readonly program?: IdentifiedProgram | undefined;
   /** Where the seed came from, for a ready program that has one. */
   readonly draw?: VerifiedDraw | undefined;
-  /** Undefined when what was given is no certificate. */
+  /** Undefined if the input isn't a certificate. */
   readonly shows?: CertificateShows | undefined;
-  /** What the chain says; undefined when it was not asked, or refuses. */
+  /** The on-chain settlement. Undefined if the chain wasn't asked, or contradicts the certificate. */
   readonly settlement?: Settlement | undefined;
 };
 
-/** For all that a check asks the chain. */
+/** Covers all chain reads of one check. */
 const TIMEOUT_MS = 45_000;
 
 /**
@@ -113,13 +130,13 @@ export async function checkCertificate(
   let certificate: Certificate;
   let pkg: Package | undefined;
   try {
-    // What was read by JSON.parse alone still has texts for bytes.
+    // After a plain JSON.parse, byte fields are still strings.
     const isRead = typeof given === "object" && given?.result instanceof Uint8Array;
     certificate = isRead ? given : parseCertificate(typeof given === "string" ? given : JSON.stringify(given ?? null));
     pkg = await openShown(certificate);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    // That message quotes the manifest's keys, which may say anything.
+    // That message quotes the manifest's keys, which an attacker controls.
     return stop("here", "refused", error.code === "MANIFEST_MALFORMED" ? "Its manifest is malformed." : error.message);
   }
   const { request, chainId, market } = certificate;
@@ -265,7 +282,7 @@ async function runAgain(
 
 function createClient(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {
   if (rpc.length === 0) return undefined;
-  // One node written in two ways is one node.
+  // Two spellings of one URL count as one endpoint.
   const urls = new Set(rpc.map((url) => new URL(url).href));
   const nodes = [...urls].map((url) => http(url, { fetchOptions: { signal }, retryCount: 1 }));
   return createPublicClient({ transport: fallback(nodes) }) as PublicClient;

@@ -10,14 +10,7 @@ export type CertificateFact = {
   readonly text: string;
 };
 
-/**
- * Lists what ran, everything that it was given, and for whom.
- *
- * @param request Of the job.
- * @param pkg What is shown of it.
- * @param program What ran.
- * @param wording Texts.
- */
+/** Lists what ran, with which inputs, and for whom. */
 export function listFacts(
   request: Request,
   pkg: Package | undefined,

@@ -43,7 +43,7 @@ test("doesn't name a ready program with anything that could change it", async ()
 });
 
 // A certificate that shows only the program can't prove how many other files there were.
-test("no ready program has a result with a file more than it takes", async () => {
+test("every ready program fails when given an unexpected file", async () => {
   for (const program of programs) {
     const run = await runPackage(withFile(await examplePackage(program), "more.csv"));
     assert.equal(run.kind, "failed", `${program.name}@${program.version}`);

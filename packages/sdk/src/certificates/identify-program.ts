@@ -63,14 +63,13 @@ const DATA_FILE = /\.(csv|tsv|txt|jsonl?|ndjson|xml|md|xlsx|ods|blt|parquet|png|
 const MODULE_SYNTAX = /\b(import|require)\b|\bfrom\s*["'/]/;
 
 /**
- * Tells what a package runs. Whatever names a job's program asks this function: a hash alone doesn't say that the file ran, or ran
- * unchanged.
+ * Identifies the program that a package runs. Always use this to name a job's program: a hash alone doesn't show that
+ * the file ran, or that it ran unchanged.
  *
- * Hidden files and limits can't change a ready program. It loads no modules, fails on a file that it doesn't expect, and catches no
- * error, so a limit can only make it fail. identify-program.test.ts holds every ready program to that.
+ * Hidden files and limits can't change a ready program. It loads no modules, fails on unexpected files, and catches no
+ * errors, so a limit can only make it fail. identify-program.test.ts checks this for every ready program.
  *
- * @param pkg Manifest and files. Shared files may be missing.
- * @param options Whether files may be missing.
+ * @param pkg Shared files may be missing.
  */
 export function identifyProgram(pkg: Package, { isPartial = false }: IdentifyProgramOptions = {}): IdentifiedProgram {
   const { manifest, files } = pkg;
@@ -130,7 +129,7 @@ function findAlteration({ manifest, files }: Package, { options }: Program): Pro
   if (stdin !== undefined) return "stdin";
   if (tasks !== undefined) return "tasks";
   const used = options.filter(({ name }) => args.some((arg) => arg.startsWith(`${name}=`)));
-  // Fewer options than arguments: one is unknown, or there twice.
+  // Fewer options than arguments means that one is unknown or repeated.
   if (used.length !== args.length) return "settings";
   // The program, its table, and one file for each setting that names one.
   if (files.size > 2 + used.filter(({ holds }) => holds === "file").length) return "files";

@@ -7,13 +7,16 @@ export type KnownInterpreter = {
   readonly args: readonly string[];
   /** CIDs by file name. */
   readonly files: Readonly<Record<string, string>>;
-  /** A folder that is built into it, and covers a package's folder of that name. */
+  /** A built-in folder, which hides a package's folder of the same name. */
   readonly builtIn?: string;
 };
 
 const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
 const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
-/** What Python is started with, in each release: the script that its first argument names, then what that script reads. */
+/**
+ * Python's startup script in each release: the file that its first argument names, then the files that this script
+ * reads.
+ */
 const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
   {
@@ -38,8 +41,9 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
   }));
 
 /**
- * Every interpreter that was ever released. Certificates outlive releases, so entries are only added. The list stands here because
- * `@quorate/runtimes` holds 20 MB that a checker doesn't need; test/integration/sdk/interpreters.test.ts keeps the two in step.
+ * Every interpreter ever released. Certificates outlive releases, so entries are never removed. The list is duplicated
+ * here because `@quorate/runtimes` has 20 MB that a checker doesn't need. test/integration/sdk/interpreters.test.ts
+ * keeps the two in sync.
  */
 export const knownInterpreters: readonly KnownInterpreter[] = [
   plain("Lua 5.4.4", "lua-5.4.4.wasm", "bafkreihu3fzk4wrsqpolno2tqr6d2sezg2vwu5m3zialmduxangj2ni2bq"),

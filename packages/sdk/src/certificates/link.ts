@@ -1,11 +1,11 @@
 import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core";
 
-/** Starts the links of version 2. */
+/** The prefix of version 2 links. */
 const PREFIX = "2";
 
 /**
- * Text that most certificates contain, as a preset dictionary for deflate. It's part of the link format: changing one character breaks
- * every link that was made.
+ * Text that most certificates contain, as a preset dictionary for deflate. It's part of the link format: changing one
+ * character breaks every link that was made.
  */
 const DICTIONARY = utf8(
   [
@@ -26,10 +26,8 @@ const DICTIONARY = utf8(
 );
 
 /**
- * Packs a certificate's JSON for a link. Version 2 turns base64 back into text first, since deflate finds no repetitions in base64.
- *
- * @param json As in a certificate's file.
- * @param version Of the certificate.
+ * Packs a certificate's JSON for a link. Version 2 turns base64 back into text first, since deflate finds no
+ * repetitions in base64.
  */
 export function packLink(json: unknown, version: number): string {
   if (version === 1) return toDenseLinkPart(json);
@@ -41,9 +39,8 @@ export function packLink(json: unknown, version: number): string {
 }
 
 /**
- * Reads what {@link packLink} packed.
+ * Reverses {@link packLink}. The input is untrusted.
  *
- * @param part From a link that anybody may have written.
  * @throws Error when it isn't packed JSON.
  */
 export function unpackLink(part: string): unknown {

@@ -15,10 +15,9 @@ import { hexToBytes } from "viem";
 import type { Certificate, ShownPackage } from "./certificate.ts";
 
 /**
- * Checks what a certificate shows of program and data against its request.
+ * Verifies the program and data that a certificate shows against its request.
  *
- * @param certificate From anywhere.
- * @returns The files that are shown; undefined if it shows only the result.
+ * @returns The files shown, or undefined if it only shows the result.
  * @throws FatalError saying what doesn't belong to the job.
  */
 export async function openShown({ request, package: given }: Certificate): Promise<Package | undefined> {

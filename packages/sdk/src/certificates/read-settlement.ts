@@ -6,7 +6,7 @@ import type { MarketClient } from "../client.ts";
 import { findJobLogNear } from "../requester/job-logs.ts";
 import type { Certificate } from "./certificate.ts";
 
-/** Somebody who took part in a job. */
+/** A provider that took part in a job. */
 export type CertificateProvider = {
   readonly provider: Address;
   readonly role: PlaceRole;
@@ -15,34 +15,30 @@ export type CertificateProvider = {
   readonly isKnown?: boolean;
 };
 
-/** What the chain says of a settled job. */
+/** A job's on-chain settlement. */
 export type Settlement = {
-  /** Seats that gave this result, of all. */
+  /** How many of the `seats` returned this result. */
   readonly agreeing: number;
   readonly seats: number;
-  /** Unix s; undefined, as `providers`, where the RPC endpoints can't find the job's events. */
+  /** Unix seconds. Like `providers`, it's undefined if the RPC endpoints can't find the job's events. */
   readonly settledAt?: number | undefined;
   readonly providers?: readonly CertificateProvider[] | undefined;
-  /** False while the chain could take it back; undefined where the node can't tell. */
+  /** False while a reorg could undo it. Undefined if the RPC endpoint can't tell. */
   readonly isFinal?: boolean | undefined;
-  /** Whether more than one node says so. */
+  /** Whether more than one RPC endpoint confirms it. */
   readonly confirmed: boolean;
 };
 
 /** Phase of a job that ended with an accepted answer. */
 const ACCEPTED = 2;
 
-/** A search for events gives up in time for the rest of the check. */
+/** Leaves enough time for the rest of the check. */
 const SEARCH_TIMEOUT_MS = 15_000;
 
 /**
- * Reads what the market says of a certificate's job.
+ * Reads the settlement of a certificate's job. The caller has checked that its chain and market are trusted.
  *
- * @param client Reads the chain.
- * @param certificate Its chain and market are the trusted ones.
- * @param jobId Of its request.
- * @param known Providers that the reader knows.
- * @throws FatalError where the market contradicts the certificate.
+ * @throws FatalError if the market contradicts the certificate.
  */
 export async function readSettlement(
   client: PublicClient,
@@ -51,7 +47,7 @@ export async function readSettlement(
   known: readonly Address[],
 ): Promise<Settlement> {
   const { value, sure } = await askNodes(client, (reader) => readState(reader, certificate, jobId));
-  // Acceptance doesn't depend on events, which nodes forget.
+  // Acceptance doesn't depend on events, because RPC endpoints prune them.
   const panel = await askNodes(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(() => undefined);
   return { ...value, ...panel?.value, confirmed: sure && panel?.sure !== false };
 }
@@ -121,11 +117,7 @@ async function readPanel(
   };
 }
 
-/**
- * The providers whose answers made the quorum.
- *
- * @param providers Of a settlement.
- */
+/** The providers whose answers made the quorum. */
 export function agreeingProviders(providers: readonly CertificateProvider[]): readonly CertificateProvider[] {
   return providers.filter(({ role, verdict }) => role !== "shadow" && verdict === Verdict.Aligned);
 }

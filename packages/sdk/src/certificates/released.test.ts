@@ -1,4 +1,4 @@
-// What was handed out is read for good.
+// Certificates from earlier releases must stay readable.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -22,7 +22,7 @@ const released = JSON.parse(
 );
 const draw = parseCertificate(JSON.stringify(released.draw));
 
-/** Their chain is gone. This node says what it said of a certificate's job, and of the draw's note, but has no events. */
+/** Their chain is gone. This endpoint replays its responses about the job and the draw's note, but has no events. */
 function nodeFor({ resultKey, result, request }: Certificate): PublicClient {
   const { components } = getAbiItem({ abi: jobMarketAbi, name: "jobState" }).outputs[0];
   const zeros = Object.fromEntries(components.map(({ name, type }) => [name, type === "bool" ? false : 0]));

@@ -14,14 +14,10 @@ import { sha256 } from "viem";
 import type { CertificateShows, ShownPackage } from "./certificate.ts";
 import { knownInterpreters } from "./interpreters.ts";
 
-/** Shared files that a certificate carries: larger ones are interpreters. Bytes. */
+/** In bytes. Larger shared files are interpreters, which a certificate leaves out. */
 const MAX_SHOWN_SHARED = 1_048_576;
 
-/**
- * The shared files that a certificate carries. Whoever runs a large interpreter again has the rest of its files too.
- *
- * @param manifest Of the job.
- */
+/** The shared files that a certificate includes. Anyone who has a large interpreter has its other files too. */
 export function listShownShared({ program, shared = {} }: Manifest): readonly (readonly [string, SharedFile])[] {
   const isLarge = (shared[program]?.bytes ?? 0) > MAX_SHOWN_SHARED;
   const isInterpreter = (name: string, { cid }: SharedFile): boolean =>
@@ -30,11 +26,8 @@ export function listShownShared({ program, shared = {} }: Manifest): readonly (r
 }
 
 /**
- * What a certificate holds of a package, without its shared files. A ready program is named by its hash.
+ * The part of a package that a certificate includes, without its shared files. A ready program is replaced by its hash.
  *
- * @param contentKey From `derivePackageKeys`.
- * @param pkg The whole package.
- * @param shows With or without the data.
  * @throws FatalError `PACKAGE_IN_ONE_PIECE`.
  */
 export function showPackage(

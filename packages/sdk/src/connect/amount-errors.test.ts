@@ -4,7 +4,7 @@ import { FatalError } from "@quorate/core";
 import { formatUnits } from "viem";
 import { withFormattedAmounts } from "./amounts.ts";
 
-test("errors about money name tokens, and keep base units in their details", () => {
+test("money errors show token amounts, and keep base units in their details", () => {
   for (const [message, expected] of [
     ["It can need 465000000 base units, and you have 0, so no.", "It can need 465 tUSD, and you have 0 tUSD, so no."],
     [

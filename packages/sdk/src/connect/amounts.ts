@@ -4,7 +4,9 @@ import { type Address, formatUnits, isAddressEqual, parseUnits } from "viem";
 import { getToken } from "../actions/get-token.ts";
 import type { MarketClient } from "../client.ts";
 
-/** A string is in whole tokens, such as `"12.5"`. A bigint is in base units. A number could mean either, and is refused. */
+/**
+ * A string is in whole tokens, such as `"12.5"`. A bigint is in base units. A number could mean either, and is refused.
+ */
 export type Amount = string | bigint;
 
 /** The ERC-20 token of a connection. */
@@ -61,7 +63,7 @@ export function toBaseUnits(amount: unknown, name: string, { symbol, decimals }:
   );
 }
 
-/** Writes base units for people, such as `12.5 USDC`. */
+/** Formats base units for display, such as `12.5 USDC`. */
 export function formatAmount(amount: bigint, { symbol, decimals }: Token): string {
   return `${formatUnits(amount, decimals)} ${symbol}`;
 }

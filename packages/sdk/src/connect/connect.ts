@@ -27,23 +27,24 @@ export type Connection = JobCalls & {
   readonly address: Address;
   /** Where this account's keys and runs are. Back it up. */
   readonly directory: string;
-  /** For the functions of `sdk/jobs`. Its `requester` has the single steps, and its `client` is for contract calls. */
+  /** For the functions in `sdk/jobs`. Use its `requester` for individual steps, and its `client` for contract calls. */
   readonly client: JobClient;
   /** For `requestConsent` and `runQuery` of `sdk/queries`. */
   readonly queries: QueryClient;
   /** What amounts are in. Undefined if neither the network nor the caller names a token. */
   readonly token: Token | undefined;
-  /** Writes base units for people, such as `12.5 USDC`. */
+  /** Formats base units for display, such as `12.5 USDC`. */
   formatAmount(amount: bigint): string;
   /** Makes a certificate of a job's result, which anyone can check. */
   certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
 };
 
 /**
- * Connects a wallet to a market. Unless you pass a passphrase, the wallet signs one message twice, for the key that encrypts the store.
+ * Connects a wallet to a market. Unless you pass a passphrase, the wallet signs one message twice, for the key that
+ * encrypts the store.
  *
- * @throws FatalError `INVALID_OPTIONS`, `USAGE_FILE`, `CONFIG_UNKNOWN_NETWORK`, `WALLET_MISSING`, `WRONG_CHAIN`, `CONTRACT_MISSING`;
- * RetryableError `NODE_UNREACHABLE`
+ * @throws FatalError `INVALID_OPTIONS`, `USAGE_FILE`, `CONFIG_UNKNOWN_NETWORK`, `WALLET_MISSING`, `WRONG_CHAIN`,
+ *   `CONTRACT_MISSING`; RetryableError `NODE_UNREACHABLE`
  */
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const context = await createContext(options);
@@ -98,12 +99,14 @@ function openQueryClient({ client, network, directory, encryption, runStore, log
     client,
     network,
     queryStore: fileQueryStore({ directory: join(directory, "queries"), ...encryption }),
-    // Two processes that quote at once would seal two questions to a key that opens one.
+    // Two processes that request a quote at once would encrypt two questions to one single-use key.
     sending: (send, queryId, signal) => locks.alone(queryId, send, signal),
     logger,
   };
 }
-/** Unlike the command line, a library doesn't download the providers' Node. The cause's message says how to install it. */
+/**
+ * Unlike the command line, a library doesn't download the providers' Node. The cause's message says how to install it.
+ */
 const referenceRun: PackageRunner = async (pkg, { signal = new AbortController().signal } = {}) => {
   try {
     return await previewApart(pkg, signal);

@@ -30,7 +30,10 @@ import { resolveTrust, type Trust } from "./trust.ts";
 
 /** Options of `connect`. */
 export type ConnectOptions = {
-  /** The path of a network file, its content, or the name that `quorate network add` saved it under. `local` is the local market. */
+  /**
+   * The path of a network file, its content, or the name that `quorate network add` saved it under. `local` is the
+   * local market.
+   */
   readonly network: string | object;
   /** Pays for jobs. */
   readonly wallet: Wallet;
@@ -54,7 +57,7 @@ export type ConnectOptions = {
 /** What the calls of a connection share. */
 export type ConnectionContext = {
   readonly network: Network;
-  /** Of the job market. */
+  /** The job market's client. */
   readonly client: MarketClient;
   readonly relays: RelayClient;
   /** Undefined if neither the network nor the caller names one. */

@@ -19,11 +19,13 @@ export type JobRequest = ProgramSource &
     readonly bond?: Amount | undefined;
     /** Settlement fee. Default: 5% of the maximum price. */
     readonly carrierFee?: Amount | undefined;
-    /** Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Default true. */
+    /**
+     * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Default true.
+     */
     readonly localRun?: boolean | undefined;
     /**
-     * Lets a draw without a seed lock its list on chain and wait for one. That can't be undone. `name` is what participants were told
-     * beforehand, and becomes public.
+     * Lets a draw without a seed lock its list on chain and wait for one. That can't be undone. `name` is what
+     * participants were told beforehand, and becomes public.
      */
     readonly draw?: (Pick<DrawOptions, "seedFrom" | "onProgress"> & { readonly name?: string | undefined }) | undefined;
   };
@@ -48,7 +50,10 @@ export type PeriodRequest = Omit<JobRequest, "id" | "draw">;
 export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
   /** The most that one period may cost, with all its attempts. */
   readonly budget: Amount;
-  /** Returns the job of a period such as `2027-01`, or undefined if it has no data. It's only called when a new job is needed. */
+  /**
+   * Returns the job of a period such as `2027-01`, or undefined if it has no data. It's only called when a new job is
+   * needed.
+   */
   readonly getJob: (period: string) => PeriodRequest | undefined | Promise<PeriodRequest | undefined>;
 };
 

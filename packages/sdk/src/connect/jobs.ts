@@ -40,16 +40,18 @@ export type JobCalls = {
   /** Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing. */
   estimateJob(request: EstimateRequest, options?: Pick<RunOptions, "signal">): Promise<JobEstimate & WithWarnings>;
   /**
-   * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call continues, and
-   * pays for no job twice.
+   * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call
+   * continues, and pays for no job twice.
    *
-   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `loadProgram` and `runJob` throw.
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `loadProgram` and
+   *   `runJob` throw.
    */
   runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings>;
   /**
    * Runs a program once for each task. The same call continues an interrupted batch, and pays for no job twice.
    *
-   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and `runBatch` throw.
+   * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and
+   *   `runBatch` throw.
    */
   runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings>;
   /**
@@ -170,7 +172,7 @@ async function load(
   return { pkg, warnings };
 }
 
-/** Gives a rehearsal its seed. Any other package stays as it is. */
+/** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */
 async function withSeed(
   { network }: ConnectionContext,
   client: JobClient,

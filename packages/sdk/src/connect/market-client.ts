@@ -20,10 +20,11 @@ import type { Network } from "../network.ts";
 export type Wallet = WalletClient | LocalAccount | EthersSigner;
 
 /**
- * Creates the client of a network's job market, and checks that wallet, endpoint and market are on the same chain. Without an
- * endpoint in the network, it reads through the wallet.
+ * Creates the client of a network's job market, and checks that wallet, endpoint and market are on the same chain.
+ * Without an endpoint in the network, it reads through the wallet.
  *
- * @throws FatalError `WALLET_MISSING`, `WRONG_CHAIN`, `USAGE_NETWORK`, `CONTRACT_MISSING`; RetryableError `NODE_UNREACHABLE`
+ * @throws FatalError `WALLET_MISSING`, `WRONG_CHAIN`, `USAGE_NETWORK`, `CONTRACT_MISSING`; RetryableError
+ *   `NODE_UNREACHABLE`
  */
 export async function createMarketClient(network: Network, given: Wallet): Promise<MarketClient> {
   const { chainId, market, rpc, rpcLimits, agreement, maxFeeGwei } = network;

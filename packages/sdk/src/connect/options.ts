@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import * as z from "zod";
 
 /**
- * Checks what a caller passed, who may have no type checker. A misspelled limit must not be ignored.
+ * Validates a caller's options at run time, so that a misspelled limit is never ignored.
  *
  * @throws FatalError `INVALID_OPTIONS`
  */

@@ -85,13 +85,13 @@ const JOB_SHAPE = {
   via: z.enum(["relays", "chain", "both"]).optional(),
 };
 
-/** Of a `PeriodRequest`. */
+/** Validates a `PeriodRequest`. */
 export const periodSchema: z.ZodType = z.strictObject({
   ...JOB_SHAPE,
   id: z.undefined("the series gives each job its id").optional(),
 });
 
-/** Of a `SeriesRequest`. */
+/** Validates a `SeriesRequest`. */
 export const seriesSchema: z.ZodType = z.strictObject({
   id: text,
   every: z.enum(["month", "week", "day"]),
@@ -101,7 +101,7 @@ export const seriesSchema: z.ZodType = z.strictObject({
   getJob: z.function(),
 });
 
-/** Of a `JobRequest`. */
+/** Validates a `JobRequest`. */
 export const jobSchema: z.ZodType = z.strictObject({
   ...JOB_SHAPE,
   draw: z
@@ -109,7 +109,7 @@ export const jobSchema: z.ZodType = z.strictObject({
     .optional(),
 } satisfies Shape<JobRequest>);
 
-/** Of a `BatchRequest`. */
+/** Validates a `BatchRequest`. */
 export const batchSchema: z.ZodType = z.strictObject({
   ...COMMON_SHAPE,
   tasks: z.array(z.strictObject({ args, files, stdin: text.optional() })).min(1),
@@ -126,7 +126,7 @@ const OPTIONS_SHAPE = {
   deliveryTimeoutMs: count,
 };
 
-/** Of `BatchOptions`. */
+/** Validates `BatchOptions`. */
 export const batchOptionsSchema: z.ZodType = z.strictObject({
   ...OPTIONS_SHAPE,
   onProgress: callback,
@@ -145,14 +145,14 @@ const RUN_OPTIONS_SHAPE = {
   diagnose: z.looseObject({}).optional(),
 };
 
-/** Of `SeriesOptions`. */
+/** Validates `SeriesOptions`. */
 export const seriesOptionsSchema: z.ZodType = z.strictObject({
   ...RUN_OPTIONS_SHAPE,
   onCertificate: z.function(),
   store: z.object({ load: z.function(), save: z.function() }).optional(),
 });
 
-/** Of `RunOptions`. */
+/** Validates `RunOptions`. */
 export const runOptionsSchema: z.ZodType = z.strictObject({
   ...RUN_OPTIONS_SHAPE,
   onResult: callback,

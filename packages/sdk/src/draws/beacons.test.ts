@@ -35,7 +35,7 @@ test("rejects other encodings of a valid signature, which would hash to other se
   for (const other of [uncompressed, unreduced]) assert.equal(await verifyRound(quicknet, round, other), undefined);
 });
 
-test("a time gets the first round that isn't before it", () => {
+test("maps a time to the first round at or after it", () => {
   const time = Date.parse("2023-08-23T15:59:24Z") / 1_000;
   assert.equal(getRoundTime(quicknet, 1_000), time);
   assert.deepEqual(
@@ -44,7 +44,7 @@ test("a time gets the first round that isn't before it", () => {
   );
 });
 
-test("the test beacon counts only on a local chain", () => {
+test("accepts the test beacon only on a local chain", () => {
   assert.deepEqual([1, 8_453, 999_999].map(getBeacons), [[quicknet], [quicknet], [quicknet]]);
   assert.deepEqual(getBeacons(31_337), [testBeacon, quicknet]);
 });

@@ -4,7 +4,7 @@ import type { BeaconName } from "@quorate/programs";
 /** A randomness beacon with drand's scheme `bls-unchained-g1-rfc9380`. */
 export type Beacon = {
   readonly name: BeaconName;
-  /** What relays call it, in hex. */
+  /** Its chain hash in hex, which identifies it to relays. */
   readonly hash: string;
   /** Compressed point of BLS12-381's G2, in hex. Never taken from a certificate or a relay. */
   readonly publicKey: string;
@@ -12,13 +12,16 @@ export type Beacon = {
   readonly genesis: number;
   /** Seconds between rounds. */
   readonly period: number;
-  /** Least seconds from a commitment's block to its round. Raising it would turn honest certificates into refused ones. */
+  /**
+   * The minimum time from a commitment's block to its round, in seconds. Raising it would invalidate honest
+   * certificates.
+   */
   readonly margin: number;
 };
 
 /**
- * The League of Entropy's beacon, as announced at https://drand.love/blog/2023/10/16/quicknet-is-live. The margin is for a block's time
- * that lags behind the real one, and for reorgs.
+ * The League of Entropy's beacon, as announced at https://drand.love/blog/2023/10/16/quicknet-is-live. The margin is
+ * for a block's time that lags behind the real one, and for reorgs.
  */
 export const quicknet: Beacon = {
   name: "drand quicknet",
@@ -30,7 +33,7 @@ export const quicknet: Beacon = {
   margin: 600,
 };
 
-/** The local market's beacon. Its secret key is public, so it counts only on a local chain. */
+/** The local market's beacon. Its secret key is public, so it's only accepted on a local chain. */
 export const testBeacon: Beacon = {
   name: "the test beacon",
   hash: "a0f50614fc7b3470883040bf970c8412ffc0b0ca47eddbc64756ed3abc87182e",
@@ -41,7 +44,7 @@ export const testBeacon: Beacon = {
   margin: 2,
 };
 
-/** The beacons that count on a chain, the preferred one first. */
+/** The beacons that are accepted on a chain, preferred one first. */
 export function getBeacons(chainId: number): readonly Beacon[] {
   return isLocalChain(chainId) ? [testBeacon, quicknet] : [quicknet];
 }

@@ -8,7 +8,7 @@ import { isDrawName } from "./draw-name.ts";
 import { type Commitment, getDrawDigest, readCommitment } from "./registry.ts";
 
 /**
- * Checks what needs no chain: the name, and that the seed is the randomness of a round that the beacon signed.
+ * Runs the offline checks: the name is valid, and the seed is the randomness of a round that the beacon signed.
  *
  * @param seed In hex without `0x`.
  * @returns The beacon. Undefined where a block decides.
@@ -26,7 +26,8 @@ export async function checkSignature(source: SeedSource, seed: string, chainId: 
 }
 
 /**
- * Checks that the account committed to exactly this draw, and that the commitment leads to this round or block and no other.
+ * Checks that the account committed to exactly this draw, and that the commitment leads to this round or block and no
+ * other.
  *
  * @param parameters `beacon` is what {@link checkSignature} returned.
  * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.

@@ -4,18 +4,17 @@ import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource }
 import { type Address, isAddressEqual, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
 import { read } from "../internal/read.ts";
 
-/** A draw whose number is a block's. */
+/** A draw whose seed is a block hash. */
 export type DrawnByBlock = {
   readonly source: DrawSource;
-  /** The argument that says where the number comes from. */
+  /** The argument that names the seed's source. */
   readonly from: string;
 };
 
 /**
- * Finds out from the arguments of a program whether a block decides.
+ * Reads from a program's arguments whether its seed is a block hash.
  *
- * @param args Of its manifest.
- * @returns Undefined when it draws nothing, or by a number from elsewhere.
+ * @returns Undefined if it isn't a draw, or its seed has another source.
  */
 export function drawnByBlock(args: readonly string[]): DrawnByBlock | undefined {
   for (const from of args) {
@@ -28,21 +27,24 @@ export function drawnByBlock(args: readonly string[]): DrawnByBlock | undefined 
 /** Parameters of {@link checkDraw}. */
 export type CheckDrawParameters = {
   readonly drawn: DrawnByBlock;
-  /** The list and the program; its settings are all arguments, the number and its source included. */
+  /** The list and the program. Its settings are all of the arguments, including the seed and its source. */
   readonly draw: FixedDraw;
-  /** Account that asks for the draw. */
+  /** The account that requested the draw. */
   readonly requester: Address;
   readonly chainId: number;
-  /** The setting that the program takes its seed from. Default `seed`, or without that the one that holds the block's hash. */
+  /**
+   * The setting that the program reads its seed from. Default: `seed` if present, or else the one that holds the block
+   * hash.
+   */
   readonly seedName?: string;
 };
 
 /**
- * Holds the number of a draw against the chain: whether list, program and settings were fixed before anybody could know it.
+ * Verifies on chain that a draw's list, program and settings were locked before anyone could know its seed.
  *
- * @param node Reads the chain; a `fallback` transport names several nodes, which have to agree.
- * @param parameters The draw.
- * @throws FatalError `DRAW_REFUSED` when somebody could have chosen who wins; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ * @param node With a `fallback` transport, its RPC endpoints must agree.
+ * @throws FatalError `DRAW_REFUSED` if someone could have chosen the winners; RetryableError `NODE_UNREACHABLE`,
+ *   `NODE_REFUSED`.
  */
 export async function checkDraw(
   node: PublicClient,
@@ -63,7 +65,7 @@ export async function checkDraw(
   });
   const { fixed, decides } = value;
   const others = draw.settings.filter((arg) => arg !== from);
-  // The program draws by this argument, whichever other one holds the block's hash.
+  // The program uses this argument as its seed, even if another one holds the block hash.
   const named = others.find((arg) => arg.startsWith(`${seedName ?? "seed"}=`));
   const seed = named ?? others.find((arg) => seedName === undefined && arg.endsWith(`=${decides.hash}`));
   const settings = others.filter((arg) => arg !== seed);
@@ -71,7 +73,7 @@ export async function checkDraw(
     source.chainId === chainId &&
     seed?.slice(seed.indexOf("=") + 1) === decides.hash &&
     new Set(draw.settings.map((arg) => arg.split("=")[0])).size === draw.settings.length &&
-    // The note has one setting a line, so a line break would let it stand for two sets of settings.
+    // The note has one setting per line, so a line break would make it ambiguous.
     !settings.some((arg) => arg.includes("\n")) &&
     fixed.blockNumber === source.block - DRAW_LATER &&
     isAddressEqual(fixed.from, requester) &&

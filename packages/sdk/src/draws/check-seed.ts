@@ -7,11 +7,12 @@ import { fixedDrawOf } from "./fixed-draw-of.ts";
 import { verifyDraw } from "./verify-draw.ts";
 
 /**
- * Refuses a draw whose certificate checkers would refuse, before anything is paid. A typed seed passes, and so does any other job.
+ * Rejects a draw before anything is paid if its certificate would fail verification. Typed seeds and jobs that aren't
+ * draws pass.
  *
- * @param client Market client; it needs no wallet.
- * @param pkg Ready to be sent, with its seed.
- * @param requester Account that will request the job.
+ * @param client Needs no wallet.
+ * @param pkg The final package, with its seed.
+ * @param requester The account that will request the job.
  * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_REFUSED`, `NODE_UNREACHABLE`.
  */
 export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {

@@ -20,9 +20,11 @@ export type Committed = Commitment & { readonly beacon: Beacon | undefined; read
 const BLOCK_DELAY = { local: 2, real: 30 } as const;
 
 /**
- * Commits to a draw, unless the account has done so before. The contract takes one commitment, so nothing needs to be journaled here.
+ * Commits to a draw, unless the account has done so before. The contract takes one commitment, so nothing needs to be
+ * journaled here.
  *
- * @throws FatalError `DRAW_FIXED`, `DRAW_REGISTRY_MISSING`; RetryableError `BEACON_UNREACHABLE`; those of a write.
+ * @throws FatalError `DRAW_FIXED`, `DRAW_REGISTRY_MISSING`; RetryableError `BEACON_UNREACHABLE`; the errors of a write
+ *   action.
  */
 export async function commitDraw(
   client: MarketClient,
@@ -39,7 +41,7 @@ export async function commitDraw(
     if (beacon === undefined && getDrawDigest(draw, "block") !== found.digest) throw lockedOtherwise(id, found);
     return { ...found, beacon, isNew: false };
   };
-  // A transaction of a page that was closed may be this very commitment.
+  // A pending transaction from a closed tab may be this same commitment.
   const earlier = (await find()) ?? (await untilMined(client, waiting).then(find));
   if (earlier !== undefined) return earlier;
 
@@ -63,7 +65,7 @@ export async function commitDraw(
     (error: unknown) => ({ error }),
   );
   signal?.throwIfAborted();
-  // Whatever the wallet said, the registry knows.
+  // The registry is the source of truth, whatever the wallet reported.
   const made = await find();
   if (made !== undefined) return { ...made, isNew: true };
   if (failure !== undefined) throw failure.error;

@@ -42,7 +42,10 @@ function clean(name: string): string {
     .trim();
 }
 
-/** What is left of a name without case, accents, spaces, punctuation and lookalikes. Keys on chain depend on it: it can never change. */
+/**
+ * What is left of a name without case, accents, spaces, punctuation and lookalikes. Keys on chain depend on it: it can
+ * never change.
+ */
 function fold(name: string): string {
   const plain = name
     .normalize("NFKD")
@@ -55,7 +58,10 @@ function fold(name: string): string {
   return latin.join("").replaceAll("rn", "m");
 }
 
-/** Whether a checker may show this name. Characters without a meaning in this engine's Unicode could fold differently in the next. */
+/**
+ * Whether a checker may show this name. Characters without a meaning in this engine's Unicode could fold differently in
+ * the next.
+ */
 export function isDrawName(name: string): boolean {
   const isPlain = name === clean(name) && !/\p{C}/u.test(name);
   return isPlain && [...name].length <= MAX_LENGTH && /[\p{L}\p{N}]/u.test(name);
@@ -64,7 +70,6 @@ export function isDrawName(name: string): boolean {
 /**
  * Cleans up the name under which a draw is announced.
  *
- * @param typed As the organizer wrote it.
  * @throws FatalError `DRAW_NAME_INVALID`
  */
 export function parseDrawName(typed: string): string {

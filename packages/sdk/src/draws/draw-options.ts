@@ -1,6 +1,6 @@
 import type { BeaconName } from "@quorate/programs";
 
-/** How far a draw is. */
+/** The progress of a draw. */
 export type DrawProgress =
   /** The chain had no registry yet, and this account deployed it. */
   | { readonly step: "deployed" }
@@ -14,11 +14,14 @@ export type DrawProgress =
 /** How a draw gets its seed. */
 export type DrawOptions = {
   /**
-   * Default: the beacon. If none of its relays answers, a block decides a draw without a name, or on a local chain. An existing
-   * commitment keeps its source.
+   * Default: the beacon. If none of its relays answers, a block decides a draw without a name, or on a local chain. An
+   * existing commitment keeps its source.
    */
   readonly seedFrom?: "beacon" | "block" | undefined;
-  /** Base URLs of beacon relays. Default: drand's public ones, and none on a local chain, where the market's relays serve a test beacon. */
+  /**
+   * Base URLs of beacon relays. Default: drand's public ones, and none on a local chain, where the market's relays
+   * serve a test beacon.
+   */
   readonly beaconRelays?: readonly string[] | undefined;
   /** Blocks to wait for, after the commitment and after a block that decides, that block included. Default 1. */
   readonly confirmations?: number | undefined;

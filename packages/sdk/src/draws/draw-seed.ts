@@ -13,9 +13,12 @@ import { readDraw } from "./read-draw.ts";
 
 /** Parameters of {@link drawSeed}. */
 export type DrawSeedParameters = DrawOptions & {
-  /** List, program and settings, as `fixedDrawOf` makes them. */
+  /** The list, program and settings, from `toFixedDraw`. */
   readonly draw: FixedDraw;
-  /** The name that participants were told beforehand. It becomes public. Without one, checkers warn that other tries can't be ruled out. */
+  /**
+   * The name that participants were told beforehand. It becomes public. Without one, checkers warn that other tries
+   * can't be ruled out.
+   */
   readonly name?: string | undefined;
   /** Tells unnamed draws of one list apart, as the `name` of `fixDraw` does. It stays off the chain. */
   readonly label?: string | undefined;
@@ -23,14 +26,14 @@ export type DrawSeedParameters = DrawOptions & {
   readonly nothingIsPending?: boolean | undefined;
 };
 
-/** What {@link drawSeed} returns: the two settings that the program still lacks. */
+/** The two settings that the program still needs. */
 export type DrawSeedReturnType = {
   readonly seed: string;
   /** Where the seed comes from, with all that a checker needs to find the commitment. */
   readonly source: string;
 };
 
-/** What {@link drawSeed} throws. */
+/** Errors that {@link drawSeed} can throw. */
 export type DrawSeedErrorType =
   | FixDrawErrorType
   | { readonly code: "DRAW_NAME_INVALID" | "DRAW_REGISTRY_MISSING" | "BEACON_UNREACHABLE" };

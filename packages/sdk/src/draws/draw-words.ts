@@ -3,7 +3,7 @@ import type { SeedSource } from "@quorate/programs";
 import type { Address } from "viem";
 import type { Commitment } from "./registry.ts";
 
-/** What a reader is told of a draw that passed. See `VerifiedDraw`. */
+/** The description of a verified draw. See `VerifiedDraw`. */
 export type DrawFacts = {
   readonly words: string;
   readonly caveat?: string;
@@ -22,7 +22,7 @@ export function describeBlockMaker(chainId: number): string {
   return "The validator or sequencer that made the block could have chosen that hash.";
 }
 
-/** What a reader is told of a draw whose commitment and seed were verified. */
+/** Describes a draw whose commitment and seed were verified. */
 export function describeCommitted(
   account: Address,
   source: SeedSource,

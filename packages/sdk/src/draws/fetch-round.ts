@@ -13,7 +13,7 @@ export const DRAND_RELAYS: readonly string[] = [
 export type Round = { readonly round: number; readonly signature: string; readonly seed: string };
 
 const TIMEOUT_MS = 10_000;
-/** An honest answer has about 200. */
+/** A valid response has about 200. */
 const MAX_BYTES = 4_096;
 const answerSchema = z.object({ round: z.int().positive(), signature: z.string().regex(/^[0-9a-f]{96}$/) });
 

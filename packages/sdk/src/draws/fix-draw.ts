@@ -17,37 +17,39 @@ import type { SendingStore } from "../sending-store.ts";
 
 /** Parameters of {@link fixDraw}. */
 export type FixDrawParameters = {
-  /** List, program and settings, as `fixedDrawOf` makes them. */
+  /** The list, program and settings, from `toFixedDraw`. */
   readonly draw: FixedDraw;
-  /** Tells draws of one list apart, such as those of each month. One list has one draw unless told. */
+  /** Distinguishes several draws from one list, such as monthly ones. By default a list has only one draw. */
   readonly name?: string;
-  /** Ends the wait; what was sent stays sent, and the next call waits for it. */
+  /** Stops waiting. It doesn't cancel the transaction, and the next call waits for it. */
   readonly signal?: AbortSignal;
-  /** For a receipt, milliseconds. Default 180,000. */
+  /** How long to wait for a receipt, in milliseconds. Default 180,000. */
   readonly timeoutMs?: number;
-  /** Set after looking at the wallet's history, when a wallet never answered whether it sent: says that nothing is pending. */
+  /**
+   * If the wallet never reported whether it sent the transaction, check its history, and set this to confirm that
+   * nothing is pending.
+   */
   readonly nothingIsPending?: boolean;
 };
 
-/** What {@link fixDraw} returns. */
+/** Return type of {@link fixDraw}. */
 export type FixDrawReturnType = {
-  /** Transaction that fixed the draw. */
+  /** The transaction that locked the draw. */
   readonly note: Hex;
-  /** False when an earlier call had sent it. */
+  /** False if an earlier call sent it. */
   readonly isNew: boolean;
 };
 
-/** What {@link fixDraw} throws. */
+/** Errors that {@link fixDraw} can throw. */
 export type FixDrawErrorType = ReadErrorType | { readonly code: WriteErrorCode | "DRAW_FIXED" };
 
-/** What is known of the transaction that fixes a draw. */
+/** The saved state of the transaction that locks a draw. */
 type Note = {
-  /** What it says. */
   readonly text: string;
-  /** The number that the account's next transaction had before anything was sent. */
+  /** The account's next nonce before anything was sent. */
   readonly since: number;
   readonly progress: SendProgress<"note">;
-  /** Set once it was mined: a wallet may have sent it again under another hash. */
+  /** The hash that was mined, which differs if the wallet replaced the transaction. */
   readonly mined?: Hex | undefined;
 };
 
@@ -71,18 +73,18 @@ const noteSchema = z.object({
   }),
 });
 
-/** Transactions that an account made since, which are looked through for a note whose wallet never answered. */
+/** How many of the account's later transactions to search for a note that the wallet never confirmed. */
 const MOST_LOOKED_THROUGH = 32;
 
 /**
- * Fixes a draw on chain, before anybody can know the number that decides; {@link readDraw} gets that. One list gets one number, wherever
- * a page closes or a process dies, and however often it's asked for: whoever could ask again would choose who wins.
+ * Locks a draw on chain before anyone can know its seed, which {@link readDraw} then reads. A list gets exactly one
+ * seed, even across crashes and repeated calls, because anyone who could retry could choose the winners.
  *
- * @deprecated Use `drawSeed`. Only this client's store keeps such a draw from being repeated, and a block's maker can choose its seed.
- * @param client Market client with a wallet. Its `sending` has to outlive the process.
- * @param parameters What is fixed.
- * @throws A {@link FixDrawErrorType}: `DRAW_FIXED` when the list was fixed before with another program or other settings;
- * `TRANSACTION_UNKNOWN` when what was sent may still be mined.
+ * @deprecated Use `drawSeed`. Only this client's store keeps such a draw from being repeated, and a block builder can
+ *   choose its seed.
+ * @param client Needs a wallet, and a `sending` store that outlives the process.
+ * @throws A {@link FixDrawErrorType}. `DRAW_FIXED` if the list was already locked with another program or other
+ *   settings. `TRANSACTION_UNKNOWN` if the transaction may still be mined.
  */
 export async function fixDraw(
   client: MarketClient,
@@ -111,7 +113,7 @@ export async function fixDraw(
       save: (progress: SendProgress<"note">) => keep({ ...(known as Note), progress }),
     };
     if (known !== undefined) {
-      // Its answer was lost: whatever the account has under way may be the note.
+      // The wallet's response was lost, so any pending transaction of the account could be the note.
       if (known.progress.askedWalletAt !== undefined) await untilMined(client, sender);
       const note =
         (await stillMined(client, known)) ??
@@ -165,7 +167,7 @@ async function stillMined(client: MarketClient, { mined }: Note): Promise<Hex | 
   return mined === undefined ? undefined : (await findReceipt(client, mined))?.transactionHash;
 }
 
-/** A note that was mined, though its wallet never said so, or sent it again with a higher fee. */
+/** Finds a mined note that the wallet never reported, or that it replaced with a higher fee. */
 async function findNote(client: MarketClient, from: Address, { text, since }: Note): Promise<Hex | undefined> {
   const next = await read(client.public.getTransactionCount({ address: from, blockTag: "latest" }));
   for (let nonce = since; nonce < Math.min(next, since + MOST_LOOKED_THROUGH); nonce++) {

@@ -3,10 +3,10 @@ import type { FixedDraw } from "@quorate/programs";
 import { sha256 } from "viem";
 
 /**
- * What a draw depends on beside its number.
+ * Extracts everything that a draw depends on, other than its seed.
  *
- * @param pkg The draw, with or without its number.
- * @param later Names of the settings that may only come once the list is fixed.
+ * @param pkg The draw, with or without its seed.
+ * @param later The names of the settings that are only known after the list is locked.
  */
 export function fixedDrawOf(pkg: Package, later: readonly string[]): FixedDraw {
   const { manifest, files } = pkg;

@@ -9,34 +9,34 @@ import { read } from "../internal/read.ts";
 
 /** Parameters of {@link readDraw}. */
 export type ReadDrawParameters = {
-  /** Transaction that fixed the draw. */
+  /** The transaction that locked the draw. */
   readonly note: Hex;
-  /** Blocks until the one that decides counts, itself included. Default 1. */
+  /** Confirmations to wait for on the deciding block, including that block. Default 1. */
   readonly confirmations?: number;
-  /** Ends the wait. */
+  /** Stops waiting. */
   readonly signal?: AbortSignal;
-  /** Told the block that decides while it's waited for; undefined while no block has the transaction. */
+  /**
+   * Called with the deciding block's number while waiting for it, or with undefined while the transaction is pending.
+   */
   readonly onWait?: (block: bigint | undefined) => void;
 };
 
-/** What {@link readDraw} returns. */
+/** Return type of {@link readDraw}. */
 export type ReadDrawReturnType = {
   readonly number: Hex;
-  /** Where it comes from, as programs and checks read it. */
+  /** The seed's source, in the format that programs and checkers read. */
   readonly source: string;
-  /** Block whose hash the number is. */
+  /** The block whose hash is the seed. */
   readonly block: bigint;
 };
 
-/** What {@link readDraw} throws. */
+/** Errors that {@link readDraw} can throw. */
 export type ReadDrawErrorType = ReadErrorType;
 
 /**
- * Waits for the block that decides a draw, and reads its number.
+ * Waits for the block that decides a draw, and reads its seed.
  *
  * @deprecated Use `drawSeed`.
- * @param client Market client.
- * @param parameters What {@link fixDraw} sent, and how long to wait.
  * @throws A {@link ReadDrawErrorType}.
  */
 export async function readDraw(
@@ -46,7 +46,7 @@ export async function readDraw(
   const { public: node, chainId, agreement } = client;
   for (;;) {
     signal?.throwIfAborted();
-    // Looked up each time: a reorganization may have moved it.
+    // Look it up each time, because a reorg may have moved it.
     const fixedAt = (await findReceipt(client, note))?.blockNumber;
     const block = fixedAt === undefined ? undefined : fixedAt + DRAW_LATER;
     const head = await read(node.getBlockNumber({ cacheTime: 0 }));

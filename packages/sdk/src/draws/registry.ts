@@ -5,7 +5,10 @@ import { type Address, type Hex, keccak256, type PublicClient, stringToHex } fro
 import { read } from "../internal/read.ts";
 import { getNameKey } from "./draw-name.ts";
 
-/** The address of `DrawRegistry` on every chain. It's never taken from a certificate: each copy of the contract would be another try. */
+/**
+ * The address of `DrawRegistry` on every chain. It's never taken from a certificate: each copy of the contract would be
+ * another try.
+ */
 export const DRAW_REGISTRY: Address = "0x7a40666f6556736fcF73Df29A9Fb0b1640BDb95E";
 
 /** What an account committed to. Times are unix seconds. */
@@ -18,7 +21,7 @@ export type Commitment = {
   readonly drawCount: number;
 };
 
-/** Binds everything that the winners depend on, beside the seed itself. The order of the settings doesn't matter. */
+/** Hashes everything that the winners depend on, other than the seed. The order of the settings doesn't matter. */
 export function getDrawDigest({ list, program, settings }: FixedDraw, source: BeaconName | "block"): Hex {
   return keccak256(stringToHex(JSON.stringify(["Quorate draw", 1, list, program, [...settings].sort(), source])));
 }

@@ -16,7 +16,7 @@ export type VerifyDrawParameters = {
   readonly chainId: number;
   /** Reads that chain. Without it, only what needs no chain is checked. */
   readonly client?: PublicClient | undefined;
-  /** Ends the wait for the chain, with the state `unknown`. */
+  /** Stops waiting for the chain. The state is then `unknown`. */
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -39,9 +39,8 @@ export type VerifiedDraw = {
 };
 
 /**
- * Checks whether anybody could choose the seed of a draw, or try again. What is wrong with the draw is never thrown.
- *
- * @param parameters The draw, and the chain to check it against.
+ * Checks whether anyone could have chosen a draw's seed or repeated the draw. Problems with the draw are returned,
+ * never thrown.
  */
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
   const { program, args, signal } = parameters;

@@ -21,7 +21,7 @@ type Draw = {
  * Verifies a draw with a commitment in the registry.
  *
  * @returns Undefined if no chain was asked.
- * @throws FatalError `DRAW_REFUSED`; those of a read.
+ * @throws FatalError `DRAW_REFUSED`; chain read errors.
  */
 export async function verifyCommitted(draw: Draw, source: SeedSource): Promise<DrawFacts | undefined> {
   const { program, args, seedName, fromName, listHash, requester, chainId, client } = draw;

@@ -9,33 +9,29 @@ import { outbid } from "./outbid.ts";
 import { revertOf } from "./revert-of.ts";
 import { findOutgoing, type Outgoing, settleOutgoing, type Turn, takeTurn } from "./turn.ts";
 
-/** How long a receipt is waited for unless told, milliseconds. */
+/** The default for `timeoutMs`. */
 export const RECEIPT_TIMEOUT_MS = 180_000;
 
-/** Age of a signature after which today's fees are looked at, milliseconds. */
+/** How old a signature has to be before its fees are compared with current ones. */
 const OUTBID_AFTER_MS = 30_000;
 
-/** After so many looks in a row at which the number is used and no receipt is there, its block is looked for. */
+/** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const LOOKS = 5;
 
-/** What {@link awaitMined} needs beside the transaction. */
+/** Options of {@link awaitMined}. */
 export type AwaitMinedOptions = WriteOptions & {
-  /** Names the cause when it reverted. */
+  /** Used to find the revert reason. */
   readonly call?: CallOrCreation | undefined;
-  /** The account's turn, when the caller has it. */
+  /** The account's nonce lock, if the caller holds it. */
   readonly turn?: Turn | undefined;
 };
 
 /**
- * Waits until a transaction of a local account is mined. Meanwhile it is sent again, and signed again with a higher fee when gas
- * costs more than it offers; so is whatever the account sent before and the chain has to take first.
+ * Waits until a local account's transaction is mined. Meanwhile it rebroadcasts the transaction, and bumps its fee if
+ * gas prices have risen. It does the same for the account's earlier transactions, which must be mined first.
  *
- * @param client - market client with the account
- * @param account - sender
- * @param outgoing - the transaction
- * @param options - signal, time limit, confirmations, hook before a new version is sent
- * @returns hash and receipt of the version that was mined
- * @throws the contract's refusal; TRANSACTION_UNKNOWN; TRANSACTION_REPLACED when another transaction took its number
+ * @returns The hash and receipt of the version that was mined.
+ * @throws A contract revert; `TRANSACTION_UNKNOWN`; `TRANSACTION_REPLACED` if another transaction used its nonce.
  */
 export async function awaitMined(
   client: MarketClient,
@@ -49,14 +45,14 @@ export async function awaitMined(
   const patienceMs = client.outbidAfterMs ?? OUTBID_AFTER_MS;
   const until = performance.now() + timeoutMs;
   const hashes = new Set(outgoing.versions.map((raw) => keccak256(raw)));
-  // One that was signed long ago may be far too cheap: no need to wait for it first.
+  // An old signature may be far too cheap, so don't wait before bumping it.
   let pushAt = performance.now() + (isOlderThan(outgoing, patienceMs) ? 0 : patienceMs / 2);
   let pushing: Promise<void> | undefined;
   let tooDear = false;
   let used = 0;
   const done = new AbortController();
   const push = async (own: Turn): Promise<void> => {
-    // Not the turn's own count: it may last for blocks.
+    // Don't use the lock's cached nonces: it may have been held for several blocks.
     const mined = await client.public.getTransactionCount({ address, blockTag: "latest" });
     for (const each of own.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce)) {
       const isNext = each.nonce === mined && isOlderThan(each, patienceMs);
@@ -71,7 +67,7 @@ export async function awaitMined(
       const found = await look(client, address, nonce, hashes);
       if (found?.receipt !== undefined && (await isDeep(client, found.receipt, confirmations))) {
         const { receipt } = found;
-        // A disk that is full by now doesn't undo what was mined, and the chain says the same next time.
+        // A full disk doesn't undo a mined transaction, and the chain will report it again next time.
         const settling = (turn?.settle(nonce) ?? settleOutgoing(client, address, nonce)).catch(() => {});
         if (turn !== undefined) await settling;
         if (receipt.status === "reverted") throw await revertOf(client, receipt, options.call, address);
@@ -84,7 +80,7 @@ export async function awaitMined(
       if (performance.now() > until) throw unseen(hashes, tooDear);
       if (performance.now() >= pushAt && pushing === undefined) {
         pushAt = performance.now() + patienceMs / 2;
-        // In the background: whoever has the turn may wait for a block, and this one's receipt may come first.
+        // In the background, because the lock's holder may be waiting for a block, and this receipt may arrive first.
         pushing = (turn === undefined ? takeTurn(client, address, push, done.signal) : push(turn))
           .catch(() => {})
           .finally(() => {
@@ -95,18 +91,20 @@ export async function awaitMined(
     }
   } finally {
     done.abort();
-    // What it signs would be stored in the caller's record after the caller went on.
+    // Otherwise a new version could be stored in the caller's record after the caller has moved on.
     await pushing;
   }
 }
 
 function isOlderThan({ signedAt }: Outgoing, ms: number): boolean {
   const age = Date.now() - signedAt;
-  // A clock that was set back must not stop everything until the old time returns.
+  // If the clock was set back, don't stall until it catches up.
   return age >= ms || age < 0;
 }
 
-/** Receipt of any version; whether the number is used without one. Undefined when the node is silent: that says nothing. */
+/**
+ * Polls for any version's receipt, and for whether the nonce is used. Undefined if the RPC endpoint doesn't respond.
+ */
 async function look(
   client: MarketClient,
   address: Address,
@@ -114,7 +112,7 @@ async function look(
   hashes: Set<Hex>,
 ): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
   try {
-    // Somebody who waited for a later transaction of the account may have raised the fee of this one.
+    // A caller that waited for a later transaction of the account may have bumped this one's fee.
     for (const raw of (await findOutgoing(client, address, nonce))?.versions ?? []) hashes.add(keccak256(raw));
     for (const hash of [...hashes].reverse()) {
       const receipt = await findReceipt(client, hash);
@@ -144,7 +142,7 @@ async function sendAgain(client: MarketClient, { versions }: Outgoing): Promise<
   try {
     await broadcast(client, raw, keccak256(raw));
   } catch {
-    // It was out before: only the receipt decides.
+    // It was already broadcast, so only the receipt matters.
   }
 }
 

@@ -7,30 +7,28 @@ import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
 import { revertOf } from "./revert-of.ts";
 
-/** After so many looks in a row at which the number is used and no receipt is there, its block is looked for. */
+/** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const LOOKS = 5;
 
 /** A transaction that a wallet signed and sent in one step. */
 export type WalletTransaction = {
   readonly hash: Hex;
   readonly from: Address;
-  /** Its number, where it is known. */
+  /** Undefined until it's known. */
   readonly nonce?: number | undefined;
 };
 
-/** Who wants to know the number that a wallet gave its transaction. */
+/** A callback for the nonce that a wallet chose. */
 export type NumberOptions = {
-  /** Told the number once a node knows the transaction. */
+  /** Called with the nonce once an RPC endpoint has the transaction. */
   readonly onNumbered?: ((nonce: number) => Promise<void>) | undefined;
 };
 
 /**
- * Waits for the receipt of a wallet's transaction. Notices also what happened while nobody looked: its number was used by another one.
+ * Waits for the receipt of a wallet's transaction. It also detects a replacement that was mined while nobody was
+ * watching.
  *
- * @param client - market client
- * @param sent - the transaction
- * @param options - as of {@link awaitReceipt}; `onNumbered` is told the number once a node knows the transaction
- * @throws as {@link awaitReceipt}
+ * @throws The errors of {@link awaitReceipt}.
  */
 export async function awaitWallet(
   client: MarketClient,
@@ -43,7 +41,7 @@ export async function awaitWallet(
   try {
     return await Promise.race([
       awaitReceipt(client, sent.hash, { ...options, signal, from: sent.from }),
-      // Only its finding counts: a wait that was ended found nothing.
+      // Only a detected replacement matters. An aborted watch found nothing.
       watching.then((error) => (error === undefined ? new Promise<never>(() => {}) : Promise.reject(error))),
     ]);
   } catch (error) {
@@ -51,7 +49,7 @@ export async function awaitWallet(
     throw error;
   } finally {
     done.abort();
-    // The number is stored in the caller's record: not after the caller went on.
+    // The nonce is stored in the caller's record, which mustn't happen after the caller has moved on.
     await watching;
   }
 }
@@ -73,7 +71,7 @@ async function watch(
       used = isUsed && (await findReceipt(client, hash)) === undefined ? used + 1 : 0;
       if (used > 0 && used % LOOKS === 0 && (await isReplaced(client, from, nonce, [hash])) === true) break;
     } catch {
-      // A node that is silent, or does not know the transaction yet.
+      // The RPC endpoint is down, or doesn't have the transaction yet.
       used = 0;
     }
     await pause(client.public.pollingInterval, signal).catch(() => {});
@@ -82,12 +80,7 @@ async function watch(
   return replacedInWallet(hash);
 }
 
-/**
- * A transaction whose number another one used.
- *
- * @param hash - of the transaction without effect
- * @param details - what is known of the other one
- */
+/** The error for a transaction whose nonce was used by another one. */
 export function replacedInWallet(hash: Hex, details: Readonly<Record<string, string>> = {}): RetryableError {
   return new RetryableError(
     "TRANSACTION_REPLACED",
@@ -97,13 +90,10 @@ export function replacedInWallet(hash: Hex, details: Readonly<Record<string, str
 }
 
 /**
- * Waits for the receipt of a transaction.
+ * Waits for a transaction's receipt. `call` and `from` are used to find the revert reason.
  *
- * @param client - market client
- * @param hash - transaction
- * @param options - signal, time limit, confirmations; `call` and `from` name the cause when it reverted
- * @returns hash (of the replacement with the same content, if the wallet sped it up) and receipt
- * @throws the contract's refusal; TRANSACTION_UNKNOWN; TRANSACTION_REPLACED
+ * @returns The hash and receipt, which are the replacement's if the wallet sped the transaction up.
+ * @throws A contract revert, `TRANSACTION_UNKNOWN` or `TRANSACTION_REPLACED`.
  */
 export async function awaitReceipt(
   client: MarketClient,

@@ -5,22 +5,20 @@ import type { MarketClient } from "../client.ts";
 import { gasMissing } from "../errors.ts";
 
 /**
- * Broadcasts a signed transaction; doing so again is harmless.
+ * Broadcasts a signed transaction. Safe to repeat. A missing response isn't an error, because the receipt decides.
  *
- * @param client - market client
- * @param raw - serialized transaction
- * @param hash - its hash
- * @throws TRANSACTION_REJECTED, INSUFFICIENT_GAS_FUNDS when the node answered that it will not take it and does not know it; an answer
- * that never came is no error here: the receipt decides
+ * @throws `TRANSACTION_REJECTED` or `INSUFFICIENT_GAS_FUNDS` if the RPC endpoint rejects the transaction and doesn't
+ *   have it.
  */
 export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Promise<void> {
   try {
     await client.public.sendRawTransaction({ serializedTransaction: raw });
   } catch (cause) {
     const verdict = judgeBroadcast(cause);
-    // A node that fails in itself may have passed the transaction on: that is no refusal either.
+    // An internal error isn't a rejection either: the endpoint may have forwarded the transaction.
     if (!answeredByNode(cause) || verdict === "known" || (verdict === "unknown" && hasFailed(cause))) return;
-    // "Nonce too low" is also what a node says that has just mined it, and another one behind it may not know that yet.
+    // An endpoint that has just mined it also says "nonce too low", and the next server behind the same URL may not
+    // know yet.
     for (let look = verdict === "nonce-too-low" ? LOOKS : 1; look > 0; look--) {
       if (await isKnown(client, hash)) return;
       if (look > 1) await pause(Math.min(client.public.pollingInterval, LOOK_MS));
@@ -34,10 +32,10 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
   }
 }
 
-/** Looks for a transaction whose number is used. */
+/** How often to poll for a transaction whose nonce is used. */
 const LOOKS = 10;
 
-/** Longest pause between two of them, milliseconds. */
+/** The longest pause between those polls. */
 const LOOK_MS = 1_000;
 
 const CURES: Readonly<Record<string, string>> = {
@@ -46,28 +44,23 @@ const CURES: Readonly<Record<string, string>> = {
     "Either gas costs more now, or another transaction of this account is waiting, perhaps from another computer. Try again in a minute.",
 };
 
-/**
- * Whether a node has a transaction, in a block or waiting.
- *
- * @param client - market client
- * @param hash - its hash
- */
+/** Whether the RPC endpoint has a transaction, mined or pending. */
 export async function isKnown(client: MarketClient, hash: Hex): Promise<boolean> {
   try {
     await client.public.getTransaction({ hash });
     return true;
   } catch (error) {
-    // Only the node's word "not found" counts as unknown; silence does not.
+    // Only an explicit "not found" counts as unknown. A missing response doesn't.
     return !(error instanceof BaseError && error.name === "TransactionNotFoundError");
   }
 }
 
-/** A JSON-RPC error with a code is an answer; a timeout or a broken connection is none. */
+/** A JSON-RPC error with a code is a response. A timeout or a broken connection isn't. */
 function answeredByNode(error: unknown): boolean {
   return rpcErrorIn(error) !== undefined;
 }
 
-/** "Internal error" of JSON-RPC: the node says that it broke, not what it thinks of the transaction. */
+/** JSON-RPC's "internal error" says nothing about the transaction. */
 function hasFailed(error: unknown): boolean {
   return rpcErrorIn(error)?.code === -32_603;
 }
@@ -80,14 +73,10 @@ function rpcErrorIn(error: unknown): RpcRequestError | undefined {
   return found === null ? undefined : (found as RpcRequestError);
 }
 
-/**
- * What an error says, in a line.
- *
- * @param error - what was thrown
- */
+/** A one-line summary of an error. */
 export function shortMessageOf(error: unknown): string {
   const words =
     error instanceof BaseError ? error.details || error.shortMessage : String(Object(error).message ?? error);
-  // Wallets pass on what their own nodes said, with the whole transaction below it.
+  // Wallets forward their RPC endpoint's message, followed by the whole transaction.
   return words.split("\n", 1)[0] as string;
 }

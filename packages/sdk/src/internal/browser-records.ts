@@ -5,7 +5,7 @@ interface Schema extends DBSchema {
   records: { key: string; value: string };
 }
 
-/** Texts of a database of this site by id, durable once `put` resolves. */
+/** A string store in this site's IndexedDB. A value is durable once `put` resolves. */
 export type BrowserRecords = {
   put(id: string, text: string): Promise<void>;
   get(id: string): Promise<string | undefined>;
@@ -15,11 +15,7 @@ export type BrowserRecords = {
   delete(id: string): Promise<void>;
 };
 
-/**
- * Keeps texts in IndexedDB.
- *
- * @param name Of the database.
- */
+/** Opens a string store in the IndexedDB database with this name. */
 export function browserRecords(name: string): BrowserRecords {
   let opened: Promise<IDBPDatabase<Schema>> | undefined;
   const run = async <T>(use: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> => {

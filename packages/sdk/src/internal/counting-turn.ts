@@ -7,23 +7,21 @@ import { read } from "./read.ts";
 import { accountOf } from "./send-call.ts";
 import { type Turn, takeTurn } from "./turn.ts";
 
-/** Attempts of a payment whose amounts changed before it was sent. */
+/** How often to try a payment whose balances changed before it was sent. */
 const TRIES = 4;
 
-/** Looks at a wallet's account until nothing of it waits. */
+/** How often to poll a wallet's account for pending transactions. */
 const LOOKS = 10;
 
-/** Refusals that a payment gets when the amounts it was counted with are not there any more. */
+/** Errors that mean a payment was based on stale balances. */
 const OUTDATED: ReadonlySet<string> = new Set(["INSUFFICIENT_FREE_BALANCE", "TOKEN_ALLOWANCE_TOO_LOW"]);
 
 /**
- * Runs a payment in the account's turn to send: no other payment counts the same money meanwhile. It is counted again when somebody
- * else with the same key was faster, or a node showed an older state.
+ * Runs a payment under the account's nonce lock, so that no other payment spends the same balance. It retries with
+ * fresh balances if another user of the key was faster, or an RPC endpoint returned stale state.
  *
- * @param client Market client with a wallet.
- * @param options Signal.
- * @param pay Reads balances, signs, sends. What it returns is waited for outside of the turn.
- * @throws What `pay` throws; RetryableError `ACCOUNT_BUSY` when the amounts keep changing.
+ * @param pay Reads balances, signs and sends. The function that it returns is awaited after the lock is released.
+ * @throws Errors of `pay`; RetryableError `ACCOUNT_BUSY` if the balances keep changing.
  */
 export async function inCountingTurn<T>(
   client: MarketClient,
@@ -36,7 +34,8 @@ export async function inCountingTurn<T>(
       return await (await takeTurn(client, address, pay, options.signal)).mined();
     } catch (error) {
       if (!(error instanceof ContractRefused) || !OUTDATED.has(error.code)) throw error;
-      // A wallet would ask its owner again, and a transaction in a block has cost gas: that is for a person to decide.
+      // A retry would prompt the wallet again, and a mined transaction has cost gas, so leave that decision to the
+      // user.
       if (type !== "local" || attempt === TRIES || error.details?.hash !== undefined) throw busy(address, error);
       await pause(client.public.pollingInterval, options.signal);
     }
@@ -52,12 +51,9 @@ function busy(address: string, cause: QuorateError): RetryableError {
 }
 
 /**
- * Waits until nothing of the account is under way, so that balances and numbers of permits are those of the next payment.
+ * Waits until the account has no pending transactions, so that balances and permit nonces are current.
  *
- * @param client Market client with a wallet.
- * @param turn The account's turn.
- * @param options Signal, time limit.
- * @throws RetryableError `TRANSACTION_UNKNOWN` when an earlier transaction stays out.
+ * @throws RetryableError `TRANSACTION_UNKNOWN` if an earlier transaction stays pending.
  */
 export async function drain(
   client: MarketClient,
@@ -66,7 +62,7 @@ export async function drain(
 ): Promise<void> {
   const account = accountOf(client);
   if (account.type !== "local") {
-    // What waits in a wallet is its owner's matter: after some looks the payment goes on, and the chain decides.
+    // A wallet's pending transactions are its owner's business. After a few polls, go ahead and let the chain decide.
     for (let look = 1; look < LOOKS && (await isWaiting(client)); look++) {
       await pause(client.public.pollingInterval, options.signal);
     }
@@ -81,17 +77,13 @@ export async function drain(
         ...(timeoutMs === undefined ? {} : { timeoutMs }),
       });
     } catch (error) {
-      // Reverted or replaced: whoever sent it hears of it. It is out of the way.
+      // It reverted or was replaced, so it's no longer pending. Its sender gets the error.
       if (!(error instanceof QuorateError) || isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;
     }
   }
 }
 
-/**
- * Whether something of the account waits for a block.
- *
- * @param client Market client with a wallet.
- */
+/** Whether the account has a pending transaction. */
 export async function isWaiting(client: MarketClient): Promise<boolean> {
   const { address } = accountOf(client);
   const [mined, known] = await read(

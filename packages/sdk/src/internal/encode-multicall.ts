@@ -3,12 +3,7 @@ import type { EncodedCall } from "../actions/types.ts";
 
 const multicallAbi = parseAbi(["function multicall(bytes[] data) returns (bytes[] results)"]);
 
-/**
- * Calls of one market in one transaction: all happen or none.
- *
- * @param market Contract that all of them go to.
- * @param calls Encoded calls.
- */
+/** Combines calls to one market into one atomic transaction. */
 export function encodeMulticall(market: Address, calls: readonly EncodedCall[]): EncodedCall {
   const data = encodeFunctionData({
     abi: multicallAbi,

@@ -8,12 +8,7 @@ const WORDS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, 
   ProgramInvalid: "it can't be loaded",
 };
 
-/**
- * Why a program failed, for people.
- *
- * @param cause Name of the cause.
- * @param exitCode With which it ended by itself.
- */
+/** Describes why a program failed. */
 export function failureWords(cause: keyof typeof FailureCause, exitCode: number): string {
   return cause === "NonZeroExit" ? `exit code ${exitCode}` : WORDS[cause];
 }

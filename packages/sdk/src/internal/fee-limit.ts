@@ -3,42 +3,32 @@ import { FatalError } from "@quorate/core";
 import { formatGwei, parseGwei } from "viem";
 import type { MarketClient } from "../client.ts";
 
-/** Highest fee per unit of gas that is signed unless the client says otherwise, wei: that of the agents' policy. */
+/** The default maximum fee per gas, in wei. It matches the agents' default policy. */
 const MAX_FEE_PER_GAS = 200_000_000_000n;
 
-/** A tip up to here is taken as the node suggests it on a chain that isn't known, wei; a higher one only while it is below the rest of the fee. */
+/**
+ * On an unknown chain, a suggested tip up to this many wei is accepted. A higher one must be below the rest of the fee.
+ */
 const MODEST_TIP = 2_000_000_000n;
 
-/**
- * Highest fee per unit of gas that a client signs, wei.
- *
- * @param client - market client
- */
+/** The maximum fee per gas that a client signs, in wei. */
 export function feeLimitOf({ maxFeePerGas, chainId }: Pick<MarketClient, "maxFeePerGas" | "chainId">): bigint {
   const chain = chainOf(chainId);
   return maxFeePerGas ?? (chain === undefined ? MAX_FEE_PER_GAS : parseGwei(String(chain.maxFeeGwei)));
 }
 
-/**
- * A tip up to here is taken as the node suggests it, wei; on some chains nodes take none below a floor.
- *
- * @param client - market client
- */
+/** The highest suggested tip that is accepted without question, in wei. Some chains have a minimum tip. */
 export function modestTipOf({ chainId }: Pick<MarketClient, "chainId">): bigint {
   const chain = chainOf(chainId);
   return chain === undefined ? MODEST_TIP : parseGwei(String(chain.modestTipGwei));
 }
 
-/**
- * The lowest tip that nodes of the chain take, wei, as far as it is known.
- *
- * @param client - market client
- */
+/** The chain's minimum tip in wei, if it's known. */
 export function leastTipOf({ chainId }: Pick<MarketClient, "chainId">): bigint {
   return parseGwei(String(chainOf(chainId)?.leastTipGwei ?? 0));
 }
 
-/** Fees of a transaction that is about to be signed, wei per unit of gas. */
+/** The fees of a transaction that is about to be signed, in wei per gas. */
 export type PlannedFees = {
   readonly gas: bigint;
   readonly maxFeePerGas?: bigint | undefined;
@@ -48,12 +38,10 @@ export type PlannedFees = {
 };
 
 /**
- * Holds what a node says that gas costs against what the client pays at most. A tip out of proportion is lowered.
+ * Checks the RPC endpoint's suggested fees against the client's limit, and lowers an excessive tip.
  *
- * @param client - market client
- * @param planned - as the node suggests
- * @returns the fees to sign
- * @throws FEE_ABOVE_LIMIT before anything is signed
+ * @returns The fees to sign.
+ * @throws `FEE_ABOVE_LIMIT`, before anything is signed.
  */
 export function limitFees<Planned extends PlannedFees>(client: MarketClient, planned: Planned): Planned {
   const limit = feeLimitOf(client);
@@ -63,7 +51,7 @@ export function limitFees<Planned extends PlannedFees>(client: MarketClient, pla
   const ceiling = rest > modest ? rest : modest;
   const least = leastTipOf(client);
   let tip = suggested > ceiling ? ceiling : suggested;
-  // A node may suggest less than it takes.
+  // An endpoint may suggest less than its own minimum.
   if (tip < least) tip = least;
   const most = gasPrice ?? rest + tip;
   if (most > limit) {

@@ -2,11 +2,7 @@ import { utf8 } from "@quorate/core";
 
 type Content = Uint8Array | string;
 
-/**
- * Files as packages have them.
- *
- * @param files By name; text is encoded as UTF-8.
- */
+/** Converts named contents to package files. Text is encoded as UTF-8. */
 export function filesOf(
   files: ReadonlyMap<string, Content> | Readonly<Record<string, Content>>,
 ): Map<string, Uint8Array> {

@@ -15,7 +15,7 @@ const tenBlocks = { code: -32_600, message: "You can make eth_getLogs requests w
 
 type Node = {
   readonly logsAt?: readonly number[];
-  /** The error for a range, if it's refused. */
+  /** The error for a rejected range. */
   readonly refuses?: (length: number, from: number) => object | false;
   readonly call?: (block: number) => string;
 };
@@ -42,7 +42,7 @@ async function search(client: MarketClient, fromBlock: number, how: Search = {},
   return found;
 }
 
-test("a search keeps to the range that a node names, sees each block once, and goes either way", async () => {
+test("respects the endpoint's range limit, and visits each block once in either direction", async () => {
   const logsAt = [HEAD - 95, HEAD - 86, HEAD - 85, HEAD];
   const { client, ranges } = nodeOf({ logsAt, refuses: (length) => length > 10 && tenBlocks });
   assert.deepEqual(await search(client, HEAD - 95), logsAt.toReversed());
@@ -50,7 +50,7 @@ test("a search keeps to the range that a node names, sees each block once, and g
   assert.deepEqual(await search(client, HEAD - 95, { isOldestFirst: true }), logsAt);
 });
 
-test("a search that can't end stops early, and says what it left out", async () => {
+test("stops a hopeless search early, and reports the skipped blocks", async () => {
   const { client, ranges } = nodeOf({ logsAt: [7, HEAD - 3], refuses: (length) => length > 10 && tenBlocks });
   const found: number[] = [];
   await assert.rejects(search(client, 1, {}, found), {
@@ -61,12 +61,12 @@ test("a search that can't end stops early, and says what it left out", async () 
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, 7);
 });
 
-test("a search that takes long and can end does", async () => {
+test("finishes a long search that is feasible", async () => {
   const { client } = nodeOf({ logsAt: [HEAD - 5_999], refuses: (length) => length > 10 && tenBlocks });
   assert.deepEqual(await search(client, HEAD - 5_999), [HEAD - 5_999]);
 });
 
-test("a limit of the rate isn't taken for one of the range, and a range that was cut grows again", async () => {
+test("doesn't mistake a rate limit for a range limit, and grows a reduced range again", async () => {
   const busy = nodeOf({ refuses: () => ({ code: -32_005, message: "Too many requests" }) });
   await assert.rejects(search(busy.client, 1), /Too many|limit/);
   assert.equal(busy.ranges.length, 1);
@@ -76,14 +76,14 @@ test("a limit of the rate isn't taken for one of the range, and a range that was
   assert.ok(ranges.length < 200, `${ranges.length} requests`);
 });
 
-test("a pruned node is searched as far as it goes, from either end", async () => {
+test("searches all that a pruned endpoint has, from either end", async () => {
   const pruned = { code: 4444, message: "pruned history unavailable" };
   const { client } = nodeOf({ logsAt: [HEAD - 600], refuses: (_, from) => from < HEAD - 600 && pruned });
   await assert.rejects(search(client, 1), { message: /left out blocks 1 to 15799399. Your node doesn't keep them/ });
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, HEAD - 600);
 });
 
-test("a search keeps to the limit that you set, and falls back on that of a known provider", async () => {
+test("uses the configured range limit, or else that of a known RPC provider", async () => {
   const lengthsAt = async (url: string, limits = {}): Promise<number[]> => {
     const { client, ranges, answer } = nodeOf({
       refuses: (length) => length > 100 && { code: -32_000, message: "no" },
@@ -105,7 +105,7 @@ test("a search keeps to the limit that you set, and falls back on that of a know
   assert.deepEqual(await lengthsAt("https://base.g.alchemy.com/v2/key"), [HEAD, 10]);
 });
 
-test("a job that nobody opened isn't searched for, and an old one is found by asking the contract", async () => {
+test("skips the search for an unopened job, and finds an old one by bisecting contract state", async () => {
   const stateOf = (phase: number): string => {
     const counts = { seats: 0, quorum: 0, agreeing: 0, committed: 0, declined: 0, opened: 0, used: 0, classes: 0 };
     const times = { openedAt: 0, lastCommitAt: 0, lastDeclineAt: 0, bySet: false, callbackPending: false };
@@ -118,12 +118,12 @@ test("a job that nobody opened isn't searched for, and an old one is found by as
     call: (block) => stateOf(block < 1_234_567 ? 0 : 2),
     refuses: (length) => length > 10 && tenBlocks,
   });
-  // This node has no log of it, so the long search follows.
+  // This endpoint has no log for it, so the full search follows.
   await assertCode(findOpening({ ...old, fromBlock: 1 }, testHash(1)), "SEARCH_INCOMPLETE");
   assert.deepEqual(old.ranges[24], [1_234_567, 1_234_567]);
 });
 
-test("agents that you know of are told before a search that doesn't end", async () => {
+test("reports known agents even if the search doesn't finish", async () => {
   const call = () => encodeFunctionResult({ abi: jobMarketAbi, functionName: "authorizationOf", result: [5n, 0, 99] });
   const { client, ranges } = nodeOf({ call, refuses: (length) => length > 10 && tenBlocks });
   const told: unknown[] = [];

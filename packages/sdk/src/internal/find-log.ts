@@ -5,7 +5,7 @@ import type { MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 import { getBlockHead } from "./head.ts";
 
-/** A log as the node gives it. */
+/** A log as the RPC endpoint returns it. */
 export type FoundLog = {
   readonly topics: readonly Hex[];
   readonly data: Hex;
@@ -14,31 +14,31 @@ export type FoundLog = {
   readonly transactionHash: Hex;
 };
 
-/** How a search goes. */
+/** Options of a log search. */
 export type Search = {
-  /** Begins at the first block, where the log is expected soon after it. Else at the newest: people mostly look for recent ones. */
+  /**
+   * Starts at the first block, for a log that is expected soon after it. The default is newest first, since most
+   * searches are for recent logs.
+   */
   readonly isOldestFirst?: boolean;
-  /** Ends the search after so many requests. */
+  /** Ends the search after this many requests. */
   readonly mostRequests?: number;
-  /** Is told after each range while blocks are left: the share that was searched, 0 to 1. */
+  /** Called after each range but the last, with the fraction searched (0 to 1). */
   readonly onProgress?: ((share: number) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
-/** Requests of a search that reaches its end, about ten minutes on a free plan; and of one that can't. */
+/** Request budgets: for a search that can finish (about ten minutes on a free plan), and for one that can't. */
 const REQUESTS = { whole: 5_000, hopeless: 500 } as const;
-/** Answers in a row after which a range twice as long is tried, where the node didn't name its limit. */
+/** After this many consecutive successes, try twice the range, unless the endpoint stated its limit. */
 const PER_STEP = 8;
 
 /**
- * The first log of the market with these topics that a search meets. For a single question; what is acted on over time is followed instead.
+ * Finds the first of the market's logs with these topics, in search order. It's for one-off lookups: use a follower to
+ * react to events over time.
  *
- * @param client Market client.
- * @param topics Selector of the event, then indexed values.
- * @param fromBlock First block that can carry it.
- * @param search Direction and bounds.
- * @returns Undefined when no block has one.
- * @throws As {@link findLogs}.
+ * @param topics The event selector, then indexed values.
+ * @throws The errors of {@link findLogs}.
  */
 export async function findLog(
   client: MarketClient,
@@ -51,12 +51,9 @@ export async function findLog(
 }
 
 /**
- * All logs of the market with these topics. A search that ends without an error has seen every block.
+ * Yields all of the market's logs with these topics. If it ends without an error, it has searched every block.
  *
- * @param client Market client.
- * @param topics Selector of the event, then indexed values; null for any.
- * @param fromBlock First block that can carry one.
- * @param search Direction and bounds.
+ * @param topics The event selector, then indexed values. Null matches anything.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function* findLogs(
@@ -68,7 +65,7 @@ export async function* findLogs(
   const head = (await getBlockHead(client)).number;
   const all = head - fromBlock + 1;
   const { limit = all, usual = all } = logRangeOf(client.public.transport);
-  // What is left to search. A paid plan may take all of it at once, whatever the free one does.
+  // The remaining range. A paid plan may accept all of it at once, whatever the free plan's limit is.
   let [first, last] = [fromBlock, head];
   let [range, ceiling, answers, isForward] = [limit, limit, 0, isOldestFirst];
   const incomplete = (why: string, cause?: unknown): FatalError =>
@@ -97,7 +94,7 @@ export async function* findLogs(
       else if (kind === "pruned" && length === 1) throw incomplete("Your node doesn't keep them.", error);
       else if (!isOfSize || length === 1) throw toContractError(error);
       else if (kind === "range" && most !== undefined && most < length) [range, ceiling] = [most, most];
-      // Also after words that aren't known, or a timeout: each node has its own.
+      // Also shrink after an unrecognized message or a timeout, since every endpoint reports this differently.
       else range = kind !== "pruned" && usual < length ? usual : Math.ceil(length / 2);
       continue;
     }

@@ -2,13 +2,7 @@ import { type Hex, type TransactionReceipt, TransactionReceiptNotFoundError } fr
 import type { MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 
-/**
- * The receipt of a transaction, if the chain has one.
- *
- * @param client - market client
- * @param hash - transaction
- * @returns the receipt, or undefined when the node knows none
- */
+/** Returns a transaction's receipt, or undefined if the RPC endpoint has none. */
 export async function findReceipt(client: MarketClient, hash: Hex): Promise<TransactionReceipt | undefined> {
   try {
     return await client.public.getTransactionReceipt({ hash });

@@ -21,16 +21,15 @@ import {
 } from "./send-journal.ts";
 import { type Turn, takeTurn } from "./turn.ts";
 
-/** No node of a chain is this late with a receipt, milliseconds. */
+/** No RPC endpoint takes this long to index a receipt. */
 const RECEIPT_LAG_MS = 600_000;
 
 /**
- * Waits for what was sent before and may still be mined.
+ * Waits for earlier transactions that may still be mined.
  *
- * @param sender Client, progress.
- * @param goal Purpose that ends the matter once it is mined.
- * @returns The transaction of this purpose, if it was mined; undefined when nothing is pending and a new attempt is safe.
- * @throws RetryableError `TRANSACTION_UNKNOWN` when a receipt does not come, or a wallet never said whether it sent.
+ * @param goal The purpose of the transaction that completes the operation.
+ * @returns That transaction, if it was mined. Undefined if nothing is pending, so that a new attempt is safe.
+ * @throws RetryableError `TRANSACTION_UNKNOWN` if no receipt arrives, or a wallet never reported whether it sent.
  */
 export async function finishSent<Purpose extends string>(
   sender: JournaledSender<Purpose>,
@@ -52,7 +51,7 @@ export async function finishSent<Purpose extends string>(
     try {
       result = await resume(sender, attempt);
     } catch (error) {
-      // Reverted or replaced: it has no effect, and a new attempt is safe. Nothing else says so.
+      // Only a revert or a replacement proves that it had no effect and that a new attempt is safe.
       if (hadNoEffect(error)) {
         logger.warn("send.earlier-failed", { ...about, code: error.code, message: error.message });
         continue;
@@ -73,11 +72,10 @@ export async function finishSent<Purpose extends string>(
 }
 
 /**
- * Finds out what became of one call, and waits while it may still be mined.
+ * Resolves the versions of one transaction, and waits while it may still be mined.
  *
- * @param sender Client, progress that holds versions of one transaction.
- * @returns Undefined when it has no effect and never will have one.
- * @throws RetryableError `TRANSACTION_UNKNOWN` when a receipt does not come.
+ * @returns Undefined if it had no effect and never will.
+ * @throws RetryableError `TRANSACTION_UNKNOWN` if no receipt arrives.
  */
 export async function finishOne(sender: JournaledSender<string>): Promise<WriteResult | undefined> {
   const [attempt] = attemptsOf((await sender.load()).transactions);
@@ -98,7 +96,7 @@ function hadNoEffect(error: unknown): error is QuorateError {
   );
 }
 
-/** A wallet that was asked and never said whether it sent. */
+/** The error for a wallet that never reported whether it sent a transaction. */
 export function walletSilent(details: Readonly<Record<string, string>>): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
@@ -107,7 +105,7 @@ export function walletSilent(details: Readonly<Record<string, string>>): Retryab
   );
 }
 
-/** Waits for calls that the wallet was asked to send as one; from then on they are a transaction like others. */
+/** Waits for a wallet's call batch, then records it like any other transaction. */
 export async function finishBatch<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   { purpose, id }: AskedBatch<Purpose>,
@@ -125,7 +123,7 @@ export async function finishBatch<Purpose extends string>(
   return { sent, result: await awaitReceipt(client, end.hash, writeOptions(sender)) };
 }
 
-/** Versions of one transaction, newest first: all have the same number. */
+/** The versions of one transaction, newest first. They share a nonce. */
 type Attempt<Purpose extends string> = readonly [SentTransaction<Purpose>, ...SentTransaction<Purpose>[]];
 
 /** Newest first: an earlier one can no longer be mined once a later one is. */
@@ -140,7 +138,7 @@ function attemptsOf<Purpose extends string>(transactions: readonly SentTransacti
   return attempts;
 }
 
-/** What became of a transaction: its receipt, or `dead` when it can never be mined, because another one took its number. */
+/** Returns a transaction's receipt, or `dead` if it can never be mined because another one used its nonce. */
 async function fateOf(
   { client, clock, nothingIsPending }: JournaledSender<string>,
   attempt: Attempt<string>,
@@ -155,19 +153,22 @@ async function fateOf(
   const receipt = await receiptOf();
   if (receipt !== undefined) return receipt;
   const [{ nonce, from, hash, raw, sentAt }] = attempt;
-  // Only its wallet could send it again, and the owner says that nothing waits there.
+  // Only the wallet could resend it, and the user has confirmed that nothing is pending there.
   if (raw === undefined && nothingIsPending === true && !(await isKnown(client, hash))) return "dead";
   if (nonce === undefined) return "possible";
   const mined = await read(client.public.getTransactionCount({ address: from, blockTag: "latest" }));
   if (mined <= nonce) return "possible";
   const hashes = attempt.map((version) => version.hash);
-  // Nodes forget what an account had sent before some old block; by then the receipt would be there.
+  // Endpoints prune old account state, but by then the receipt would be available.
   const isGone = (await isReplaced(client, from, nonce, hashes)) ?? Math.abs(clock.now() - sentAt) > RECEIPT_LAG_MS;
-  // Mined between the questions?
+  // It may have been mined between the two reads.
   return (await receiptOf()) ?? (isGone ? "dead" : "possible");
 }
 
-/** Waits for a transaction of an earlier call. An own key sends it again and raises its fee; a wallet does so for itself. */
+/**
+ * Waits for an earlier call's transaction. For a local account it rebroadcasts and bumps the fee. Wallets do that
+ * themselves.
+ */
 async function resume<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   attempt: Attempt<Purpose>,
@@ -181,7 +182,7 @@ async function resume<Purpose extends string>(
     return await awaitWallet(client, newest, { ...writeOptions(sender), onNumbered: numbers(sender, newest.hash) });
   }
   if (account.type !== "local" || account.address.toLowerCase() !== from.toLowerCase()) {
-    // It was out before, so a refusal says nothing: only the receipt decides.
+    // It was already broadcast, so a rejection means nothing. Only the receipt matters.
     await broadcast(client, raw, hash).catch(() => {});
     return await awaitWallet(client, sent, writeOptions(sender));
   }
@@ -189,13 +190,13 @@ async function resume<Purpose extends string>(
   const outgoing = { nonce, versions, signedAt: sent.sentAt };
   const take = async (turn: Turn): Promise<void> => {
     const other = turn.pending.find((each) => each.nonce === nonce);
-    // Sent again it would push out another payment that has its number now.
+    // Rebroadcasting could replace another payment that now has its nonce.
     if (other !== undefined && !other.versions.some((version) => versions.includes(version))) return;
     try {
       await broadcast(client, raw, hash);
       if (other === undefined) await turn.keep(outgoing);
     } catch (error) {
-      // Too cheap by now is no reason to give up: its fee is raised at once.
+      // An underpriced transaction isn't lost: its fee is bumped right away.
       if (!isQuorateError(error, "TRANSACTION_REJECTED")) throw error;
       await turn.keep({ ...(other ?? outgoing), signedAt: 0 });
     }
@@ -207,13 +208,13 @@ async function resume<Purpose extends string>(
   });
 }
 
-/** Asks the wallet for the same transaction with the same number and a higher fee. */
+/** Asks the wallet to resend the transaction with the same nonce and a higher fee. */
 async function raiseInWallet<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   sent: SentTransaction<Purpose>,
 ): Promise<SentTransaction<Purpose>> {
   const { client, clock } = sender;
-  // A wallet may choose the number itself. Then both are mined, and only a deposit would count twice.
+  // A wallet may pick its own nonce. Then both are mined, but only a deposit would take effect twice.
   if (sent.purpose === "deposit") return sent;
   const raised = await outbidInWallet(client, sent.hash);
   if (raised === undefined) return sent;

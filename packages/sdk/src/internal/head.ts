@@ -1,17 +1,16 @@
 import type { MarketClient } from "../client.ts";
 import { read } from "./read.ts";
 
-/** The newest block as far as decisions need it. */
+/** The fields of the latest block that decisions depend on. */
 export type BlockHead = {
   readonly number: number;
-  /** Unix s: the time of the chain. */
+  /** Chain time in Unix seconds. */
   readonly timestamp: number;
 };
 
 /**
- * Reads number and time of the newest block.
+ * Reads the latest block's number and timestamp.
  *
- * @param client Market client.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function getBlockHead(client: MarketClient): Promise<BlockHead> {

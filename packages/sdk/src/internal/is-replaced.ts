@@ -2,14 +2,11 @@ import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client.ts";
 
 /**
- * Whether another transaction of the account was mined under a number. A missing receipt alone doesn't say so: a node may know the
- * block before the receipt, and whoever is told "replaced" pays again.
+ * Whether another transaction was mined with this nonce. A missing receipt doesn't prove it: an endpoint may have the
+ * block before the receipt, and a caller that is told "replaced" pays again.
  *
- * @param client - market client
- * @param from - sender
- * @param nonce - number of the transaction
- * @param hashes - its versions
- * @returns undefined when the node can't tell
+ * @param hashes All versions of the transaction.
+ * @returns Undefined if the RPC endpoint can't tell.
  */
 export async function isReplaced(
   client: MarketClient,
@@ -21,14 +18,7 @@ export async function isReplaced(
   return mined === undefined ? undefined : !hashes.includes(mined.hash);
 }
 
-/**
- * The transaction of an account that was mined under a number.
- *
- * @param client - market client
- * @param from - sender
- * @param nonce - number
- * @returns undefined when there is none, or the node can't tell
- */
+/** Finds the account's mined transaction with this nonce. Undefined if there's none, or the RPC endpoint can't tell. */
 export async function minedUnder(
   client: MarketClient,
   from: Address,
@@ -44,7 +34,7 @@ export async function minedUnder(
   }
 }
 
-/** The block that used a number of the account: searched backwards in growing steps, then by halves. */
+/** Finds the block that used a nonce, by searching backward in growing steps and then bisecting. */
 async function blockWithNumber(client: MarketClient, address: Address, nonce: number): Promise<bigint | undefined> {
   const isUsedAt = async (blockNumber: bigint): Promise<boolean> =>
     (await client.public.getTransactionCount({ address, blockNumber })) > nonce;

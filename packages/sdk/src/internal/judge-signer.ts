@@ -24,31 +24,33 @@ import { findLog } from "./find-log.ts";
 import { read } from "./read.ts";
 import { readSurely } from "./read-surely.ts";
 
-/** A signature to judge as the market would. */
+/** A provider's signature, to be verified by the market's rules. */
 export type ProviderSignature = {
   readonly provider: Address;
   /** EIP-712 digest. */
   readonly digest: Hex;
   readonly signature: Hex;
-  /** Tokens for which an agent may be in force; one that it is authorized for is enough. */
+  /** An agent must be authorized for at least one of these. */
   readonly tokens: readonly Address[];
-  /** Unix s, time of the chain. */
+  /** Chain time in Unix seconds. */
   readonly now: number;
-  /** What the signature binds the provider to, if money is at stake. */
+  /** What the signature commits the provider to, if money is at stake. */
   readonly limits?: { readonly bond: bigint; readonly window: number } | undefined;
-  /** The provider's newest profile, where there is one: the keys that it names are agents by its own signature. */
+  /** The provider's latest profile, if any. The provider signed it, so the keys that it lists are proven agents. */
   readonly profile?: (() => Promise<Profile | undefined>) | undefined;
-  /** No event of the market lies before this block. */
+  /** The market has no events before this block. */
   readonly fromBlock: number;
 };
 
 /** Who signed for a provider. */
 export type ProviderSigner = {
-  /** Recovered from the signature; of no meaning where an account with code signed in its own way. */
+  /** Recovered from the signature. It's meaningless for a contract account with its own signature scheme. */
   readonly address?: Address | undefined;
   /**
-   * `own`: the provider's key. `proven`: somebody who may, by the provider's own signature or by nodes that agree. `unproven`: only one
-   * node says so. `none`: nobody who may.
+   * - `own`: the provider's own key.
+   * - `proven`: authorized, according to the provider's signature or a quorum of RPC endpoints.
+   * - `unproven`: authorized according to one endpoint only.
+   * - `none`: not authorized.
    */
   readonly standing: "own" | "proven" | "unproven" | "none";
 };
@@ -57,13 +59,11 @@ const erc1271Abi = parseAbi(["function isValidSignature(bytes32 hash, bytes sign
 const ERC1271_MAGIC = "0x1626ba7e";
 
 /**
- * Who stands behind a signature, and how sure that is. The signer is recovered here. That it is an agent of the provider, or that an
- * account with code takes the signature (ERC-1271), is believed when enough nodes agree. With one node only, the provider itself has to
- * have said so: in a profile, or in the transaction that authorized the agent, both signed by its key.
+ * Determines who made a signature, and how well their authority is proven. The signer is recovered locally. An agent's
+ * authorization, or a contract account's ERC-1271 approval, is trusted if enough RPC endpoints agree. With only one
+ * endpoint, it takes the provider's own signature: on its profile, or on the transaction that authorized the agent.
  *
- * @param client Market client.
- * @param given Signature, what it is about.
- * @param word Whether the market takes the signature, if it was asked already.
+ * @param word Whether the market accepts the signature, if the caller has already asked.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
 export async function judgeSigner(
@@ -81,7 +81,7 @@ export async function judgeSigner(
   return { address, standing: isProven ? "proven" : "unproven" };
 }
 
-/** What the chain says, as the client's nodes tell it. */
+/** Whether the chain accepts the signature, according to the client's RPC endpoints. */
 async function isAccepted(
   client: MarketClient,
   { provider, digest, signature, tokens, now, limits }: ProviderSignature,
@@ -112,13 +112,13 @@ async function isAccepted(
     return answer === ERC1271_MAGIC;
   } catch (error) {
     const failure = toContractError(error);
-    // A revert is the account's "no"; no answer is no answer.
+    // A revert means that the account rejects it. A missing response means nothing.
     if (/^NODE/.test(failure.code)) throw failure;
     return false;
   }
 }
 
-/** Whether a bond leaves what the provider keeps out of reach of its agent. */
+/** Whether locking a bond leaves the agent's reserve untouched. */
 async function isAboveReserve(
   client: MarketClient,
   provider: Address,
@@ -133,10 +133,13 @@ async function isAboveReserve(
   return reserve === 0n || free >= reserve + bond;
 }
 
-/** Agents that a provider was seen to name by its own signature, until when (unix s), by client. */
+/** Per client: agents that a provider's own signature is known to authorize, with their expiry in Unix seconds. */
 const named = new WeakMap<object, Map<string, number>>();
 
-/** Whether the provider's own signature says that a key is its agent. No node can make that up; it could hide that it was revoked. */
+/**
+ * Whether the provider's own signature authorizes an agent. An RPC endpoint can't forge that, though it could hide a
+ * revocation.
+ */
 async function isNamedByProvider(client: MarketClient, given: ProviderSignature, agent: Address): Promise<boolean> {
   const { provider, now } = given;
   const known = named.get(client.public) ?? new Map<string, number>();
@@ -154,17 +157,17 @@ async function profileUntil(
   { provider, profile }: ProviderSignature,
   agent: Address,
 ): Promise<number | undefined> {
-  // Relays that do not answer say nothing; there is other evidence.
+  // Unreachable relays prove nothing, and there's other evidence to try.
   const found = await profile?.().catch(() => undefined);
   if (found === undefined || !isAddressEqual(found.provider, provider)) return undefined;
   if (!found.body.agents.some((named) => isAddressEqual(named, agent))) return undefined;
   return (await verifyProfile(found, domainOf(client))) ? found.expiry : undefined;
 }
 
-/** Requests that a search for one authorization may cost: nodes limit ranges, and a chain can be long. */
+/** The request budget for finding one authorization. Endpoints limit log ranges, and a chain can be long. */
 const MOST_REQUESTS = 64;
 
-/** Until when the provider authorized an agent by a transaction that its own key signed. */
+/** When an agent's authorization expires, according to a transaction that the provider signed itself. */
 async function authorizedUntil(
   client: MarketClient,
   { provider, tokens, fromBlock }: ProviderSignature,
@@ -182,7 +185,7 @@ async function authorizedUntil(
       );
       if (until.length > 0) return until.at(-1);
     } catch {
-      // A node that cannot show it has not shown it.
+      // If the endpoint can't show it, it stays unproven.
     }
   }
   return undefined;
@@ -190,12 +193,12 @@ async function authorizedUntil(
 
 type AuthorizeCall = { readonly agent: Address; readonly token: Address; readonly validUntil: number };
 
-/** Authorizations in a transaction, if the provider's key signed it for this market. */
+/** The authorizations in a transaction, if the provider's key signed it for this market. */
 async function callsOf(client: MarketClient, hash: Hex, provider: Address): Promise<readonly AuthorizeCall[]> {
   const { to, input, r, s, v, yParity, ...rest } = await client.public.getTransaction({ hash });
   if (to === null || !isAddressEqual(to, client.market)) return [];
   const unsigned = serializeTransaction({ ...rest, to, data: input, chainId: client.chainId } as never);
-  // Legacy transactions: 27 or 28, or 35 and more with the chain id in it. The odd ones are those of parity 0.
+  // In legacy transactions v is 27 or 28, or 35 and up with a chain ID. Odd values mean parity 0.
   const parity = yParity ?? (Number(v) % 2 === 0 ? 1 : 0);
   const signer = await recoverAddress({ hash: keccak256(unsigned), signature: { r, s, yParity: parity } });
   return isAddressEqual(signer, provider) ? authorizationsIn(input) : [];

@@ -19,15 +19,12 @@ const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const smaller = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /**
- * Signs a transaction again under the same number with today's fees, if it offers less: one of the two is mined, never both.
+ * Signs an underpriced transaction again with the same nonce and current fees. At most one version is ever mined.
  *
- * @param client - market client
- * @param account - sender
- * @param turn - the account's turn
- * @param outgoing - the transaction
- * @param hooks - `onSigned` is told before the new version is sent
- * @returns `sent`; `enough` when its fees are those of today; `too dear` when today's are above the client's limit
- * @throws when the node is silent
+ * @param hooks `onSigned` is called before the new version is sent.
+ * @returns `sent`, `enough` if its fees are still sufficient, or `too expensive` if current fees exceed the client's
+ *   limit.
+ * @throws If the RPC endpoint doesn't respond.
  */
 export async function outbid(
   client: MarketClient,
@@ -54,19 +51,19 @@ export async function outbid(
   const hash = keccak256(raw);
   await hooks.onSigned?.({ hash, raw, nonce, from: account.address });
   await turn.keep({ ...outgoing, versions: [...versions, raw], signedAt: Date.now() });
-  // Refused or not, an earlier version is out: the receipt decides.
+  // Even if this is rejected, an earlier version is pending, so only the receipt matters.
   await broadcast(client, raw, hash).catch(() => {});
   return "sent";
 }
 
-/** Fees that replace those of a transaction, unless it offers as much as blocks ask for now. */
+/** The fees for a replacement. Undefined if the transaction already pays the current rate. */
 async function feesOfToday(
   client: MarketClient,
   before: { readonly maxFeePerGas?: bigint | undefined; readonly maxPriorityFeePerGas?: bigint | undefined },
   cap: bigint,
 ): Promise<Fees | "enough" | "too dear"> {
   const { baseFeePerGas: baseFee } = await client.public.getBlock();
-  // Without a base fee there is nothing that could have left it behind.
+  // Without a base fee, it can't have become underpriced.
   if (before.maxFeePerGas === undefined || baseFee === null) return "enough";
   const previous = { maxFee: before.maxFeePerGas, priorityFee: before.maxPriorityFeePerGas ?? 0n };
   const suggested = await client.public.estimateMaxPriorityFeePerGas();
@@ -79,12 +76,11 @@ async function feesOfToday(
 }
 
 /**
- * Asks a wallet to send a transaction again with today's fees and the same number. The wallet shows the fee and may change it.
+ * Asks a wallet to resend a transaction with the same nonce and current fees. The wallet shows the fee and may change
+ * it.
  *
- * @param client - market client with the wallet
- * @param hash - what waits
- * @returns hash of the new version; undefined when the old one offers enough, or no node knows it
- * @throws WALLET_REFUSED, WRONG_CHAIN; TRANSACTION_UNKNOWN when the wallet gave no answer
+ * @returns The new version's hash. Undefined if the old one pays enough, or no RPC endpoint has it.
+ * @throws `WALLET_REFUSED`, `WRONG_CHAIN`; `TRANSACTION_UNKNOWN` if the wallet didn't respond.
  */
 export async function outbidInWallet(client: MarketClient, hash: Hex): Promise<Hex | undefined> {
   const { account, chain } = client.wallet as WalletClient;

@@ -16,16 +16,13 @@ import { append, type JournaledSender, numbers, writeOptions } from "./send-jour
 import { withPermit } from "./send-with-permit.ts";
 import type { Turn } from "./turn.ts";
 
-/** How a missing balance is paid in. */
+/** How a shortfall is deposited. */
 export type Funding = "auto" | "permit" | "deposit" | "none";
 
 /**
- * Sends a call; what is known of its transaction is durable before the broadcast.
+ * Sends a call, and journals its transaction before the broadcast.
  *
- * @param sender Client, progress.
- * @param purpose Noted with the transaction.
- * @param call Encoded call.
- * @throws What `sendCall` throws.
+ * @throws The errors of `sendCall`.
  */
 export async function sendJournaled<Purpose extends string>(
   sender: JournaledSender<Purpose>,
@@ -35,7 +32,7 @@ export async function sendJournaled<Purpose extends string>(
   return await (await launchJournaled(sender, purpose, call)).mined();
 }
 
-/** Up to the broadcast; what is known of the transaction is durable before it. */
+/** Like {@link sendJournaled}, but returns right after the broadcast. */
 async function launchJournaled<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   purpose: Purpose,
@@ -70,25 +67,23 @@ async function launchJournaled<Purpose extends string>(
   }
 }
 
-/** What a call needs in its sender's account. */
+/** The funds that a call needs. */
 export type PayIn = {
   readonly token: Address;
-  /** Base units that must be free in the sender's account when the call runs. */
+  /** The available balance that the sender needs when the call runs, in base units. */
   readonly needed: bigint;
-  /** Default `auto`: with the call in one batch where the wallet can, else by permit where token and wallet can. */
+  /** Default `auto`: a call batch if the wallet supports it, or else a permit if the token and wallet support that. */
   readonly funding?: Funding | undefined;
-  /** Call that needs the money. */
+  /** The call that spends the funds. */
   readonly call: EncodedCall;
 };
 
 /**
- * Sends a call that the sender's account in the market has to pay for, and pays in what is missing: in one batch with it, by a
- * permit in the same transaction, or by a deposit before it.
+ * Sends a call that spends from the sender's market account, and deposits any shortfall: in a batch with the call, by
+ * permit in the same transaction, or in a transaction before it.
  *
- * @param sender Client, progress; knows the purposes `approve` and `deposit`.
- * @param purpose Noted with the transaction of the call.
- * @param payment Token, amount, way, call.
- * @throws RetryableError `FUNDS_MISSING` with funding `none`, `TOKEN_BALANCE_TOO_LOW`; what `sendCall` throws.
+ * @param sender Must accept the purposes `approve` and `deposit`.
+ * @throws RetryableError `FUNDS_MISSING` if funding is `none`, `TOKEN_BALANCE_TOO_LOW`; the errors of `sendCall`.
  */
 export async function payAndSend<Purpose extends string>(
   sender: JournaledSender<Purpose | "approve" | "deposit">,
@@ -115,7 +110,7 @@ async function payInTurn<Purpose extends string>(
   let free = await freeOf(client, turn, token, account);
   if (needed <= free) {
     const sent = await launchJournaled(sender, purpose, call, { turn, spends: { token, amount: needed } });
-    // What a wallet sends is not counted before it is mined.
+    // A wallet's transactions aren't accounted for until they're mined.
     return type === "local" ? sent : ended(await sent.mined());
   }
   await drain(client, turn, options);
@@ -154,12 +149,12 @@ async function payInTurn<Purpose extends string>(
     }
   }
   for (const approve of await approvalFor(client, token, amount)) await send("approve", approve);
-  // The balance decides whether the deposit is still missing, so a lost answer is never paid again.
+  // The balance shows whether the deposit is still needed, so a lost response never leads to a second one.
   await send("deposit", deposit);
   return ended(await send(purpose, call));
 }
 
-/** What a payment may count on: the free balance without what transactions under way will take. */
+/** The available balance, minus what pending transactions will spend. */
 async function freeOf(client: MarketClient, turn: Turn, token: Address, account: Address): Promise<bigint> {
   const { free } = await getAccount(client, { token, account });
   const market = client.market.toLowerCase();
@@ -173,13 +168,7 @@ async function freeOf(client: MarketClient, turn: Turn, token: Address, account:
   return free > spent ? free - spent : 0n;
 }
 
-/**
- * The calls that let the market take an amount, unless it may already.
- *
- * @param client Market client with a wallet.
- * @param token Token.
- * @param amount Base units.
- */
+/** The calls that approve the market for an amount, if its allowance is too low. */
 export async function approvalFor(
   client: MarketClient,
   token: Address,
@@ -193,14 +182,17 @@ export async function approvalFor(
   if (allowance >= amount) return [];
   const approve = encodeApproveToken({ market, token, amount });
   if (allowance === 0n) return [approve];
-  // USDT changes an allowance only by way of zero.
+  // USDT only changes an allowance from or to zero.
   return await simulateCall(client, approve, args[0]).then(
     () => [approve],
     () => [encodeApproveToken({ market, token, amount: 0n }), approve],
   );
 }
 
-/** Calls as one, with one prompt; undefined when the wallet cannot after all. The id is durable before the wallet is asked. */
+/**
+ * Sends calls as one batch with one prompt, and journals the batch ID first. Undefined if the wallet turns out not to
+ * support it.
+ */
 async function sendBatchJournaled<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   purpose: Purpose,
@@ -222,7 +214,7 @@ async function sendBatchJournaled<Purpose extends string>(
     return undefined;
   }
   const batch = { purpose, id };
-  // A wallet may know them under a name of its own.
+  // A wallet may assign its own ID.
   if (id !== asked.askedBatch.id) await sender.save({ ...asked, askedBatch: batch });
   const end = await finishBatch(sender, batch);
   if (end === "failed") throw batchFailed();

@@ -8,13 +8,7 @@ const abi = parseAbi([
   "function permit(address owner, address spender, uint256 value, uint256 deadline, uint8 v, bytes32 r, bytes32 s)",
 ]);
 
-/**
- * A token that takes no permit of an account.
- *
- * @param token The token.
- * @param owner The account.
- * @param cause What was thrown below.
- */
+/** The error for a token that doesn't accept an account's permit. */
 export function permitUnsupported(token: Address, owner: Address, cause?: unknown): FatalError {
   return new FatalError(
     "PERMIT_UNSUPPORTED",
@@ -23,23 +17,14 @@ export function permitUnsupported(token: Address, owner: Address, cause?: unknow
   );
 }
 
-/**
- * Number of an account's next permit.
- *
- * @param client Market client.
- * @param token The token.
- * @param owner The account.
- */
+/** Reads the nonce of an account's next permit. */
 export function readPermitNonce(client: MarketClient, token: Address, owner: Address): Promise<bigint> {
   return client.public.readContract({ address: token, abi, functionName: "nonces", args: [owner] });
 }
 
 /**
- * Whether a token would take a permit. The market never says: it goes on to the transfer.
- *
- * @param client Market client with the wallet that signed.
- * @param wanted Token and amount.
- * @param permit The signature.
+ * Whether a token would accept a permit. The market doesn't report that: it ignores a failed permit and tries the
+ * transfer.
  */
 export function takesPermit(
   client: MarketClient,

@@ -2,11 +2,10 @@ import { askNodes, type SureReading } from "@quorate/chain";
 import type { MarketClient } from "../client.ts";
 
 /**
- * Reads something that money or a secret hangs on: from nodes that say the same, where the client has enough of them.
+ * Runs a read that money or a secret depends on. If the client has enough RPC endpoints, they must agree.
  *
- * @param client Market client.
- * @param reading Gets a client whose reads are agreed on, or else the given one.
- * @throws RetryableError `NODES_DISAGREE` when nodes contradict each other; what the reading throws
+ * @param reading Receives a client that requires agreement, or else the plain one.
+ * @throws RetryableError `NODES_DISAGREE`; the errors of `reading`.
  */
 export function readSurely<T>(
   client: MarketClient,

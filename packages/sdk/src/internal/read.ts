@@ -1,9 +1,8 @@
 import { toContractError } from "../errors.ts";
 
 /**
- * Awaits a read of the chain and gives its failure a stable code.
+ * Awaits a chain read, and converts a failure to an error with a stable code.
  *
- * @param reading What a viem action returned.
  * @throws `ContractRefused`; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function read<T>(reading: Promise<T>): Promise<T> {

@@ -4,14 +4,7 @@ import type { CallOrCreation } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { revertDataOf, toContractError } from "../errors.ts";
 
-/**
- * Why a mined transaction reverted: the call runs again on the state before its block.
- *
- * @param client - market client
- * @param receipt - of the transaction
- * @param call - what it called, if known
- * @param from - who called
- */
+/** Finds out why a mined transaction reverted, by replaying the call on the state before its block. */
 export async function revertOf(
   client: MarketClient,
   receipt: TransactionReceipt,

@@ -6,40 +6,40 @@ import { syncDirectory, writeFileAtomic } from "@quorate/core/node";
 import type { Hex } from "viem";
 import * as z from "zod";
 
-/** What stays readable of an encrypted file; the encryption binds it. */
+/** The unencrypted part of an encrypted file. It's authenticated as associated data. */
 export type OpenPart = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** Settings of {@link sealedFiles}. */
+/** Options of {@link sealedFiles}. */
 export type SealedFilesOptions = {
-  /** Folder of the store; created with mode 0700. One file a record, mode 0600. */
+  /** Created with mode 0700. Each record is one file with mode 0600. */
   readonly directory: string;
-  /** Encrypts every record: AES-256-GCM under a scrypt key (N = 2^17, r = 8, p = 1). Without it files are plain JSON. */
+  /**
+   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
+   */
   readonly passphrase?: string | undefined;
   /**
-   * Gives 32 secret bytes that records are encrypted under instead, asked for when they are needed. What a passphrase has
-   * encrypted before still opens with it, and so do plain files where there never was one.
-   *
-   * @param open Open part of the record.
+   * Returns a 32-byte key to encrypt with instead, and is called on demand. Records that were encrypted with the
+   * passphrase stay readable, as do plain files in a store that never had one.
    */
   readonly key?: ((open: OpenPart) => Promise<Uint8Array>) | undefined;
-  /** What a record is about, for errors. */
+  /** The kind of record, for error messages. */
   readonly what: "job" | "query" | "subject";
 };
 
-/** Texts of a folder by id, durable once `put` resolves. */
+/** A string store in a folder. A value is durable once `put` resolves. */
 export type SealedFiles = {
-  /** The open part is kept beside what a `key` encrypts, and nowhere else. */
+  /** The unencrypted part is only stored for records that are encrypted with `key`. */
   put(id: Hex, text: string, open?: OpenPart): Promise<void>;
   get(id: Hex): Promise<string | undefined>;
-  /** What can be read without a secret: the open part, or the whole text of a plain file; undefined when there is none. */
+  /** Reads what needs no secret: the unencrypted part, or all of a plain file. Undefined if there's nothing. */
   peek(id: Hex): Promise<{ readonly open: OpenPart } | { readonly text: string } | undefined>;
   ids(): Promise<readonly Hex[]>;
   delete(id: Hex): Promise<void>;
 };
 
-/** Cost of a guess at the passphrase, as key files of wallets have it: one that opens both must not be cheaper to guess here. */
+/** The same cost as a wallet keystore's. If both use one passphrase, it mustn't be cheaper to guess here. */
 const SCRYPT_N: number = 2 ** 17;
-/** Cost in files of version 1, which do not name it. */
+/** The cost of version 1 files, which don't record it. */
 const SCRYPT_N_V1: number = 2 ** 15;
 const FILE = /^(0x[0-9a-f]{64})\.json$/;
 
@@ -47,7 +47,7 @@ const base64 = z.base64();
 const box = { cipher: z.literal("aes-256-gcm"), nonce: base64, tag: base64, ciphertext: base64 };
 const sealedSchema = z.union([
   z.strictObject({ version: z.literal(1), kdf: z.literal("scrypt"), salt: base64, ...box }),
-  // Whoever can write the file must not make its reader compute for ever.
+  // Caps the cost, so that a tampered file can't hang its reader.
   z.strictObject({
     version: z.literal(2),
     kdf: z.literal("scrypt"),
@@ -68,12 +68,10 @@ const sealedSchema = z.union([
 type Sealed = z.infer<typeof sealedSchema>;
 
 /**
- * Files of a folder, one a record. Every write goes to a temporary file that is synced and renamed, then the folder is synced:
- * after a crash the old record or the new one is there, never half of one.
+ * Stores one file per record. Writes are atomic and durable, so a crash leaves either the old record or the new one.
  *
- * @param options Folder, passphrase or key, noun.
- * @returns The store; its methods throw KEY_STORE_DAMAGED, KEY_STORE_LOCKED (a record needs a passphrase or key),
- * KEY_STORE_PASSPHRASE_WRONG, and `put` PASSPHRASE_EMPTY.
+ * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase or key) or
+ *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
  */
 export function sealedFiles(options: SealedFilesOptions): SealedFiles {
   const { directory, passphrase, what } = options;
@@ -82,7 +80,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
 
   const fileOf = (id: Hex): string => {
     const name = `${id.toLowerCase()}.json`;
-    // The id becomes part of a path: nothing but 32 bytes of hex may.
+    // The ID becomes part of a path, so it must be exactly 32 bytes of hex.
     if (!FILE.test(name)) {
       throw what === "job"
         ? new FatalError("JOB_ID_INVALID", "A job id is 0x and 64 hex digits.")
@@ -122,7 +120,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     return key;
   };
 
-  /** A key derivation costs half a second: the files of a folder share one, whichever process writes them. */
+  /** Deriving a key takes half a second, so all files in a folder share one salt, across processes. */
   const saltOfFolder = async (): Promise<string> => {
     for (const id of lastSalt === undefined ? await idsOf() : []) {
       const file = parse((await textOf(id)) ?? "{}");
@@ -162,7 +160,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       const locked = await lock(JSON.parse(JSON.stringify(open)) as OpenPart);
       await mkdir(directory, { recursive: true, mode: 0o700 });
       await writeFileAtomic(join(directory, name), locked === undefined ? text : sealText(text, id, ...locked));
-      // A permissive umask cannot widen 0600, a strange file system can.
+      // A permissive umask can't widen 0600, but an unusual file system can.
       await chmod(join(directory, name), 0o600);
     },
     async get(id) {
@@ -192,14 +190,14 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
 }
 
 function deriveKey(passphrase: string, N: number, salt: Buffer): Promise<Buffer> {
-  // scrypt takes 128 N r bytes.
+  // scrypt needs 128 * N * r bytes.
   const cost = { N, r: 8, p: 1, maxmem: 2 * 128 * N * 8 };
   return new Promise((resolve, reject) => {
     scrypt(passphrase.normalize("NFKC"), salt, 32, cost, (error, key) => (error ? reject(error) : resolve(key)));
   });
 }
 
-/** What the encryption binds: a file cannot be moved to another id, nor its open part be changed. */
+/** The associated data, which stops anyone from moving a file to another ID or editing its unencrypted part. */
 function aadOf(id: Hex, head: { readonly open?: OpenPart }): Buffer {
   return Buffer.from(id.toLowerCase() + (head.open === undefined ? "" : JSON.stringify(head.open)));
 }
@@ -217,7 +215,7 @@ function sealText(text: string, id: Hex, head: object, key: Uint8Array): string 
   });
 }
 
-/** An encrypted file; undefined for anything else. */
+/** Parses an encrypted file. Undefined for anything else. */
 function parse(text: string): Sealed | undefined {
   try {
     return sealedSchema.safeParse(JSON.parse(text)).data;

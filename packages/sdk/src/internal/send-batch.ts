@@ -20,10 +20,8 @@ import { accountOf } from "./send-call.ts";
 import { declined, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
 
 /**
- * Whether the client's wallet sends several calls as one, with one prompt and without changing the account for it (EIP-5792,
- * capability `atomic` with status `supported`).
- *
- * @param client Market client; without a wallet, or with a local account, the answer is no.
+ * Whether the client's wallet can send several calls atomically, with one prompt and no account upgrade (EIP-5792's
+ * `atomic` capability with status `supported`). False without a wallet, and for local accounts.
  */
 export async function canBatchCalls(client: MarketClient): Promise<boolean> {
   const { wallet, chainId } = client;
@@ -32,24 +30,23 @@ export async function canBatchCalls(client: MarketClient): Promise<boolean> {
     const { atomic } = await wallet.getCapabilities({ account: wallet.account, chainId });
     return (atomic as { readonly status?: unknown } | undefined)?.status === "supported";
   } catch {
-    // A wallet that does not know the method, or does not want to tell.
+    // The wallet doesn't support the method, or declines to answer.
     return false;
   }
 }
 
-/** An id for calls that a wallet is asked to send: kept before it is asked, it finds them again when the answer is lost. */
+/**
+ * A new call batch ID. It's stored before the wallet is asked, so that the batch can be found if the response is lost.
+ */
 export function newBatchId(): Hex {
   return toHex(crypto.getRandomValues(new Uint8Array(32)));
 }
 
 /**
- * Asks the wallet to send calls, all or none.
+ * Asks the wallet to send calls atomically. Check {@link canBatchCalls} first.
  *
- * @param client Market client whose wallet can; see {@link canBatchCalls}.
- * @param calls Encoded calls, in order.
- * @param id From {@link newBatchId}.
- * @returns The id under which the wallet knows them; undefined when it says that it cannot, and nothing was sent.
- * @throws FatalError `WALLET_REFUSED`, `WRONG_CHAIN`; RetryableError `TRANSACTION_UNKNOWN` when it gave no answer
+ * @returns The wallet's ID for the batch. Undefined if it says that it can't, in which case nothing was sent.
+ * @throws FatalError `WALLET_REFUSED`, `WRONG_CHAIN`; RetryableError `TRANSACTION_UNKNOWN` if it didn't respond.
  */
 export async function sendBatch(
   client: MarketClient,
@@ -75,7 +72,7 @@ export async function sendBatch(
   }
 }
 
-/** Answers of a wallet after which nothing was sent. */
+/** Wallet errors which mean that nothing was sent. */
 const REFUSALS = [UserRejectedRequestError, AtomicReadyWalletRejectedUpgradeError] as const;
 const INCAPABLE = [
   AtomicityNotSupportedError,
@@ -85,17 +82,15 @@ const INCAPABLE = [
   UnsupportedProviderMethodError,
 ] as const;
 
-/** What became of calls: the transaction that holds them, or nothing. */
+/** The outcome of a call batch. */
 export type BatchEnd = { readonly hash: Hex } | "failed" | "unknown";
 
 /**
- * Waits until a wallet says what became of calls.
+ * Waits until the wallet reports the outcome of a call batch.
  *
- * @param client Market client with the wallet that was asked.
- * @param id Id that the wallet was asked under.
- * @param options Signal; milliseconds to wait while they are pending.
- * @returns The transaction; `failed` when they had no effect; `unknown` when the wallet does not know them, or does not answer.
- * @throws RetryableError `TRANSACTION_UNKNOWN` when they stay pending
+ * @returns Its transaction, `failed` if it had no effect, or `unknown` if the wallet doesn't know it or doesn't
+ *   respond.
+ * @throws RetryableError `TRANSACTION_UNKNOWN` if it stays pending.
  */
 export async function awaitBatch(
   client: MarketClient,
@@ -130,10 +125,10 @@ export async function awaitBatch(
 }
 
 const POLL_MS = 1_000;
-/** Failures in a row after which a wallet counts as one that does not answer. */
+/** After this many consecutive failures, the wallet counts as unresponsive. */
 const TRIES = 5;
 
-/** Calls that were mined or dropped without effect. */
+/** The error for a call batch that reverted or was dropped. */
 export function batchFailed(): QuorateError {
   return new FatalError(
     "TRANSACTION_REVERTED",

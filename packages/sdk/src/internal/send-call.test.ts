@@ -33,7 +33,7 @@ const block = {
 
 type Handler = (params: readonly unknown[]) => unknown;
 
-/** A node that answers by method; whatever is not named has an ordinary answer. */
+/** A fake RPC endpoint with handlers by method, and plausible defaults for the rest. */
 function fakeNode(handlers: Record<string, Handler> = {}): {
   client: MarketClient;
   calls: { method: string; params: readonly unknown[] }[];
@@ -98,7 +98,7 @@ const rpcError = (message: string, code = -32000): RpcRequestError =>
 const sends = (calls: readonly { method: string }[]): number =>
   calls.filter(({ method }) => method === "eth_sendRawTransaction").length;
 
-test("a lost reply to the broadcast is no failure: the receipt decides, and nothing is sent twice", async () => {
+test("waits for the receipt when the broadcast's response is lost, and sends nothing twice", async () => {
   let sent: Hex | undefined;
   const { client, calls } = fakeNode({
     eth_sendRawTransaction: ([raw]) => {
@@ -113,7 +113,7 @@ test("a lost reply to the broadcast is no failure: the receipt decides, and noth
   assert.equal(sends(calls), 1);
 });
 
-test("without reply and without receipt the outcome is unknown, with the hash to look for", async () => {
+test("reports an unknown outcome with the hash if neither response nor receipt arrives", async () => {
   const stored: Hex[] = [];
   const { client, calls } = fakeNode({
     eth_sendRawTransaction: () => {
@@ -128,7 +128,7 @@ test("without reply and without receipt the outcome is unknown, with the hash to
   assert.equal(sends(calls), 1);
 });
 
-test("a node that refuses and does not know the transaction makes it rejected", async () => {
+test("reports a rejection if the endpoint refuses the transaction and doesn't have it", async () => {
   const { client } = fakeNode({
     eth_sendRawTransaction: () => {
       throw rpcError("nonce too low");
@@ -137,7 +137,7 @@ test("a node that refuses and does not know the transaction makes it rejected", 
   await assertCode(settleJob(client, job), "TRANSACTION_REJECTED");
 });
 
-test("a node that refuses what it already knows is waited for", async () => {
+test("keeps waiting if the endpoint refuses a transaction that it already has", async () => {
   let sent: Hex | undefined;
   const { client } = fakeNode({
     eth_sendRawTransaction: ([raw]) => {
@@ -156,7 +156,7 @@ test("a node that refuses what it already knows is waited for", async () => {
   assert.equal((await settleJob(client, { ...job, timeoutMs: 5_000 })).hash, sent);
 });
 
-test("a node that breaks after it passed the transaction on has refused nothing", async () => {
+test("doesn't treat an internal error after the broadcast as a rejection", async () => {
   let sent: Hex | undefined;
   const { client, calls } = fakeNode({
     eth_sendRawTransaction: ([raw]) => {
@@ -169,7 +169,7 @@ test("a node that breaks after it passed the transaction on has refused nothing"
   assert.equal(sends(calls), 1);
 });
 
-/** A node that mined number 3 of the account in block 12, and shows the block before the receipt. */
+/** An endpoint that mined the account's nonce 3 in block 12, and serves the block before the receipt. */
 function nodeWithLateReceipt(mined: (sent: Hex) => Hex, looks: number): ReturnType<typeof fakeNode> {
   let sent: Hex | undefined;
   let asked = 0;
@@ -195,13 +195,13 @@ function nodeWithLateReceipt(mined: (sent: Hex) => Hex, looks: number): ReturnTy
   });
 }
 
-test("a receipt that comes long after its block is waited for: nobody is told that the call had no effect", async () => {
+test("waits for a receipt that lags behind its block, rather than reporting a replacement", async () => {
   const { client, calls } = nodeWithLateReceipt((sent) => sent, 30);
   assert.equal((await settleJob(client, { ...job, timeoutMs: 20_000 })).receipt.status, "success");
   assert.equal(sends(calls), 1);
 });
 
-test("a call whose number the chain gave to another transaction is told as replaced", async () => {
+test("reports a replacement if another transaction used the nonce", async () => {
   const { client } = nodeWithLateReceipt(() => testHash(99), 0);
   await assertCode(settleJob(client, { ...job, timeoutMs: 20_000 }), "TRANSACTION_REPLACED");
 });
@@ -219,7 +219,7 @@ test("nothing is signed for an address without a contract, where every call succ
   assert.equal(sends(calls), 0);
 });
 
-test("a call that the contract refuses is never signed", async () => {
+test("a call that would revert is never signed", async () => {
   let signed = false;
   const onSigned = (): void => {
     signed = true;
@@ -238,7 +238,7 @@ test("a call that the contract refuses is never signed", async () => {
   assert.equal(sends(calls), 0);
 });
 
-test("the broadcast waits for the hook, and does not happen when the hook fails", async () => {
+test("awaits onSigned before broadcasting, and doesn't broadcast if it fails", async () => {
   const { client, calls } = fakeNode();
   await assert.rejects(
     settleJob(client, { ...job, onSigned: () => Promise.reject(new Error("disk full")) }),
@@ -257,7 +257,7 @@ test("an abort before the broadcast sends nothing", async () => {
   assert.equal(sends(calls), 0);
 });
 
-test("two writes at once get two nonces", async () => {
+test("concurrent writes get different nonces", async () => {
   let pending = 3;
   const sent: Hex[] = [];
   const { client } = fakeNode({
@@ -301,7 +301,7 @@ test("a mined transaction that reverted throws the contract's reason", async () 
   assert.equal(error.details?.hash, sent);
 });
 
-test("a wallet that gives no answer leaves the outcome unknown; a refusal leaves nothing", async () => {
+test("an unresponsive wallet leaves the outcome unknown, while a rejection sends nothing", async () => {
   for (const [thrown, code] of [
     [new TypeError("port closed"), "TRANSACTION_UNKNOWN"],
     [new UserRejectedRequestError(new Error("no")), "WALLET_REFUSED"],
@@ -327,14 +327,14 @@ test("a wallet that gives no answer leaves the outcome unknown; a refusal leaves
   }
 });
 
-test("a client without wallet says so before anything else", async () => {
+test("reports a missing wallet before anything else", async () => {
   const { client, calls } = fakeNode();
   const { wallet: _wallet, ...readOnly } = client;
   await assertCode(settleJob(readOnly, job), "WALLET_MISSING");
   assert.equal(calls.length, 0);
 });
 
-test("a node that names a fee costs no more than the client's limit", async () => {
+test("caps the endpoint's suggested fee at the client's limit", async () => {
   const gwei = (value: number): Hex => `0x${(BigInt(value) * 10n ** 9n).toString(16)}`;
   const feesOf = async (
     baseFee: number,
@@ -356,11 +356,11 @@ test("a node that names a fee costs no more than the client's limit", async () =
     const { maxFeePerGas, maxPriorityFeePerGas } = parseTransaction(sent as `0x02${string}`);
     return { most: maxFeePerGas, tip: maxPriorityFeePerGas };
   };
-  // What blocks show is signed as it is; a tip out of proportion to it is lowered.
+  // The base fee is signed as is, and an excessive tip is lowered.
   assert.deepEqual(await feesOf(10, 1), { most: 13_000_000_000n, tip: 1_000_000_000n });
   assert.deepEqual(await feesOf(30, 30), { most: 66_000_000_000n, tip: 30_000_000_000n });
   assert.deepEqual(await feesOf(1, 10_000_000), { most: 3_200_000_000n, tip: 2_000_000_000n });
-  // A base fee above the limit is a question to the person, and nothing is signed.
+  // A base fee above the limit is left to the user, and nothing is signed.
   const error = await assertCode(feesOf(1_000, 1), "FEE_ABOVE_LIMIT");
   assert.equal(error.details?.maxFeePerGas, "1201000000000");
   assert.equal((await feesOf(1_000, 1, 10n ** 13n)).most, 1_201_000_000_000n);

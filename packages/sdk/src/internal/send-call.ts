@@ -22,23 +22,24 @@ import { read } from "./read.ts";
 import { type Outgoing, type Spending, type Turn, takeTurn } from "./turn.ts";
 import { declined, invalid, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
 
-/** Takes notes: it has no code and no owner. MetaMask refuses to send data to one of the user's own accounts. */
+/**
+ * The recipient of notes. It has no code and no owner. MetaMask refuses to send data to one of the user's own accounts.
+ */
 export const NOTE_ADDRESS: Address = "0x000000000000000000000000000000000000dEaD";
 
-/** What the SDK's own senders add to {@link WriteOptions}. */
+/** Internal additions to {@link WriteOptions}. */
 export type SendOptions = WriteOptions &
   NumberOptions & {
-    /** Taken out of the sender's free balance: later payments do not count on it. */
+    /** What the call takes from the sender's available balance, so that later payments don't count on it. */
     readonly spends?: Omit<Spending, "market"> | undefined;
-    /** The account's turn, when the caller has it. */
+    /** The account's nonce lock, if the caller holds it. */
     readonly turn?: Turn | undefined;
   };
 
 /**
- * The client's account, for writes.
+ * Returns the client's signing account.
  *
- * @param client - market client
- * @throws WALLET_MISSING when the client cannot sign
+ * @throws `WALLET_MISSING` if it has none.
  */
 export function accountOf(client: MarketClient): Account {
   const account = client.wallet?.account;
@@ -52,12 +53,9 @@ export function accountOf(client: MarketClient): Account {
 }
 
 /**
- * Runs a call against the latest state without sending it.
+ * Simulates a call against the latest state.
  *
- * @param client - market client
- * @param call - encoded call
- * @param from - sender
- * @throws the contract's refusal, decoded; NODE_UNREACHABLE when the node gave no answer
+ * @throws The decoded revert; `NODE_UNREACHABLE`.
  */
 export async function simulateCall(client: MarketClient, call: CallOrCreation, from: Address): Promise<Hex> {
   try {
@@ -69,16 +67,14 @@ export async function simulateCall(client: MarketClient, call: CallOrCreation, f
 }
 
 /**
- * Simulates a call, signs and sends it, and waits for its receipt. The call takes effect at most once: when the reply to the
- * broadcast is lost, the transaction is looked for by its hash; when fees rise, it is signed again under the same number.
+ * Simulates, signs and sends a call, and waits for its receipt. The call takes effect at most once: if the broadcast's
+ * response is lost, the transaction is looked up by hash, and a fee bump reuses its nonce.
  *
- * @param client - market client with a wallet
- * @param call - encoded call
- * @param options - signal, time limit, confirmations, hook before the broadcast
- * @returns hash and receipt of the transaction that was mined
- * @throws the contract's refusal, decoded (from the simulation or, if things changed meanwhile, from the mined transaction);
- * WALLET_MISSING; WRONG_CHAIN; CONTRACT_MISSING; FEE_ABOVE_LIMIT; INSUFFICIENT_GAS_FUNDS; WALLET_REFUSED; TRANSACTION_REJECTED (the node took nothing);
- * TRANSACTION_UNKNOWN (it may or may not be mined, `details.hash` if known); TRANSACTION_REPLACED
+ * @returns The hash and receipt of the version that was mined.
+ * @throws The decoded revert, from the simulation or the mined transaction; `WALLET_MISSING`, `WRONG_CHAIN`,
+ *   `CONTRACT_MISSING`, `FEE_ABOVE_LIMIT`, `INSUFFICIENT_GAS_FUNDS`, `WALLET_REFUSED`, `TRANSACTION_REPLACED`;
+ *   `TRANSACTION_REJECTED` if nothing was sent; `TRANSACTION_UNKNOWN` if it may still be mined, with `details.hash` if
+ *   known.
  */
 export async function sendCall(
   client: MarketClient,
@@ -88,19 +84,13 @@ export async function sendCall(
   return await (await launchCall(client, call, options)).mined();
 }
 
-/** A call on its way. */
+/** A call that was broadcast. */
 export type LaunchedCall = {
-  /** Waits for its receipt; with the account's turn when the caller still has it. */
+  /** Waits for its receipt. Pass the nonce lock if you still hold it. */
   mined(turn?: Turn): Promise<WriteResult>;
 };
 
-/**
- * The first half of {@link sendCall}: everything up to the broadcast.
- *
- * @param client - market client with a wallet
- * @param call - encoded call
- * @param options - as of {@link sendCall}
- */
+/** The first half of {@link sendCall}, up to and including the broadcast. */
 export async function launchCall(
   client: MarketClient,
   call: CallOrCreation,
@@ -110,7 +100,7 @@ export async function launchCall(
   const { signal, turn } = options;
   signal?.throwIfAborted();
   await requireChain(client);
-  // But for a note, and for ether, which anybody takes.
+  // Notes and plain ether transfers don't need a contract.
   if (
     call.to !== undefined &&
     call.data !== "0x" &&
@@ -150,7 +140,7 @@ async function requireChain(client: MarketClient): Promise<void> {
   }
 }
 
-/** Contracts that a node has shown: they stay. */
+/** A cache of addresses that are known to have code. */
 const knownContracts = new WeakMap<MarketClient["public"], Set<Address>>();
 
 /** A call to an address without code succeeds, and does nothing. */
@@ -185,8 +175,9 @@ async function sendSigned(
       data: call.data,
       value: call.value,
       nonce,
-      // A call that settles moves every balance of the job: what it costs can change between estimate and block.
-      // Two computers with one key that pay the same at once would else sign one and the same transaction, and both call it theirs.
+      // Add a gas margin, because a call that settles touches every balance of the job, and its cost can change after
+      // the estimate. The random part keeps two machines with one key from signing an identical payment and both
+      // claiming it.
       gas: (estimate * 5n) / 4n + BigInt(crypto.getRandomValues(new Uint16Array(1))[0] ?? 0),
       parameters: ["chainId", "fees", "type"],
     });
@@ -206,7 +197,7 @@ async function sendSigned(
   try {
     await broadcast(client, raw, hash);
   } catch (error) {
-    // The node's own word: it is not out, so its number is free.
+    // The endpoint explicitly rejected it, so its nonce is free again.
     await turn.forget(nonce);
     throw error;
   }

@@ -3,69 +3,67 @@ import type { Address, Hex } from "viem";
 import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 
-/** Something that was sent, stored before it was broadcast. */
+/** A transaction as it's journaled before its broadcast. */
 export type SentTransaction<Purpose extends string = string> = {
   readonly purpose: Purpose;
   readonly hash: Hex;
-  /** Serialized transaction; absent when a wallet signed and sent in one step. */
+  /** The serialized transaction. Absent if a wallet signed and sent it in one step. */
   readonly raw?: Hex | undefined;
   readonly nonce?: number | undefined;
   readonly from: Address;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly sentAt: number;
 };
 
-/** What a record knows of its transactions. */
+/** A record's transaction journal. */
 export type SendProgress<Purpose extends string = string> = {
-  /** In the order of sending. */
+  /** Oldest first. */
   readonly transactions: readonly SentTransaction<Purpose>[];
-  /** Set while a wallet has been asked to send and has not answered: its answer may have been lost. Unix ms. */
+  /**
+   * When the wallet was asked to send, in Unix milliseconds. It stays set until the wallet responds, which it may never
+   * do.
+   */
   readonly askedWalletAt?: number | undefined;
-  /** Calls that the wallet was asked to send as one (EIP-5792): it may say later what became of them. */
+  /** A call batch (EIP-5792) whose outcome the wallet may report later. */
   readonly askedBatch?: AskedBatch<Purpose> | undefined;
 };
 
-/** Calls that a wallet was asked to send as one. */
+/** A call batch that a wallet was asked to send. */
 export type AskedBatch<Purpose extends string = string> = {
   readonly purpose: Purpose;
-  /** Id under which the wallet knows them. */
+  /** The wallet's ID for it. */
   readonly id: string;
 };
 
-/**
- * A record with other progress; what the progress does not say is dropped.
- *
- * @param record As it is.
- * @param progress As it has to be.
- */
+/** Replaces a record's journal. Fields that `progress` lacks are removed. */
 export function withProgress<Record extends SendProgress>(record: Record, progress: SendProgress): Record {
   const { transactions: _sent, askedWalletAt: _asked, askedBatch: _batch, ...rest } = record;
   return { ...rest, ...progress } as Record;
 }
 
-/** Sends for one record: what is known of a transaction is durable before its broadcast. */
+/** Sends transactions for one record, and journals each before its broadcast. */
 export type JournaledSender<Purpose extends string> = {
   readonly client: MarketClient;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Blocks until a receipt counts, its own included. */
+  /** Blocks to wait for, including the transaction's own. */
   readonly confirmations: number;
   readonly signal?: AbortSignal | undefined;
-  /** For each receipt, milliseconds. */
+  /** How long to wait for each receipt. */
   readonly timeoutMs?: number | undefined;
-  /** Set after looking at the history of a wallet that never answered: says that nothing is pending. */
+  /** The user has checked the history of an unresponsive wallet, and confirms that nothing is pending. */
   readonly nothingIsPending?: boolean | undefined;
-  /** Asks a wallet to replace what still waits by the same with a higher fee. */
+  /** Asks the wallet to speed up a pending transaction. */
   readonly raiseFee?: boolean | undefined;
-  /** What it is sent for, in log lines. */
+  /** Context for log lines. */
   readonly about: Readonly<Record<string, string>>;
-  /** Reads the record's progress. */
+  /** Reads the record's journal. */
   load(): Promise<SendProgress<Purpose>>;
-  /** Stores the progress, durable when the promise resolves; `askedWalletAt` and `askedBatch` are dropped when they are absent. */
+  /** Stores the journal durably. `askedWalletAt` and `askedBatch` are removed if they're absent. */
   save(progress: SendProgress<Purpose>): Promise<void>;
 };
 
-/** Notes a transaction in the record. */
+/** Adds a transaction to the journal. */
 export async function append<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   transaction: SentTransaction<Purpose>,
@@ -74,7 +72,7 @@ export async function append<Purpose extends string>(
   await sender.save({ transactions: [...transactions, transaction] });
 }
 
-/** Stores the number of a wallet's transaction: with it, a look after days can tell that it was cancelled. */
+/** Journals the nonce of a wallet's transaction, so that a cancellation can be detected even days later. */
 export function numbers<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   hash: Hex,
@@ -89,7 +87,7 @@ export function numbers<Purpose extends string>(
   };
 }
 
-/** What actions take of the sender. */
+/** The write options for a sender's actions. */
 export function writeOptions({ confirmations, signal, timeoutMs }: JournaledSender<string>): WriteOptions {
   return {
     confirmations,

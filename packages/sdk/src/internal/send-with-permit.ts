@@ -8,26 +8,22 @@ import { permitUnsupported, readPermitNonce, takesPermit } from "./permits.ts";
 import { read } from "./read.ts";
 import { accountOf, launchCall, type SendOptions, sendCall } from "./send-call.ts";
 
-/** How tokens refuse a transfer when they don't name the allowance. */
+/** Errors of tokens that reject a transfer without mentioning the allowance. */
 const UNEXPLAINED: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
 
-/** What a permit is for. */
+/** The deposit that a permit covers. */
 export type Permitted = {
   readonly token: Address;
-  /** Base units. */
+  /** In base units. */
   readonly value: bigint;
-  /** Signed before; else one is signed in the account's turn. */
+  /** An existing permit. Default: signs one under the nonce lock. */
   readonly permit?: Permit | undefined;
 };
 
 /**
- * Sends a call that pays in by a permit. Permits are numbered: each is signed when the one before it is used up.
+ * Sends a call that deposits by permit. Permits have nonces, so each is signed only after the previous one is used.
  *
- * @param client Market client with a wallet.
- * @param permitted Token, amount, permit.
- * @param callOf The call with its permit.
- * @param options As of `sendCall`.
- * @throws What `sendCall` throws; FatalError `PERMIT_UNSUPPORTED`; RetryableError `ACCOUNT_BUSY`.
+ * @throws The errors of `sendCall`; FatalError `PERMIT_UNSUPPORTED`; RetryableError `ACCOUNT_BUSY`.
  */
 export async function sendWithPermit(
   client: MarketClient,
@@ -45,12 +41,10 @@ export async function sendWithPermit(
 }
 
 /**
- * Signs a permit and hands it to whatever sends it.
+ * Signs a permit and passes it to `send`.
  *
- * @param client Market client with a wallet.
- * @param wanted Token and amount.
- * @param send Sends a call with the permit.
- * @throws FatalError `PERMIT_UNSUPPORTED` also when the token refuses a permit whose number is right: it has permits of its own kind.
+ * @throws FatalError `PERMIT_UNSUPPORTED`, also if the token rejects a permit with the right nonce, which means that
+ *   its permits are nonstandard.
  */
 export async function withPermit<T>(
   client: MarketClient,

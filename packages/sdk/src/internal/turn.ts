@@ -4,47 +4,47 @@ import type { MarketClient } from "../client.ts";
 import { memorySendingStore, type SendingStore } from "../sending-store.ts";
 import { read } from "./read.ts";
 
-/** Money that a transaction takes out of its sender's free balance in a market. */
+/** What a transaction takes from its sender's available balance in a market. */
 export type Spending = {
   readonly market: Address;
   readonly token: Address;
-  /** Base units. */
+  /** In base units. */
   readonly amount: bigint;
 };
 
-/** A transaction of a local account that may be out. */
+/** A local account's transaction that may be pending. */
 export type Outgoing = {
   readonly nonce: number;
-  /** Serialized, oldest first: the same call under rising fees. At most one of them is ever mined. */
+  /** The serialized versions, oldest first, each with a higher fee. At most one is ever mined. */
   readonly versions: readonly Hex[];
-  /** When the newest version was signed, unix ms. */
+  /** When the newest version was signed, in Unix milliseconds. */
   readonly signedAt: number;
   readonly spends?: Spending | undefined;
 };
 
-/** The account's turn to send: nothing else of it is signed meanwhile. */
+/** The exclusive right to sign transactions for an account. */
 export type Turn = {
-  /** Number for the next transaction. */
+  /** The next nonce. */
   readonly next: number;
-  /** What no block holds yet, lowest number first. */
+  /** Unmined transactions, lowest nonce first. */
   readonly pending: readonly Outgoing[];
-  /** Keeps a transaction, in place of an earlier entry of its number. Durable when the promise resolves. */
+  /** Stores a transaction durably, replacing any with the same nonce. */
   keep(outgoing: Outgoing): Promise<void>;
-  /** Forgets a transaction that was refused: its number is free again. */
+  /** Removes a rejected transaction, which frees its nonce. */
   forget(nonce: number): Promise<void>;
-  /** Forgets a transaction that was mined. */
+  /** Removes a mined transaction. */
   settle(nonce: number): Promise<void>;
 };
 
 const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 
-/** Whoever sent it waits no longer: an entry of a process that is gone. */
+/** An entry this old belongs to a process that has exited or stopped waiting. */
 const ABANDONED_MS = 600_000;
 
-/** Looks at a node that has not yet seen what this process saw mined. */
+/** How often to poll an RPC endpoint that is behind what this process has seen mined. */
 const LOOKS = 5;
 
-/** Longest pause between two of them, milliseconds. */
+/** The longest pause between those polls. */
 const LOOK_MS = 500;
 
 const hex = z.templateLiteral(["0x", z.string()]);
@@ -57,15 +57,16 @@ const bookSchema = z.array(
   }),
 );
 
-/** What the account's store and this process know. */
+/** Where an account's pending transactions are stored. */
 type Ledger = {
   readonly store: SendingStore;
-  /** Names chain and account in the store. */
+  /** The store key for this chain and account. */
   readonly account: string;
 };
 
 /**
- * By store and account: one more than the highest number that this process saw mined. A node that lags would give it out again.
+ * By store and account: one more than the highest nonce that this process has seen mined. A lagging endpoint would hand
+ * that nonce out again.
  */
 const seen = new WeakMap<SendingStore, Map<string, number>>();
 
@@ -75,13 +76,7 @@ function seenIn(store: SendingStore): Map<string, number> {
   return numbers;
 }
 
-/**
- * Forgets a transaction that was mined, outside of a turn.
- *
- * @param client Market client.
- * @param address Sender.
- * @param nonce Its number.
- */
+/** Removes a mined transaction, for a caller that doesn't hold the lock. */
 export async function settleOutgoing(client: MarketClient, address: Address, nonce: number): Promise<void> {
   const ledger = await ledgerOf(client, address);
   noteMined(ledger, nonce);
@@ -97,13 +92,7 @@ function noteMined({ store, account }: Ledger, nonce: number): void {
   numbers.set(account, Math.max(numbers.get(account) ?? 0, nonce + 1));
 }
 
-/**
- * What the store has of one transaction, without a turn: another sender may have raised its fee.
- *
- * @param client Market client.
- * @param address Sender.
- * @param nonce Its number.
- */
+/** Reads a pending transaction without taking the lock. Another sender may have bumped its fee. */
 export async function findOutgoing(
   client: MarketClient,
   address: Address,
@@ -113,13 +102,10 @@ export async function findOutgoing(
 }
 
 /**
- * Waits for the account's turn to send, and runs a task in it.
+ * Runs a task under the account's nonce lock.
  *
- * @param client Market client.
- * @param address Sender.
- * @param task Signs and sends.
- * @param signal Ends the wait for the turn.
- * @throws What the task throws; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; the signal's reason.
+ * @param signal Stops waiting for the lock.
+ * @throws The task's errors; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; the signal's reason.
  */
 export async function takeTurn<T>(
   client: MarketClient,
@@ -147,7 +133,7 @@ export async function takeTurn<T>(
           return next;
         },
         get pending() {
-          // What lies behind a gap cannot be mined, and neither holds a number nor money.
+          // Transactions after a nonce gap can't be mined, so they reserve neither a nonce nor funds.
           let reach = reached();
           return book.filter(({ nonce }) => {
             if (nonce < mined || nonce > reach) return false;
@@ -191,7 +177,7 @@ async function readBook({ store, account }: Ledger): Promise<readonly Outgoing[]
   try {
     return bookSchema.parse(JSON.parse(text)) as readonly Outgoing[];
   } catch {
-    // It only helps: numbers and balances come from the chain.
+    // The journal is only an aid: nonces and balances come from the chain.
     return [];
   }
 }
@@ -201,18 +187,13 @@ async function writeBook({ store, account }: Ledger, book: readonly Outgoing[]):
   await store.write(account, text);
 }
 
-/**
- * Where the state of an account is kept.
- *
- * @param client Market client.
- * @param address The account.
- */
+/** Finds the store and key for an account's pending transactions. */
 export async function ledgerOf(client: MarketClient, address: Address): Promise<Ledger> {
   const { sending: store = storeOf(client.public) } = client;
   return { store, account: `${await nameOfChain(client)}-${address.toLowerCase()}` };
 }
 
-/** Stores of this process, for clients without one of their own: one a node, however many clients ask it. */
+/** In-memory stores for clients that don't have one. Clients with the same RPC URL share a store. */
 const byUrl = new Map<string, SendingStore>();
 const byClient = new WeakMap<object, SendingStore>();
 
@@ -228,7 +209,7 @@ function storeOf(node: MarketClient["public"]): SendingStore {
 
 const chains = new WeakMap<object, Promise<string>>();
 
-/** A local chain begins again with the same id; its first block tells it apart. */
+/** A restarted local chain has the same ID, so its genesis block tells them apart. */
 async function nameOfChain(client: MarketClient): Promise<string> {
   const { chainId } = client;
   if (client.sending === undefined || !LOCAL_CHAINS.includes(chainId)) return String(chainId);

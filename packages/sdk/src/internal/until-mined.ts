@@ -3,7 +3,7 @@ import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { isWaiting } from "./counting-turn.ts";
 
-/** Waits until the account has no pending transaction, or for as long as a receipt may take. */
+/** Waits until the account has no pending transaction, or until the receipt timeout. */
 export async function untilMined(
   client: MarketClient,
   {

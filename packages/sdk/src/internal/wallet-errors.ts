@@ -4,10 +4,9 @@ import type { MarketClient } from "../client.ts";
 import { shortMessageOf } from "./broadcast.ts";
 
 /**
- * Asks a wallet that signs by itself for its chain.
+ * Checks which chain an external wallet is on.
  *
- * @param client - market client with a wallet
- * @throws WRONG_CHAIN when it is on another one than the market
+ * @throws `WRONG_CHAIN` if it isn't the market's.
  */
 export async function requireWalletChain(client: MarketClient): Promise<void> {
   const found = await (client.wallet as WalletClient).getChainId();
@@ -19,26 +18,17 @@ export async function requireWalletChain(client: MarketClient): Promise<void> {
   );
 }
 
-/**
- * Whether an error of viem is, or was caused by, one of some kinds.
- *
- * @param cause - anything that was thrown
- * @param kinds - classes of errors
- */
+/** Whether a viem error or one of its causes is an instance of one of these classes. */
 export function isOneOf(cause: unknown, kinds: readonly (abstract new (...args: never[]) => unknown)[]): boolean {
   return cause instanceof BaseError && cause.walk((error) => kinds.some((kind) => error instanceof kind)) !== null;
 }
 
-/**
- * A wallet whose owner said no.
- *
- * @param cause - what the wallet threw
- */
+/** The error for a prompt that the user declined. */
 export function declined(cause: unknown): FatalError {
   return new FatalError("WALLET_REFUSED", "The wallet's owner declined to sign. Nothing was sent.", { cause });
 }
 
-/** A wallet that refused the transaction as invalid (-32602). */
+/** The error for a transaction that the wallet rejected as invalid (-32602). */
 export function invalid(cause: unknown): FatalError {
   return new FatalError(
     "TRANSACTION_REJECTED",
@@ -47,12 +37,7 @@ export function invalid(cause: unknown): FatalError {
   );
 }
 
-/**
- * A wallet that may have sent, or not.
- *
- * @param what - that it was asked to send
- * @param cause - what it threw
- */
+/** The error for a wallet that may or may not have sent something. */
 export function unanswered(what: "transaction" | "calls", cause: unknown): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",

@@ -1,40 +1,29 @@
 import { pause, RetryableError } from "@quorate/core";
 
-/** How long a node may be behind what this client saw, milliseconds. */
+/** How long an RPC endpoint may lag behind what this client has seen. */
 const PATIENCE_MS = 60_000;
 
-/** By client: what it saw on chain. Behind a load balancer the next answer may come from a node that has not seen it yet. */
+/**
+ * What each client has seen on chain. Behind a load balancer, the next response may come from a server that hasn't seen
+ * it yet.
+ */
 const witnessed = new WeakMap<object, Set<string>>();
 
-/**
- * Remembers something that the chain showed.
- *
- * @param context Of the client that saw it.
- * @param fact Names it.
- */
+/** Remembers that a client has seen a fact on chain. */
 export function witness(context: object, fact: string): void {
   witnessed.set(context, (witnessed.get(context) ?? new Set()).add(fact));
 }
 
-/**
- * Tells whether a client saw something on chain.
- *
- * @param context Of the client.
- * @param fact As given to {@link witness}.
- */
+/** Whether {@link markObserved} was called for this client and fact. */
 export function hasWitnessed(context: object, fact: string): boolean {
   return witnessed.get(context)?.has(fact) === true;
 }
 
 /**
- * Reads a state; again until the node shows what this client has seen already.
+ * Reads state, and retries for up to a minute until it reflects a fact that this client has already seen. If the fact
+ * wasn't seen, the first read is returned.
  *
- * @param context Of the client that reads.
- * @param fact As given to {@link witness}; when it was not seen, the first reading counts.
- * @param read Reads the state.
- * @param isShown Whether the state shows the fact.
- * @param options Pause between readings, signal.
- * @returns The state; after a minute whatever the node says.
+ * @param isShown Whether the state reflects the fact.
  */
 export async function readWitnessed<T>(
   context: object,
@@ -49,7 +38,7 @@ export async function readWitnessed<T>(
       const state = await read();
       if (isShown(state) || performance.now() >= until) return state;
     } catch (error) {
-      // Nodes that contradict each other are not all where this one was.
+      // If endpoints disagree, some of them haven't caught up yet.
       if (!(error instanceof RetryableError) || performance.now() >= until) throw error;
     }
     await pause(options.pauseMs, options.signal);

@@ -4,15 +4,15 @@ import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
 import { type SendOptions, sendCall } from "./send-call.ts";
 
-/** What an action throws that sends one call: the contract's refusal, or an error with one of these codes. */
+/** The errors of an action that sends one call: a contract revert, or an error with one of these codes. */
 export type WriteError = ContractRefused | { readonly code: WriteErrorCode };
 
-/** The `encode…` twin of an action: the call for another sender. Takes the action's parameters, with the address of the market. */
+/** An action's `encode…` function. It takes the action's parameters plus the market's address. */
 export type Encode<Parameters> = (parameters: Encodable<Parameters>) => EncodedCall;
 
 /**
- * An action that sends one call, with a client that has a wallet; `market` of the client is the query market for questions and datasets.
- * Editors show the words at each action: words at this type would hide them.
+ * An action that sends one call. Its client needs a wallet, and for questions and datasets its `market` must be the
+ * query market. The call signature has no doc comment, because editors would show it instead of each action's.
  */
 export type Write<Parameters> = (client: MarketClient, parameters: Parameters) => Promise<WriteResult>;
 
@@ -21,18 +21,13 @@ type FunctionOf<Contract extends Abi, Name extends string> = Extract<
   { readonly type: "function"; readonly name: Name }
 >;
 
-/** Arguments by the names that they have in the ABI. */
+/** Arguments, keyed by their names in the ABI. */
 type NamedArguments<Contract extends Abi, Name extends string> = {
   readonly [Input in FunctionOf<Contract, Name>["inputs"][number] as Input["name"] &
     string]: AbiParameterToPrimitiveType<Input, "inputs">;
 };
 
-/**
- * Makes the encoder of a function of the market.
- *
- * @param abi Of the market.
- * @param functionName Its parameters have the names of the ABI.
- */
+/** Creates the encoder for one of the market's functions. Its parameters are named as in the ABI. */
 export function encoderOf<const Contract extends Abi, Name extends FunctionOf<Contract, string>["name"]>(
   abi: Contract,
   functionName: Name,
@@ -46,10 +41,9 @@ export function encoderOf<const Contract extends Abi, Name extends FunctionOf<Co
 }
 
 /**
- * Makes the action that sends an encoded call.
+ * Creates the action that sends an encoder's call.
  *
- * @param encode The action's twin.
- * @param spends What the call takes out of the sender's free balance.
+ * @param spends What the call takes from the sender's available balance.
  */
 export function writeAction<Parameters extends WriteOptions>(
   encode: Encode<Parameters>,

@@ -26,7 +26,9 @@ export function getSecondPanelOptions(first: JobWishes, seats?: number): JobWish
   };
 }
 
-/** The most that a run can cost, in base units: a first panel that is paid in full, and the second one if it's allowed. */
+/**
+ * The most that a run can cost, in base units: a first panel that is paid in full, and the second one if it's allowed.
+ */
 export function getMaxRunCost(options: JobWishes, secondPanel: boolean): bigint {
   return getMaxJobCost(options) + (secondPanel ? getMaxJobCost(getSecondPanelOptions(options)) : 0n);
 }

@@ -8,13 +8,15 @@ export type JobClientOptions = RequesterOptions & {
   readonly runStore: RunStore;
   /** Runs programs on this machine. Default: the sandbox, in this thread. */
   readonly run?: PackageRunner | undefined;
-  /** Runs a program again on exactly the providers' engine, before anyone is accused of a wrong result. Default: `run`. */
+  /**
+   * Runs a program again on exactly the providers' engine, before anyone is accused of a wrong result. Default: `run`.
+   */
   readonly referenceRun?: PackageRunner | undefined;
   /** Wraps everything that may send a transaction, for example in a lock that other processes see. */
   readonly sending?: (<T>(send: () => Promise<T>) => Promise<T>) | undefined;
 };
 
-/** What the job workflows act on. Its `requester` has their single steps. */
+/** The client that the job workflows take. Use its `requester` for individual steps. */
 export type JobClient = JobClientOptions & { readonly requester: Requester };
 
 /** Creates the client that `runJob` and the other workflows take. */

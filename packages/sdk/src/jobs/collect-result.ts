@@ -16,8 +16,8 @@ export type CollectResultOptions = GetJobResultOptions & {
 const NO_RESULT = ["JOB_FAILED", "JOB_INCONCLUSIVE", "JOB_REPORTED", "RESULT_WRONG"];
 
 /**
- * Like {@link getJobResult}, and saves in the job's run how it ended. It never pays: a run that may still go to a second panel stays
- * open for `resumeRun`.
+ * Like {@link getJobResult}, and saves in the job's run how it ended. It never pays: a run that may still go to a
+ * second panel stays open for `resumeRun`.
  */
 export async function collectResult(
   client: JobClient,

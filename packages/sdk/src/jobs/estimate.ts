@@ -22,7 +22,9 @@ export type EstimateParameters = Omit<RunTerms, "options" | "package"> &
 export type JobEstimate = CostEstimate & {
   /** Per provider, in base units. Undefined if no trusted provider publishes a price for this job. */
   readonly suggestedMaxPrice: bigint | undefined;
-  /** What the published terms of the trusted providers that are online say, and what to change if too few take the job. */
+  /**
+   * What the published terms of the trusted providers that are online say, and what to change if too few take the job.
+   */
   readonly providers: TermsComparison;
 };
 
@@ -30,10 +32,11 @@ export type JobEstimate = CostEstimate & {
 const TIMEOUT_MS = 5_000;
 
 /**
- * Estimates what a run will cost, from the terms that providers publish. It uploads and pays nothing. If no relay answers, it still
- * gives the maximums for the price that you set.
+ * Estimates what a run will cost, from the terms that providers publish. It uploads and pays nothing. If no relay
+ * answers, it still gives the maximums for the price that you set.
  *
- * @throws RetryableError `PRICE_UNKNOWN` or `RELAYS_UNREACHABLE`, both only without `priceCeiling`. FatalError `REPLICATION_INVALID`.
+ * @throws RetryableError `PRICE_UNKNOWN` or `RELAYS_UNREACHABLE`, both only without `priceCeiling`. FatalError
+ *   `REPLICATION_INVALID`.
  */
 export async function estimateJob(
   client: Pick<JobClient, "relays" | "trustPolicy" | "clock">,

@@ -23,8 +23,8 @@ import { type LocalState, verifyJob } from "./verify-job.ts";
 type End = NonNullable<RunAttempt["end"]>;
 
 /**
- * Takes a run from its saved state to its result. The caller holds its lock. A job is saved in the run before it's paid for, and
- * replaced only while no payment for it can reach the chain, so each step can be repeated after a crash.
+ * Takes a run from its saved state to its result. The caller holds its lock. A job is saved in the run before it's paid
+ * for, and replaced only while no payment for it can reach the chain, so each step can be repeated after a crash.
  */
 export async function finishRun(
   client: JobClient,

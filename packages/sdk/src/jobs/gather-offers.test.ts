@@ -23,7 +23,7 @@ function offerOf(index: number, price: bigint): ReceivedOffer {
   };
 }
 
-/** A requester whose offers come at these times; the collection ends when its signal says so. */
+/** A requester whose offers arrive at these times. Collection ends when its signal aborts. */
 function requesterWith(arrivals: readonly { readonly afterMs: number; readonly offer: ReceivedOffer }[]): Requester {
   return {
     async *collectOffers(_jobId: Hex, { signal }: { signal: AbortSignal }) {
@@ -65,7 +65,7 @@ async function collectAll(
   return collecting;
 }
 
-test("a full panel waits for cheaper offers as long as offers come, and no longer", async (t) => {
+test("keeps waiting for cheaper offers only while offers keep arriving", async (t) => {
   const result = await collectAll(t, { accept: "anyone" }, [
     { afterMs: 0, offer: offerOf(1, 270n) },
     { afterMs: 500, offer: offerOf(2, 100n) },
@@ -80,7 +80,7 @@ test("a full panel waits for cheaper offers as long as offers come, and no longe
   assert.equal(result.received.length, 4, "the fifth offer came after two quiet seconds");
 });
 
-test("nobody waits for more once everybody on the allow list has answered", async (t) => {
+test("stops waiting once everyone on the allow list has answered", async (t) => {
   const allow = [1, 2].map((index) => ({ provider: testAddress(index) }));
   const { received, selection } = await collectAll(t, { accept: "allow-list", allow }, [
     { afterMs: 0, offer: offerOf(1, 270n) },

@@ -26,11 +26,18 @@ export type GatherOffersOptions = PanelPreferences & {
   readonly signal?: AbortSignal | undefined;
   /** Default 120,000. */
   readonly timeoutMs?: number | undefined;
-  /** Returns as soon as the panel is full and this many trusted providers have offered. Default: when no more offers come. */
+  /**
+   * Returns as soon as the panel is full and this many trusted providers have offered. Default: when no more offers
+   * come.
+   */
   readonly minOffers?: number | undefined;
-  /** With this many seats filled, it stops waiting for the rest after a long pause. The panel may then be incomplete. */
+  /**
+   * With this many seats filled, it stops waiting for the rest after a long pause. The panel may then be incomplete.
+   */
   readonly minSeats?: number | undefined;
-  /** Keeps listening briefly after everyone on the allow list has answered, to report the other providers' offers too. */
+  /**
+   * Keeps listening briefly after everyone on the allow list has answered, to report the other providers' offers too.
+   */
   readonly waitForUntrusted?: boolean | undefined;
   readonly onOffer?: ((offer: ReceivedOffer, selection: Selection) => void) | undefined;
 };
@@ -44,7 +51,10 @@ const LINGER_MS = 2_000;
 /** A provider that hasn't answered this long after the others probably won't. */
 const STRAGGLER_MS = 15_000;
 
-/** Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is up. */
+/**
+ * Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is
+ * up.
+ */
 export async function gatherOffers(
   { requester, trustPolicy }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy },
   jobId: Hex,
@@ -106,7 +116,7 @@ export function getCandidates(received: readonly ReceivedOffer[]): Address[] {
   return uniqueAddresses(accepted);
 }
 
-/** Whether a list has an address, in any spelling. */
+/** Whether a list contains an address, ignoring case. */
 export function hasAddress(list: readonly Address[], address: Address): boolean {
   return list.some((item) => item.toLowerCase() === address.toLowerCase());
 }

@@ -38,7 +38,9 @@ export function requireSuccess(result: RunResult): void {
   );
 }
 
-/** Saves what an honest provider votes in a job, given a local run. A report says nothing, and changes nothing. */
+/**
+ * Saves the vote that an honest provider would cast, given a local run. A report is inconclusive, so it isn't saved.
+ */
 export async function saveLocalVote(
   { keyStore }: Pick<JobClient, "keyStore">,
   record: JobRecord,

@@ -10,17 +10,21 @@ import { findRun, loadRun } from "./run-record.ts";
 import { getSecondPanelPreferences } from "./second-panel.ts";
 import type { Run, RunOptions } from "./types.ts";
 
-/** Panels that are tried for one job. An offer can lapse, or its provider run out of bond money, between selection and payment. */
+/**
+ * Panels that are tried for one job. An offer can lapse, or its provider run out of bond money, between selection and
+ * payment.
+ */
 const MAX_SELECTIONS = 3;
 
-/** After these nothing is under way, and other offers may do. */
+/** These errors leave nothing pending, so other offers may work. */
 const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS"];
 
 /**
- * Takes a requested job to the point where it's paid for: collects offers, selects a panel, asks `confirm`, and opens it. It can be
- * repeated after any interruption, also side by side, and pays once.
+ * Collects offers for a requested job, selects a panel, asks `confirm`, and opens the job. It pays only once, even if
+ * it's repeated after an interruption or called concurrently.
  *
- * @throws RetryableError `TOO_FEW_OFFERS`; FatalError `RUN_DECLINED`, `JOB_NOT_PUBLISHED`, `JOB_REPLACED`; what `requester.openJob` throws.
+ * @throws RetryableError `TOO_FEW_OFFERS`; FatalError `RUN_DECLINED`, `JOB_NOT_PUBLISHED`, `JOB_REPLACED`; what
+ *   `requester.openJob` throws.
  */
 export async function openRequestedJob(client: JobClient, jobId: Hex, options: RunOptions = {}): Promise<OpenedJob> {
   return openJobOfRun(client, jobId, await findRun(client.runStore, jobId), options);
@@ -40,7 +44,7 @@ export async function openJobOfRun(
   const open = async (selection?: Selection, before?: JobRecord): Promise<OpenedJob> => {
     const opened = await sending(async () => {
       if (run !== undefined) requireCurrent(await loadRun(client.runStore, run.key), jobId);
-      // Another process may have sent the payment while this one collected offers or waited for its turn.
+      // Another process may have sent the payment while this one collected offers or waited for the lock.
       const now = before && (await requester.resume(jobId, call)).record;
       const isSentElsewhere = now !== undefined && now.transactions.length > (before?.transactions.length ?? 0);
       if (selection === undefined) return requester.openJob(jobId, undefined, { ...options.pendingPayment, ...call });

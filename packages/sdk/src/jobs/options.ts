@@ -40,8 +40,9 @@ export type JobOptions = {
   /** Seats and spares may be on probation. Default false. */
   readonly acceptProbation?: boolean;
   /**
-   * Seats may vote by a set that all of them signed, which saves a transaction and a wait for finality. Default: true, unless the job
-   * has shadows, a commit window under five minutes, or spares and a bond below the maximum price. `buildRequest` defaults to false.
+   * Seats may vote by a set that all of them signed, which saves a transaction and a wait for finality. Default: true,
+   * unless the job has shadows, a commit window under five minutes, or spares and a bond below the maximum price.
+   * `buildRequest` defaults to false.
    */
   readonly setVotes?: boolean;
   /** Contract that the market calls when the job settles. Default: none. */
@@ -80,8 +81,8 @@ export const JOB_DEFAULTS: Readonly<Record<FixedOption, number>> = {
 };
 
 /**
- * The default windows for a program, within what a market accepts. Providers need half of the commit window for everything but the
- * run, so it grows with the program's time limit.
+ * The default windows for a program, within what a market accepts. Providers need half of the commit window for
+ * everything but the run, so it grows with the program's time limit.
  */
 export function getDefaultWindows(
   wallTimeMs: number,
@@ -100,7 +101,10 @@ export type Bounds = { readonly min: number; readonly max: number };
 
 const MIN_SEATS = 2;
 
-/** What every market accepts. `panel` is seats, spares and shadows together. Each market sets its own limits for windows. */
+/**
+ * What every market accepts. `panel` is seats, spares and shadows together. Each market sets its own limits for
+ * windows.
+ */
 export const JOB_LIMITS: Readonly<Record<Exclude<FixedOption, `${string}Window`> | "quorum" | "panel", Bounds>> = {
   panel: { min: MIN_SEATS, max: MAX_PLACES },
   seats: { min: MIN_SEATS, max: MAX_PLACES },
@@ -120,9 +124,13 @@ export function getQuorumBounds(seats: number): Bounds {
 /** The shortest commit window that providers accept by default, in seconds. */
 const MIN_SET_COMMIT_WINDOW = 300;
 
-/** Whether set votes put nobody at more risk than separate votes. docs/decisions/0004-set-votes-by-default.md has the reasons. */
+/**
+ * Whether set votes put nobody at more risk than separate votes. docs/decisions/0004-set-votes-by-default.md has the
+ * reasons.
+ */
 function areSetVotesSafe(terms: Omit<ResolvedJobOptions, "setVotes">): boolean {
-  // A member could read the others' votes, decline, and have its own spare copy them. Only its burned bond makes that a loss.
+  // A member could read the others' votes, decline, and have its own spare copy them. Only its burned bond makes that a
+  // loss.
   const isCopyingUnprofitable = terms.spares === 0 || terms.bond >= terms.priceCeiling;
   return isCopyingUnprofitable && terms.shadows === 0 && terms.commitWindow >= MIN_SET_COMMIT_WINDOW;
 }

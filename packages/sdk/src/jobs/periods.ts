@@ -4,23 +4,16 @@ export type PeriodLength = "month" | "week" | "day";
 const DAY_MS = 86_400_000;
 
 /**
- * Name of the period that holds a time.
+ * Returns the name of the period that contains a time. Weeks begin on Monday.
  *
- * @param every - Its length; weeks begin on Monday.
- * @param time - Unix ms.
+ * @param time In Unix milliseconds.
  */
 export function getPeriod(every: PeriodLength, time: number): string {
   const back = every === "week" ? (new Date(time).getUTCDay() + 6) % 7 : 0;
   return new Date(time - back * DAY_MS).toISOString().slice(0, every === "month" ? 7 : 10);
 }
 
-/**
- * All periods from one to another, both included.
- *
- * @param every - Their length.
- * @param first - Name of the first.
- * @param last - Name of the last.
- */
+/** Lists the names of all periods from `first` to `last`, inclusive. */
 export function listPeriods(every: PeriodLength, first: string, last: string): string[] {
   const periods: string[] = [];
   for (let period = first; period <= last; period = after(every, period)) periods.push(period);

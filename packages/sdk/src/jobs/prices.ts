@@ -78,8 +78,8 @@ export function resolveRunTerms(terms: RunTerms): ResolvedRunTerms {
 }
 
 /**
- * Suggests a maximum price per provider: enough for a full panel, plus a quarter, rounded up to two digits. The margin lets the job
- * go on if a provider leaves or raises its price. Providers still get only what they offer.
+ * Suggests a maximum price per provider: enough for a full panel, plus a quarter, rounded up to two digits. The margin
+ * lets the job go on if a provider leaves or raises its price. Providers still get only what they offer.
  *
  * @param prices What providers ask, in the order they'd be chosen.
  * @returns Undefined without any price.

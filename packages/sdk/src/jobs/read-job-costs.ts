@@ -4,7 +4,8 @@ import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 
 /**
- * Reads what settled jobs have cost, in base units and without gas, with two requests for logs. Other jobs are left out.
+ * Reads what settled jobs have cost, in base units and without gas, with two requests for logs. Other jobs are left
+ * out.
  *
  * @param fromBlock A block before the first of them was opened.
  */

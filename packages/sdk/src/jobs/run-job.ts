@@ -18,12 +18,14 @@ import type { LocalState } from "./verify-job.ts";
 const RESUME_WITHIN_MS = 12 * 3_600_000;
 
 /**
- * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers, pays into
- * escrow, follows the job, and compares the settled result with its own. If that fails or differs, a second panel runs it, within
- * the total that `confirm` was shown. After a crash or an abort, the same call continues, and pays for no job twice.
+ * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers,
+ * pays into escrow, follows the job, and compares the settled result with its own. If that fails or differs, a second
+ * panel runs it, within the total that `confirm` was shown. After a crash or an abort, the same call continues, and
+ * pays for no job twice.
  *
- * @throws Before any payment: `PREVIEW_FAILED`, `BUDGET_TOO_LOW`, `FUNDS_MISSING`, `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result:
- * `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call again.
+ * @throws Before any payment: `PREVIEW_FAILED`, `BUDGET_TOO_LOW`, `FUNDS_MISSING`, `TOO_FEW_OFFERS`, `RUN_DECLINED`.
+ *   Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call
+ *   again.
  */
 export async function runJob(
   client: JobClient,
@@ -42,8 +44,8 @@ export function startRun(client: JobClient, parameters: RunParameters, options: 
 }
 
 /**
- * Continues the run of any job in the key store, from any stage. A job that was requested without a run gets no second panel, because
- * no total was agreed.
+ * Continues the run of any job in the key store, from any stage. A job that was requested without a run gets no second
+ * panel, because no total was agreed.
  *
  * @throws RetryableError `RUN_LOCKED` while another call has the run; what {@link runJob} throws.
  */
@@ -140,7 +142,9 @@ function resolveRun(parameters: RunParameters): ResolvedRunTerms {
   );
 }
 
-/** Leaves out the budget and the way of voting: a call that differs only in those must not pay for the same job again. */
+/**
+ * Leaves out the budget and the way of voting: a call that differs only in those must not pay for the same job again.
+ */
 function getFingerprint(client: JobClient, pkg: Package, terms: JobWishes, parameters: RunParameters): string {
   const request = Object.values(completeWishes({ ...terms, setVotes: false })).map((value) =>
     String(value).toLowerCase(),

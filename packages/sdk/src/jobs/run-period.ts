@@ -2,11 +2,11 @@ import { isQuorateError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { PeriodState } from "./series-store.ts";
 
-/** What the runs of one period are done with. */
+/** The dependencies of {@link runPeriod}. */
 export type PeriodPorts = {
   /** Requests a job within what's left of the budget. Undefined if the period has no data. */
   request(spent: bigint): Promise<Hex | undefined>;
-  /** Whether a job wasn't paid for, and no payment for it is under way. */
+  /** Whether a job is unpaid, with no payment pending. */
   isUnpaid(jobId: Hex): Promise<boolean>;
   /** Takes a job's run to its end, and returns the job that has the result. */
   finish(jobId: Hex): Promise<Hex>;

@@ -41,7 +41,10 @@ export type SeriesEvent = { readonly period: string } & (
 /** Callbacks and timeouts of a series. `confirm` is asked before each period's first payment. */
 export type SeriesOptions = Omit<RunOptions, "onEvent" | "onResult"> & {
   readonly onEvent?: ((event: SeriesEvent) => void) | undefined;
-  /** Saves a period's certificate, which was checked as a stranger would. The period is done once this resolves. */
+  /**
+   * Saves a period's certificate, which has passed the same check that a third party would run. The period is done once
+   * this resolves.
+   */
   readonly onCertificate: (
     period: string,
     certificate: Certificate,
@@ -58,9 +61,9 @@ export type SeriesOutput = { readonly done: readonly string[]; readonly missing:
 const MAX_LAG_S = 600;
 
 /**
- * Runs and certifies a job for each period up to now that has data and no certificate. It returns when nothing is left to do, so call
- * it from a timer. A period without a result is tried again by the next call, within its budget, and without
- * providers that the series has caught lying.
+ * Runs and certifies a job for each period up to now that has data and no certificate. It returns when nothing is left
+ * to do, so call it from a timer. A period without a result is tried again by the next call, within its budget, and
+ * without providers that the series has caught lying.
  *
  * @throws The error of the first period that failed, after the others were done. FatalError `SERIES_INVALID`.
  */
@@ -132,7 +135,10 @@ export async function runSeries(
   }
 }
 
-/** Providers that a series has caught lying. Each run passes on those that it left out, so the latest ones know them all. */
+/**
+ * Providers that a series has caught lying. Each run passes on those that it left out, so the latest ones know them
+ * all.
+ */
 async function findDishonest({ runStore }: JobClient, { periods }: SeriesState): Promise<Address[]> {
   const latest = new Set(Object.values(periods).map(({ jobId }) => jobId));
   return (await listRuns(runStore))

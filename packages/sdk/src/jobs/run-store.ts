@@ -3,13 +3,19 @@ import { FatalError } from "@quorate/core";
 /** Releases a lock. */
 export type Unlock = () => Promise<void>;
 
-/** Where workflows save their progress, as text by key. A value is durable once `put` resolves, and is replaced atomically. */
+/**
+ * Where workflows save their progress, as text by key. A value is durable once `put` resolves, and is replaced
+ * atomically.
+ */
 export type RunStore = {
   get(key: string): Promise<string | undefined>;
   put(key: string, value: string): Promise<void>;
   delete(key: string): Promise<void>;
   keys(prefix: string): Promise<readonly string[]>;
-  /** Locks a key against other callers, processes and tabs, without waiting. Undefined if one has it. A crash releases it. */
+  /**
+   * Locks a key against other callers, processes and tabs, without waiting. Undefined if one has it. A crash releases
+   * it.
+   */
   lock(key: string): Promise<Unlock | undefined>;
 };
 

@@ -12,7 +12,7 @@ type End = NonNullable<RunAttempt["end"]>;
 
 /** Parameters of {@link planSecondPanel}. */
 export type SecondPanelParameters = {
-  /** Of the first job. */
+  /** The first job's options. */
   readonly options: JobWishes;
   readonly end: Pick<End, "panel" | "dishonest" | "unable">;
   /** Trusted providers that may make an offer. */
@@ -35,7 +35,10 @@ export function getSecondPanelPreferences({
   return { exclude: [...dishonest, ...unable], avoid: panel };
 }
 
-/** The largest second panel that the providers and the budget allow. It has at least one new provider, and never a lower quorum. */
+/**
+ * The largest second panel that the providers and the budget allow. It has at least one new provider, and never a lower
+ * quorum.
+ */
 export function planSecondPanel({ options, end, candidates, budget }: SecondPanelParameters): SecondPanelPlan {
   const { exclude = [] } = getSecondPanelPreferences(end);
   const eligible = uniqueAddresses(candidates).filter((provider) => !hasAddress(exclude, provider));
@@ -70,7 +73,9 @@ export async function findCandidates(
   return uniqueAddresses([...known, ...online]).filter((provider) => !hasAddress(denied, provider));
 }
 
-/** Leaves out providers on probation, unless the job accepts them. An honest one that colluders outvoted is among those. */
+/**
+ * Leaves out providers on probation, unless the job accepts them. An honest one that colluders outvoted is among those.
+ */
 export async function filterSeatable(
   { client }: Pick<JobClient, "client">,
   providers: readonly Address[],

@@ -5,7 +5,7 @@ import { hexSchema } from "../queries/schemas.ts";
 import type { PeriodLength } from "./periods.ts";
 import type { RunStore } from "./run-store.ts";
 
-/** What became of one period. */
+/** The state of one period. */
 export type PeriodState = {
   /** Its latest job. While it's `begun`, the first job of its latest run. */
   readonly jobId: Hex;

@@ -3,7 +3,7 @@ import type { GetJobReturnType } from "../actions/get-job.ts";
 import type { JobView, SeatView } from "../requester/job-view.ts";
 import type { JobRecord } from "../requester/record.ts";
 
-/** Where a job stands for its requester. `opening`: the payment may be under way, but the chain doesn't have it yet. */
+/** A job's stage, as its requester sees it. `opening` means that a payment may be pending, but isn't mined yet. */
 export type JobStage = "drafted" | "published" | "opening" | "open" | "settled";
 
 /** What the key store says about a job's progress. */
@@ -11,14 +11,17 @@ export type JobProgress = Pick<JobRecord, "publishedAt" | "askedWalletAt"> & {
   readonly transactions: readonly unknown[];
 };
 
-/** Where a job stands. The chain decides once it has the job. */
+/** Returns a job's stage. Once the job is on chain, the chain's state takes precedence. */
 export function getJobStage(record: JobProgress, phase: GetJobReturnType["phase"]): JobStage {
   if (phase !== "none") return phase === "open" ? "open" : "settled";
   if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return "opening";
   return record.publishedAt === undefined ? "drafted" : "published";
 }
 
-/** How a job ended on chain. Providers can also agree that the program `failed`, or have `reported` that they couldn't run it. */
+/**
+ * How a job ended on chain. Providers can also agree that the program `failed`, or have `reported` that they couldn't
+ * run it.
+ */
 export type JobOutcome = "result" | "failed" | "reported" | "inconclusive";
 
 /** How a settled job ended, from its accepted outcome, which is zero without a quorum. */
@@ -42,13 +45,16 @@ export function getJobEscrow({ terms }: Pick<JobFacts, "terms">): bigint {
 /** What settlement did with a provider's bond. */
 export type BondFate = "returned" | "burnt" | "quarantined";
 
-/** What became of each bond of a settled job. If nobody revealed, the chain may have been down, so being late costs nothing. */
+/**
+ * What happened to each bond of a settled job. If nobody revealed, the chain may have been down, so being late costs
+ * nothing.
+ */
 export function getBondFates(panel: readonly Pick<SeatView, "verdict" | "outcome">[]): readonly BondFate[] {
   const anyRevealed = panel.some(({ outcome }) => outcome !== undefined);
   return panel.map(({ verdict }) => getBondFate(verdict, anyRevealed));
 }
 
-/** What became of one bond of a settled job. */
+/** What happened to one bond of a settled job. */
 export function getBondFate(verdict: Verdict | undefined, anyRevealed: boolean): BondFate {
   if (verdict === Verdict.Fault) return "quarantined";
   return verdict === Verdict.Late && anyRevealed ? "burnt" : "returned";
@@ -62,7 +68,7 @@ const VERDICT_NAMES: Readonly<Partial<Record<Verdict, string>>> = {
   [Verdict.Standby]: "stood by",
 };
 
-/** How a provider came out of a job, in a word or two for people. */
+/** A short label for a provider's verdict. */
 export function getVerdictName(verdict: Verdict): string {
   return VERDICT_NAMES[verdict] ?? nameOf(Verdict, verdict).toLowerCase();
 }

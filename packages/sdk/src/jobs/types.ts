@@ -21,15 +21,15 @@ export type RunParameters = {
    */
   readonly replication?: "majority" | "two-first" | undefined;
   /**
-   * Whether a job that ends without a quorum, with reports, or with a wrong result is requested again from other providers.
-   * Default true, except with a callback, where a contract has already been told the first outcome.
+   * Whether a job that ends without a quorum, with reports, or with a wrong result is requested again from other
+   * providers. Default true, except with a callback, where a contract has already been told the first outcome.
    */
   readonly secondPanel?: boolean | undefined;
   /** The most that all jobs of the run may cost together, in base units. Default: what both panels can cost. */
   readonly maxTotal?: bigint | undefined;
   /**
-   * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Pass the result of a run of
-   * exactly this package if you have one. Default true.
+   * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Pass the result
+   * of a run of exactly this package if you have one. Default true.
    */
   readonly localRun?: boolean | RunResult | undefined;
   /** Providers to choose before cheaper ones for the first panel. The trust policy still applies. */
@@ -37,8 +37,8 @@ export type RunParameters = {
   /** Providers that neither panel may have, even if the trust policy accepts them. */
   readonly excluded?: readonly Address[] | undefined;
   /**
-   * An idempotency key: calls with the same one share a run, also after it has finished. Without it, a call continues an unfinished
-   * run of the same package and terms from the last 12 hours.
+   * An idempotency key: calls with the same one share a run, also after it has finished. Without it, a call continues
+   * an unfinished run of the same package and terms from the last 12 hours.
    */
   readonly id?: string | undefined;
   /** Your name for the job. It stays in the key store. */
@@ -79,7 +79,7 @@ export type Run = {
   readonly key: string;
   /** Hash of the account, package and terms, by which a later call recognizes the run. */
   readonly fingerprint: string;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly createdAt: number;
   readonly secondPanel: boolean;
   /** Base units. It never rises. */
@@ -161,17 +161,21 @@ export type RunOutput = {
 
 /** Callbacks and timeouts of a run. */
 export type RunOptions = {
-  /** Stops this call. What was paid goes on, and the same call continues it. */
+  /** Stops this call, but not a job that is already paid for. Repeat the call to resume. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
   /** Asked before the first payment. False ends the call with `RUN_DECLINED`. Default: agree. */
   readonly confirm?: ((proposal: RunProposal) => boolean | Promise<boolean>) | undefined;
   /**
-   * Asked before a second panel is requested, and before the run ends for lack of one. False ends the call with `RUN_DECLINED` and
-   * leaves the run unfinished, so that a person can get to their wallet or trust more providers. Default: agree.
+   * Asked before a second panel is requested, and before the run ends for lack of one. False ends the call with
+   * `RUN_DECLINED` and leaves the run unfinished, so that a person can get to their wallet or trust more providers.
+   * Default: agree.
    */
   readonly confirmSecondPanel?: ((plan: SecondPanelPlan) => boolean | Promise<boolean>) | undefined;
-  /** How to treat a payment that an earlier call left unfinished. Default: wait for it, and send it again if it had no effect. */
+  /**
+   * How to treat a payment that an earlier call left unfinished. Default: wait for it, and send it again if it had no
+   * effect.
+   */
   readonly pendingPayment?: Pick<OpenSelectedJobOptions, "nothingIsPending" | "onlyLook" | "raiseFee"> | undefined;
   /** Whether to ask providers for a missing result again, which the wallet has to sign. Default true. */
   readonly redelivery?: boolean | undefined;
@@ -183,10 +187,19 @@ export type RunOptions = {
   readonly offersTimeoutMs?: number | undefined;
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
-  /** Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true, but false on a connection. */
+  /**
+   * Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true, but false on a
+   * connection.
+   */
   readonly waitForSpares?: boolean | undefined;
-  /** Runs the settled job's program here, unless this call has, and compares. For a job that was started without a local run. */
+  /**
+   * Runs the settled job's program here, unless this call has, and compares. For a job that was started without a local
+   * run.
+   */
   readonly verify?: boolean | undefined;
-  /** How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local run. */
+  /**
+   * How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local
+   * run.
+   */
   readonly deliveryTimeoutMs?: number | undefined;
 };

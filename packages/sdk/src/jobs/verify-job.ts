@@ -9,7 +9,10 @@ import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { needsSecondPanel } from "./second-panel.ts";
 import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
 
-/** What a workflow has in memory about a job's program. Whatever is missing is fetched or computed when needed, and added. */
+/**
+ * What a workflow has in memory about a job's program. Whatever is missing is fetched or computed when needed, and
+ * added.
+ */
 export type LocalState = { package?: Package | undefined; result?: RunResult | undefined };
 
 /** Options of {@link verifyJob}. */
@@ -20,8 +23,8 @@ export type VerifyJobOptions = Pick<RunOptions, "signal" | "onEvent"> & {
 };
 
 /**
- * Compares a settled job with a local run, and says how it ended. Before it names anyone as dishonest, it runs the program again
- * on the providers' engine, and that run decides.
+ * Compares a settled job with a local run, and says how it ended. Before it names anyone as dishonest, it runs the
+ * program again on the providers' engine, and that run decides.
  */
 export async function verifyJob(
   client: JobClient,

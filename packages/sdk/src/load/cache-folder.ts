@@ -1,6 +1,9 @@
 import { join } from "node:path";
 
-/** Where interpreters are kept ready to start; whoever deletes it loses a moment. A container may have no home, and keeps none. */
+/**
+ * The folder for cached interpreters, which is safe to delete. Undefined without a home directory, as in some
+ * containers.
+ */
 export function cacheFolder(): string | undefined {
   // biome-ignore lint/plugin: the cache is shared with the command line, and a missing variable only turns it off.
   const { HOME, LOCALAPPDATA } = process.env;

@@ -5,8 +5,8 @@ import { extraFiles, type ProgramDescription } from "@quorate/programs";
 type Inputs = { readonly data: readonly string[]; readonly settings: Readonly<Record<string, string>> };
 
 /**
- * Adds the files that settings name to a ready program's data: the setting `previous=lists/april.csv` sends that file as `previous.csv`.
- * That way two months can have the same file name, and no local path reaches the providers.
+ * Adds the files that settings name to a ready program's data: the setting `previous=lists/april.csv` sends that file
+ * as `previous.csv`. That way two months can have the same file name, and no local path reaches the providers.
  *
  * @param program - Says which of its settings name files.
  * @param inputs - A setting that isn't a path here may name a file of `data`, and stays as it is.

@@ -38,7 +38,7 @@ describe("loadProgram", () => {
     assert.deepEqual([manifest.env, manifest.limits], [{ A: "b=c" }, limits]);
   });
 
-  it("fills in limits, with fuel that follows the time, and refuses those that no provider could take", async () => {
+  it("fills in limits, derives fuel from the time, and rejects limits that no provider accepts", async () => {
     const defaults = { fuel: 10 ** 11, memoryBytes: 2 ** 28, outputBytes: 2 ** 22, wallTimeMs: 60_000 };
     assert.deepEqual((await load({})).manifest.limits, defaults);
     assert.equal((await load({ limits: { wallTimeMs: 600_000 } })).manifest.limits.fuel, 10 ** 12);
@@ -126,7 +126,7 @@ describe("loadProgram", () => {
     assert.match(new TextDecoder().decode(files.get("t.csv")), /1200/);
   });
 
-  it("refuses a draw without a seed, unless it's a rehearsal", async () => {
+  it("rejects a draw without a seed, unless it's a dry run", async () => {
     const source = { program: "draw", files: { "t.csv": "name\nAda\nBo\n" }, settings: { seats: "1" } };
     await assert.rejects(loadProgram(source), { code: "USAGE_PROGRAM", message: /needs settings: {"seed"/ });
     assert.equal((await loadProgram(source, { rehearse: true })).isRehearsal, true);

@@ -12,10 +12,11 @@ import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
 
 /**
- * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the interpreter
- * and the limits, and checks a ready program's settings and table.
+ * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
+ * interpreter and the limits, and checks a ready program's settings and table.
  *
- * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`, `MANIFEST_MALFORMED`
+ * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`,
+ *   `MANIFEST_MALFORMED`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
   const { program, settings, table = {} } = source;

@@ -6,8 +6,7 @@ import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from ".
 import { TEXT, WORKBOOK } from "./warnings.ts";
 
 /**
- * Gives a person's own program copies of its data that are easier to read, where that was asked for: a workbook's sheet as CSV, a text
- * in UTF-8. Every other file stays as it is.
+ * Converts a custom program's data on request: a workbook's sheet to CSV, or text to UTF-8. Other files are unchanged.
  *
  * @throws FatalError `USAGE_FILE`, also for an option that no file needs; `TABLE_UNREADABLE`
  */

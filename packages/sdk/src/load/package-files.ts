@@ -23,7 +23,7 @@ async function importRuntimes(): Promise<Runtimes | undefined> {
   }
 }
 
-/** What works differently in the sandbox than at home, as far as the installed packages can tell. */
+/** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
 export async function findCautions(pkg: LoadedProgram): Promise<readonly string[]> {
   return (await importRuntimes())?.cautionsOf(pkg) ?? [];
 }
@@ -37,7 +37,7 @@ export async function packageFiles(source: ProgramSource, spelling: OptionSpelli
   const { program, stdin, files, notes } = readFiles(source, spelling);
   const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
   const found = engine === undefined ? await loadInterpreter(source, program, files, spelling) : undefined;
-  // What no provider could take is refused before anything runs.
+  // Reject what no provider would accept before anything runs.
   const manifest = parseManifest({
     version: 1,
     engine: newestEngine(engine ?? "wasi-p1"),
@@ -70,7 +70,8 @@ async function loadInterpreter(
   }
   const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
   const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
-  // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its extension.
+  // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its
+  // extension.
   const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
   const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
   if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };

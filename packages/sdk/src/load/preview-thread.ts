@@ -1,4 +1,4 @@
-// Entry of the thread that runs a person's own package where no provider could run.
+// The worker thread that runs the user's own package on platforms without process isolation.
 import { parentPort, workerData } from "node:worker_threads";
 import type { Package } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";

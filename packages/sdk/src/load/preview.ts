@@ -9,11 +9,11 @@ import { cacheFolder } from "./cache-folder.ts";
 const THREAD_START_MS = 5_000;
 
 /**
- * Runs a package in a process of its own, as providers do: the way for programs of strangers.
+ * Runs a package in an isolated process, as providers do. Use this for untrusted programs.
  *
- * @param isolated - Replaces the process of its own, for tests.
+ * @param isolated Replaces the isolated process, for tests.
  * @returns What an honest provider would vote.
- * @throws FatalError `ISOLATION_UNAVAILABLE` where no provider could run
+ * @throws FatalError `ISOLATION_UNAVAILABLE` on a machine that couldn't run a provider.
  */
 export async function previewApart(
   pkg: Package,
@@ -27,10 +27,10 @@ export async function previewApart(
 }
 
 /**
- * Runs a person's own package here: as {@link previewApart}, and in a thread where no provider could run, as on Windows or before
- * the providers' Node is installed.
+ * Runs your own package like {@link previewIsolated}, but falls back to a worker thread if isolation is unavailable, as
+ * on Windows or before the providers' Node.js version is installed.
  *
- * @param isolated - Replaces the process of its own, for tests.
+ * @param isolated Replaces the isolated process, for tests.
  * @returns What an honest provider would vote.
  */
 export async function previewOwn(
@@ -46,7 +46,7 @@ export async function previewOwn(
   }
 }
 
-/** A thread can have as much stack as a provider's process, and can be ended. */
+/** A worker thread can have as much stack as a provider's process, and can be terminated. */
 async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL("./preview-thread.ts", import.meta.url);
   const { engine, limits } = pkg.manifest;

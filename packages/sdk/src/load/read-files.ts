@@ -23,8 +23,8 @@ export type ProgramFiles = {
 };
 
 /**
- * Reads a program and its data. A file is named by the last part of its path, by all of it where several share that, or as
- * `name=path` says. A name that a package can't have becomes a similar one, with a note.
+ * Reads a program and its data. A file is named by the last part of its path, by all of it where several share that, or
+ * as `name=path` says. A name that a package can't have becomes a similar one, with a note.
  *
  * @throws FatalError `USAGE_FILE`
  */
@@ -74,9 +74,9 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
 }
 
 /**
- * The name of a file, in letters that a package allows.
+ * Converts a file name to the characters that a package allows.
  *
- * @param name - May have folders. One that leads outside stays as it is.
+ * @param name May include folders. A path that escapes the package is returned unchanged.
  */
 export function nameInPackage(name: string): string {
   const safe = (part: string): string =>
@@ -84,19 +84,19 @@ export function nameInPackage(name: string): string {
   return name.split("/").map(safe).join("/");
 }
 
-/** The files that one entry of `data` names. Those of a folder stay in a folder of that name, as a package of Python needs it. */
+/** Expands one entry of `data`. A folder's files stay in a folder of that name, which Python packages need. */
 function dataFiles(text: string): readonly string[] {
   const found = isPattern(text) ? matching(text) : [];
   if (found.length > 0) return found.flatMap(dataFiles);
   const { name, path } = namedFile(text);
-  // Nobody should send all that lies here by a dot.
+  // A single dot shouldn't upload the whole working directory.
   if (!isFolder(path) || /^\.*$/.test(name)) return [text];
   const files = filesIn(path);
   if (files.length === 0) throw new FatalError("USAGE_FILE", `The folder ${path} is empty. Check the path.`);
   return files.map((file) => `${toPackageName(join(name, relative(path, file)))}=${file}`);
 }
 
-/** `name=path` gives a file another name in the package; a path that exists as it stands is never split. */
+/** `name=path` renames a file in the package. A path that exists as written is never split. */
 function namedFile(text: string): { name: string; path: string } {
   const at = text.indexOf("=");
   if (at < 1 || existsSync(text)) return { name: basename(text), path: text };
@@ -109,7 +109,7 @@ function readInput(path: string, mostBytes: number): Uint8Array {
     if (found.isDirectory())
       throw new FatalError("USAGE_FILE", `${path} is a folder. Name the files in it, for example ${join(path, "*")}`);
     if (!found.isFile()) throw new FatalError("USAGE_FILE", `${path} is not a regular file. Name a file.`);
-    // Looked at before it is read: a disk image by mistake should not fill the memory.
+    // Check the size first, so that a disk image passed by mistake doesn't exhaust memory.
     if (found.size > mostBytes) {
       throw new FatalError(
         "USAGE_FILE",

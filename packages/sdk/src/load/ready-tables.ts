@@ -12,10 +12,9 @@ const refuse: Settling["refuse"] = (message, options, doubt) =>
     : new FatalError("USAGE_FILE", message, options);
 
 /**
- * Gives a ready program its tables in the form that it reads.
+ * Converts a ready program's tables to the format that it reads.
  *
- * @param pkg - With the files as they are.
- * @param source - Its `data` only names the table in messages.
+ * @param source Its `data` is only used to name the table in messages.
  * @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`
  */
 export async function withPreparedTables(

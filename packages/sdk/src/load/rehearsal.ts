@@ -1,17 +1,13 @@
 import type { Package } from "@quorate/core";
 import type { ProgramOption } from "@quorate/programs";
 
-/** A number that nobody could know before, and where it comes from. */
+/** A draw's unpredictable seed, and its source. */
 export type LaterNumber = Readonly<Record<NonNullable<ProgramOption["comesLater"]>, string>>;
 
-/** What a rehearsal has instead. */
+/** What a dry run uses instead of a seed and its source. */
 export const STAND_INS: LaterNumber = { number: "0".repeat(64), source: "a rehearsal, no draw" };
 
-/**
- * Names of the settings that a rehearsal has stand-ins for.
- *
- * @param pkg - A rehearsal.
- */
+/** Returns the names of the settings that hold placeholders in a draw's dry run. */
 export function laterSettingsOf({ manifest }: Package): readonly string[] {
   return manifest.args.flatMap((arg) => {
     const [name = "", ...value] = arg.split("=");
@@ -19,12 +15,7 @@ export function laterSettingsOf({ manifest }: Package): readonly string[] {
   });
 }
 
-/**
- * Puts the number of a draw in place of its stand-in.
- *
- * @param pkg - A rehearsal.
- * @param later - The number, and where it comes from.
- */
+/** Replaces the placeholders in a draw's dry run with the real seed and its source. */
 export function withNumber({ manifest, files }: Package, { number, source }: LaterNumber): Package {
   const args = manifest.args.map((arg) =>
     arg.replace(`=${STAND_INS.number}`, `=${number}`).replace(`=${STAND_INS.source}`, `=${source}`),

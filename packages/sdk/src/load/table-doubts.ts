@@ -2,14 +2,14 @@ import { type FatalError, isQuorateError } from "@quorate/core";
 import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quorate/tables";
 import type { AskAboutTable, OptionSpelling } from "./types.ts";
 
-/** A doubt as a question, with the text that raised it. */
+/** Phrases an ambiguity in a table as a question, with the text that caused it. */
 export function describeDoubt({ question, text, line }: AnyDoubt): string {
   return text === undefined
     ? question
     : `${question} ${line === undefined ? "The file" : `Line ${line}`} has "${text}".`;
 }
 
-/** How {@link settleDoubts} gets its answers, and how it refuses. */
+/** How {@link resolveAmbiguities} asks its questions and reports errors. */
 export type Settling = {
   readonly file: string;
   readonly answers: Answers;
@@ -25,10 +25,10 @@ export type Settling = {
 };
 
 /**
- * Reads a table until nothing is in doubt.
+ * Reads a table, and asks questions until nothing is ambiguous.
  *
- * @param read - Reads it with the answers so far.
- * @throws What `refuse` makes of a table that can't be read, or of its doubts if nobody can be asked.
+ * @param read Reads it with the answers so far.
+ * @throws The error from `refuse`, if the table is unreadable, or ambiguous with nobody to ask.
  */
 export async function settleDoubts<T extends { readonly doubts: readonly TableDoubt[] }>(
   { file, answers: given, ask, spelling, refuse, advice }: Settling,
@@ -41,7 +41,7 @@ export async function settleDoubts<T extends { readonly doubts: readonly TableDo
     const [doubt] = seen.doubts;
     if (doubt === undefined) return seen;
     if (ask === undefined) {
-      // Later doubts may depend on the first answer, but not if it's about a single line.
+      // Later questions may depend on the first answer, unless it's about a single line.
       const doubts = doubt.option === "lines" ? seen.doubts.filter(({ option }) => option === "lines") : [doubt];
       const ways = (one: TableDoubt): string =>
         advice ??

@@ -7,7 +7,9 @@ import type { LimitOptions } from "../jobs/limits.ts";
 export type ProgramSource = {
   /** The path of a script or a WebAssembly module, a key of `files`, or a ready program such as `stv` or `stv@1.1`. */
   readonly program: string;
-  /** Paths of files, folders or patterns. The program finds each under its last name, or under `name` for `name=path`. */
+  /**
+   * Paths of files, folders or patterns. The program finds each under its last name, or under `name` for `name=path`.
+   */
   readonly data?: string | readonly string[] | undefined;
   /** More files, by name, with their content. */
   readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
@@ -18,7 +20,7 @@ export type ProgramSource = {
   /** Such as `python`, `js` or `wasi`. Default: by the program's extension. */
   readonly runtime?: string | undefined;
   readonly limits?: LimitOptions | undefined;
-  /** Of a ready program. */
+  /** A ready program's settings. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** How to read a table where the file leaves it open: sheet, encoding, decimal mark, columns and so on. */
   readonly table?: Answers | undefined;
@@ -33,7 +35,9 @@ export type FileReport = TableReport & {
 
 /** A program, ready to run or request. */
 export type LoadedProgram = Package & {
-  /** It's a draw with placeholders for its seed, which `withNumber` replaces. Never pay for a rehearsal. */
+  /**
+   * Whether it's a dry run of a draw, with a placeholder seed that `withDrawnSeed` replaces. Never pay for a dry run.
+   */
   readonly isRehearsal?: true;
   /** What the user should know about its files. */
   readonly notes?: readonly string[];
@@ -52,9 +56,9 @@ export type OptionSpelling = {
 
 /** Options of `loadProgram`. */
 export type LoadOptions = {
-  /** Whether a draw may lack its seed. The result is then a rehearsal. Default false. */
+  /** Allows a draw without a seed, which then loads as a dry run. Default false. */
   readonly rehearse?: boolean | undefined;
-  /** Default: a doubt about a table is an error that names the options that resolve it. */
+  /** Default: an ambiguous table is an error that lists the options that resolve it. */
   readonly ask?: AskAboutTable | undefined;
   /** Default: only the ready programs of this release. */
   readonly findProgram?: ((name: string) => Promise<Program | undefined>) | undefined;

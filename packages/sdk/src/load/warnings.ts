@@ -9,9 +9,8 @@ export const TEXT: RegExp = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
 export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
 
 /**
- * Names what a program may read garbled: most take text for UTF-8, which spreadsheets often don't write, and few read workbooks.
- *
- * @returns A warning for each such file.
+ * Warns about files that a program may misread. Most programs assume UTF-8, which spreadsheets often don't write, and
+ * few can read workbooks.
  */
 export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOURCE_SPELLING): readonly string[] {
   const { manifest, files } = pkg;
@@ -28,10 +27,9 @@ export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOUR
 }
 
 /**
- * Names the values that an SQL script uses and doesn't get. SQLite takes them for NULL without a word.
+ * Warns about parameters that an SQL script uses but isn't given, which SQLite silently treats as NULL.
  *
- * @param pkg - Of a single run: tasks bring their own values.
- * @returns A warning for each.
+ * @param pkg A single run's package. Tasks bring their own values.
  */
 export function findUnsetValues(
   { manifest: { program, args }, files }: Package,
@@ -41,7 +39,7 @@ export function findUnsetValues(
   const [script = "", ...values] = args;
   const text = new TextDecoder().decode(files.get(script));
   if (/^\.param/m.test(text)) return [];
-  // Texts, quoted names, comments and commands of the shell hold no values.
+  // Strings, quoted names, comments and dot commands contain no parameters.
   const code = text.replaceAll(/'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?\*\/|^[.#].*/gm, " ");
   return [...new Set(code.match(/(?<=:)[\p{L}\d_]+/gu))]
     .filter((name) => !values.some((value) => value.startsWith(`${name}=`)))

@@ -1,2 +1,2 @@
-/** For tests of sites that show or check results: a market without a chain. Needs `@quorate/receipt-check` beside the SDK. */
+/** A mock market without a chain, for testing sites that show or check results. Requires `@quorate/receipt-check`. */
 export { type MockCertificateOptions, type MockJobMarket, mockJobMarket } from "./job-market.ts";

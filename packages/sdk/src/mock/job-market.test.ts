@@ -5,7 +5,7 @@ import { assertCode } from "@quorate/testkit";
 import { certificateLinkPart, checkCertificate, makePackage, parseCertificate } from "../index.ts";
 import { mockJobMarket } from "./index.ts";
 
-test("a check finds of each certificate what its kind says", async () => {
+test("each kind of certificate gets the matching verdict", async () => {
   const market = mockJobMarket();
   const good = await checkCertificate(market.certificate("42\n"), market);
   assert.match(good.sentence, /^Accepted by 3 of 3 providers on \d+ \w+ \d{4}, but the program is hidden/);
@@ -16,7 +16,7 @@ test("a check finds of each certificate what its kind says", async () => {
   assert.match(undone.sentence, /no such job/);
 });
 
-test("a certificate shows program and data, and its chain is served to other processes", async () => {
+test("a certificate can show its program and data, and other processes can read its chain", async () => {
   const market = mockJobMarket();
   const prepared = makePackage({
     manifest: {
@@ -38,7 +38,7 @@ test("a certificate shows program and data, and its chain is served to other pro
   assert.equal(settlement?.confirmed, true);
 });
 
-test("a certificate of a job that can't be is none, nor is the page that a host shows for a missing file", async () => {
+test("rejects a certificate of an impossible job, and a host's 404 page", async () => {
   const json = JSON.parse(mockJobMarket().certificate("42\n"));
   for (const [change, words] of [
     [{ seats: 0 }, /can't decide/],

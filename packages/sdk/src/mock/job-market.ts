@@ -34,33 +34,33 @@ import { listShownShared, showPackage } from "../certificates/show-package.ts";
 import { buildRequest } from "../requester/build-request.ts";
 import type { PreparedPackage } from "../requester/make-package.ts";
 
-/** What a certificate for tests is like. */
+/** Options for a mock certificate. */
 export type MockCertificateOptions = {
   /**
-   * What a check finds: `good`, the default; `forged`, with another result than the market accepted; `undone`, of a settlement that the
-   * chain took back.
+   * `good` (the default) passes the check, `forged` has a different result than the market accepted, and `undone` has a
+   * settlement that was lost in a reorg.
    */
   readonly kind?: "good" | "forged" | "undone" | undefined;
-  /** From `makePackage`: program and data, which the certificate shows. Without it the result stands alone. */
+  /** The program and data to show, from `makePackage`. Without it, the certificate shows only the result. */
   readonly prepared?: PreparedPackage | undefined;
   /** How much of `prepared` it shows. Default `everything`. */
   readonly shows?: CertificateShows | undefined;
   readonly title?: string | undefined;
 };
 
-/** A market of jobs for tests of a site; see {@link mockJobMarket}. */
+/** A mock job market for testing a site. See {@link mockJobMarket}. */
 export type MockJobMarket = {
-  /** For `checkCertificate`, and the element `<quorate-result>`. */
+  /** For `checkCertificate` and the `<quorate-result>` element. */
   readonly accepts: MarketDomain;
   /** Who requests every job, for `accepts.requester`. */
   readonly requester: Address;
   /** Who computes every job, for `accepts.providers`. */
   readonly providers: readonly Address[];
-  /** Reads its chain, in place of `rpc`. */
+  /** Use instead of `rpc` to read its chain. */
   readonly client: PublicClient;
-  /** Serves its chain on this machine, in Node, as long as the process lives: two addresses for `rpc`. */
+  /** Serves its chain locally until the process exits, and returns two URLs for `rpc`. Node.js only. */
   listen(): Promise<readonly string[]>;
-  /** The text of a certificate, as people bring it. */
+  /** Returns the content of a certificate file. */
   certificate(result: string | Uint8Array, options?: MockCertificateOptions): string;
 };
 
@@ -79,7 +79,7 @@ const PROVIDERS = [1, 2, 3].map((n): Address => `0x${`a${n}`.padStart(40, "0")}`
 const BLOCKS = { opened: 1, settled: 2 };
 const WORD = numberToHex(1, { size: 32 });
 
-/** What the market said when the job was opened, and when it was settled. */
+/** The market's logs for opening and settling the job. */
 function logsOf({
   jobId,
   request,
@@ -128,7 +128,7 @@ export function mockJobMarket(): MockJobMarket {
       seats: PROVIDERS.length,
       quorum: 2,
       agreeing: PROVIDERS.length,
-      // The market keeps so much of it.
+      // The market only stores this prefix.
       resultHash: (job?.resultHash ?? WORD).slice(0, 2 + 2 * 27) as Hex,
       committed: 0,
       declined: 0,
@@ -197,7 +197,7 @@ export function mockJobMarket(): MockJobMarket {
         now: Math.floor(Date.now() / 1_000),
       });
       const jobId = jobIdOf(request, accepts);
-      // Any 32 bytes tie a result to its hash.
+      // Any 32 bytes work as the result key.
       const resultHash = resultHashOf(hexToBytes(jobId), kind === "forged" ? utf8("another result") : bytes);
       if (kind !== "undone") jobs.push({ jobId, request, resultHash });
       const shown = {

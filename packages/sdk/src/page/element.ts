@@ -7,7 +7,7 @@ import {
   checkCertificate,
 } from "../certificates/check-certificate.ts";
 
-/** Name of the element. */
+/** The custom element's tag name. */
 export const RESULT_ELEMENT = "quorate-result";
 
 declare global {
@@ -36,21 +36,23 @@ declare module "react" {
 
 /** The class of `<quorate-result>`; see {@link defineResultElement}. */
 export type ResultElement = HTMLElement & {
-  /** The market that is trusted, what else is required, and where the chain is read. Setting other values checks anew. */
+  /** The trusted market, any other requirements, and the RPC endpoints. Changing them reruns the check. */
   options: CheckCertificateOptions | undefined;
-  /** The certificate, as text or parsed; the attribute `src` loads one. Without any the element asks for a file. */
+  /**
+   * The certificate, as text or parsed. The `src` attribute loads one. Without one, the element shows a file picker.
+   */
   certificate: string | Certificate | undefined;
   /** The last result. */
   readonly checked: CheckedCertificate | undefined;
-  /** Checks again, for example after the chain did not answer. */
+  /** Reruns the check, for example after the chain didn't respond. */
   check(): Promise<void>;
 };
 
 /**
- * Registers the element `<quorate-result>`, which checks a certificate and shows the result with who computed it and when.
+ * Registers the `<quorate-result>` element, which checks a certificate and shows the result, who computed it, and when.
  *
- * @param registry Where; the page's own unless given.
- * @throws FatalError `ELEMENT_UNSUPPORTED` outside of a browser.
+ * @param registry Default: the page's `customElements`.
+ * @throws FatalError `ELEMENT_UNSUPPORTED` outside a browser.
  */
 export function defineResultElement(registry: CustomElementRegistry | undefined = globalThis.customElements): void {
   if (registry === undefined || typeof HTMLElement === "undefined") {
@@ -65,7 +67,7 @@ export function defineResultElement(registry: CustomElementRegistry | undefined 
   registry.define(RESULT_ELEMENT, makeCheckElement({ name: "result", thing: "certificate", check, show }));
 }
 
-/** Longer results are for a file, characters. */
+/** Longer results aren't shown inline. */
 const MOST_SHOWN = 10_000;
 
 /** The verdict first, then the result, then who and how. */
@@ -75,7 +77,7 @@ function show(checked: CheckedCertificate): readonly Node[] {
   const box = element("div", { className: `verdict ${tone}` });
   box.setAttribute("role", verdict === "refused" ? "alert" : "status");
   box.append(element("h2", { textContent: sentence }));
-  // Nobody has said that this is the result, so nothing that the certificate claims is repeated.
+  // The result isn't confirmed, so don't repeat any of the certificate's claims.
   if (verdict !== "accepted" || certificate === undefined) return [box];
   box.append(...explanation.map((words) => element("p", { className: "soft", textContent: words })));
   const details = element("details");

@@ -1,2 +1,2 @@
-/** For pages that show a result: the element `<quorate-result>`. Needs `@quorate/receipt-check` beside the SDK. */
+/** The `<quorate-result>` element, for pages that show a result. Requires `@quorate/receipt-check`. */
 export { defineResultElement, RESULT_ELEMENT, type ResultElement } from "./element.ts";

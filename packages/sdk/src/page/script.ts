@@ -1,4 +1,4 @@
-// For pages without a bundler: `scripts/pack.ts` makes one file of it, `quorate-result.js`.
+// For pages without a bundler. `scripts/pack.ts` bundles this into `quorate-result.js`.
 import { checkCertificate } from "../certificates/check-certificate.ts";
 import { defineResultElement } from "./element.ts";
 

@@ -10,15 +10,13 @@ function topicOf(name: string): Hex {
 }
 
 /**
- * Puts a published program on relays, where others find it by its name. Relays keep it for 45 days after that. It proves itself, so
- * anybody may put it there again.
+ * Uploads a signed program to relays, where others can find it by name for 45 days. Anyone can upload it again, because
+ * it carries its author's signature.
  *
- * @param relays Client of the relays.
  * @param program From `signProgram` or `readProgram`.
- * @param signer Whoever sends it; a plain account.
- * @param options Signal, clock.
- * @returns Relays that took it.
- * @throws QuorateError `RELAY_PUBLISH_FAILED`; FatalError `INVALID_MESSAGE` when it is too long for a relay.
+ * @param signer Any externally owned account.
+ * @returns The relays that accepted it.
+ * @throws QuorateError `RELAY_PUBLISH_FAILED`; FatalError `INVALID_MESSAGE` if it's too large for a relay.
  */
 export async function publishProgram(
   relays: RelayClient,
@@ -38,12 +36,10 @@ export async function publishProgram(
 }
 
 /**
- * Finds published programs by their name. Anybody can publish under any name: the author tells whose it is.
+ * Finds published programs by name. Anyone can publish under any name, so check the author.
  *
- * @param relays Client of the relays.
  * @param name Without a version.
- * @param options Signal.
- * @returns Each version of each author, newest versions first.
+ * @returns Every version by every author, newest version first.
  * @throws RetryableError `RELAYS_UNREACHABLE`.
  */
 export async function findPrograms(
@@ -55,7 +51,7 @@ export async function findPrograms(
   for (const envelope of await relays.list(topicOf(name), signal === undefined ? {} : { signal })) {
     if (envelope.kind !== "program") continue;
     const program = await readPacked(envelope.body.packed);
-    // Should an author sign two programs as one version, both are there to choose from.
+    // If an author signs two programs with one version number, both are listed.
     if (program?.name === name) found.set(`${program.author} ${program.version} ${program.sha256}`, program);
   }
   const order = new Intl.Collator("en", { numeric: true });
@@ -66,7 +62,7 @@ async function readPacked(packed: string): Promise<PublishedProgram | undefined>
   try {
     return await readProgram(JSON.stringify(fromLinkPart(packed)));
   } catch {
-    // Anybody may put anything there.
+    // Anyone can post anything to this topic.
     return undefined;
   }
 }

@@ -20,7 +20,7 @@ const description: ProgramDescription = {
   example: { file: "list.csv", text: "name\nAda\n", options: { seed: "1" } },
 };
 
-test("a published program is found by its name, whoever brought it to the relays", async () => {
+test("finds a published program by name, no matter who uploaded it", async () => {
   const relays = memoryRelays(testDomain);
   const versions = ["1.0", "1.10", "1.9"].map((version) => signProgram({ ...description, version }, source, author));
   for (const program of await Promise.all(versions)) await publishProgram(relays, program, other);
@@ -39,7 +39,7 @@ test("a published program is found by its name, whoever brought it to the relays
   assert.deepEqual(await findPrograms(relays, "draw"), []);
 });
 
-test("a program that its author didn't sign as it is, is refused", async () => {
+test("rejects a program that was changed after its author signed it", async () => {
   const { file } = await signProgram(description, source, author);
   assert.equal((await readProgram(file)).author, author.address);
   const json = JSON.parse(file);
@@ -55,7 +55,7 @@ test("a program that its author didn't sign as it is, is refused", async () => {
   }
 });
 
-test("what is missing or wrong in a description is named", async () => {
+test("names the missing or invalid fields of a description", async () => {
   const wrong = { ...description, name: "Lottery!", about: "" };
   const error = await assertCode(signProgram(wrong, source, author), "PROGRAM_MALFORMED");
   assert.match(error.message, /name: expected lowercase letters.*about: /s);

@@ -5,14 +5,14 @@ import { type Address, hashTypedData, keccak256, sha256, stringToBytes } from "v
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../queries/schemas.ts";
 
-/** A program that somebody published: used as a ready one, and signed by its author. */
+/** A third-party program, signed by its author. It's used like a ready program. */
 export type PublishedProgram = Program & {
   readonly author: Address;
-  /** Text of the signed file, to keep or to hand on. */
+  /** The signed file's content, to save or share. */
   readonly file: string;
 };
 
-/** Names of programs and of their options. */
+/** The pattern for names of programs and their options. */
 export const PROGRAM_NAME: RegExp = /^[a-z][a-z0-9-]{0,39}$/;
 
 const name = z.string().regex(PROGRAM_NAME, "expected lowercase letters, digits and dashes");
@@ -61,7 +61,7 @@ const descriptionSchema: z.ZodType<ProgramDescription> = z.strictObject({
 const fileSchema = z.strictObject({
   type: z.literal("quorate-program"),
   description: descriptionSchema,
-  /** JavaScript for the engine `quickjs`. */
+  /** JavaScript for the `quickjs` engine. */
   source: z.string().min(1).max(1_048_576),
   author: addressSchema,
   signature: hexSchema(65),
@@ -76,7 +76,7 @@ const types = {
   ],
 } as const;
 
-/** What an author signs; it holds on every network. */
+/** What the author signs. It's valid on every network. */
 function typedData(description: ProgramDescription, source: string) {
   return {
     domain: { name: "Quorate program", version: "1" },
@@ -92,12 +92,11 @@ function typedData(description: ProgramDescription, source: string) {
 }
 
 /**
- * Signs a program, so that others know whose it is.
+ * Signs a program, so that others can verify its author.
  *
- * @param description What people are told of it.
- * @param source JavaScript for the engine `quickjs`.
- * @param signer The author's key; a plain account.
- * @throws FatalError `PROGRAM_MALFORMED` naming the fields that are wrong.
+ * @param source JavaScript for the `quickjs` engine.
+ * @param signer The author's externally owned account.
+ * @throws FatalError `PROGRAM_MALFORMED`, which names the invalid fields.
  */
 export async function signProgram(
   description: ProgramDescription,
@@ -111,10 +110,9 @@ export async function signProgram(
 }
 
 /**
- * Reads a published program from anywhere.
+ * Parses an untrusted program file, and verifies its signature.
  *
- * @param text Of its file.
- * @throws FatalError `PROGRAM_MALFORMED` when it is none, or isn't signed by the author that it names.
+ * @throws FatalError `PROGRAM_MALFORMED` if it's invalid, or isn't signed by the author that it names.
  */
 export async function readProgram(text: string): Promise<PublishedProgram> {
   let json: unknown;

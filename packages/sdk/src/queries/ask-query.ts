@@ -13,18 +13,18 @@ import type { QueryPurpose, QueryRecord } from "./record.ts";
 
 /** Options of calls that send a transaction. */
 export type SendQueryOptions = {
-  /** Stops between steps; what was sent stays sent, and the next call goes on from there. */
+  /** Stops between steps. It doesn't cancel what was sent, and the next call resumes from there. */
   readonly signal?: AbortSignal;
-  /** For each receipt, milliseconds. Default 180,000. */
+  /** How long to wait for each receipt, in milliseconds. Default 180,000. */
   readonly timeoutMs?: number;
   /**
-   * Set after looking at the wallet's history, when a wallet never answered whether it sent: says that nothing is pending.
-   * Default false.
+   * If the wallet never reported whether it sent a transaction, check its history, and set this to confirm that nothing
+   * is pending. Default false.
    */
   readonly nothingIsPending?: boolean;
   /**
-   * Asks the wallet to send what still waits for a block again, with a higher fee and the same number. Default false. A local account
-   * does so by itself.
+   * Asks the wallet to resend a pending transaction with the same nonce and a higher fee. Local accounts do this
+   * automatically. Default false.
    */
   readonly raiseFee?: boolean;
 };
@@ -32,34 +32,32 @@ export type SendQueryOptions = {
 /** Options of {@link askQuery}. */
 export type AskQueryOptions = SendQueryOptions & {
   /**
-   * How a missing balance is paid in: `permit` in the transaction that asks, `deposit` before it, `none` not at all. `auto`,
-   * the default: with the question in one batch where the wallet can (EIP-5792), else by permit where token and wallet can.
+   * How a shortfall is deposited: by `permit` in the same transaction, by a `deposit` before it, or not at all
+   * (`none`). The default, `auto`, uses a call batch (EIP-5792) if the wallet supports it, or else a permit if the
+   * token and wallet support that.
    */
   readonly funding?: Funding;
 };
 
-/** A question that stands on chain. */
+/** A question that was asked on chain. */
 export type AskedQuery = {
   readonly queryId: Hex;
-  /** Id of the question: the quote's digest. */
+  /** The quote's digest. */
   readonly questionId: Hex;
-  /** Transaction that asked, when this store sent it. */
+  /** The transaction that asked it, if it was sent from this store. */
   readonly hash?: Hex;
   /** Base units in escrow. */
   readonly price: bigint;
-  /** True when it was asked already, or an earlier transaction was found again. */
+  /** Whether it had already been asked, or an earlier transaction was found. */
   readonly resumed: boolean;
 };
 
 /**
- * Asks: escrows the price. Looks at the chain before it sends anything, stores every transaction before its broadcast, and goes
- * on from whatever an earlier call left: a query is paid once, wherever a process dies.
+ * Asks a question, which puts its price in escrow. It checks the chain before sending, journals every transaction
+ * before its broadcast, and resumes an earlier call, so a query is paid for only once, even after a crash.
  *
- * @param context The asker's context.
- * @param queryId Query with a quote.
- * @param options Signal, funding, time limit.
- * @throws FatalError `QUOTE_MISSING` and everything that `ask` and `deposit` throw; RetryableError `QUOTE_EXPIRED`,
- * `TRANSACTION_UNKNOWN`, `FUNDS_MISSING`, `TOKEN_BALANCE_TOO_LOW`
+ * @throws FatalError `QUOTE_MISSING`, and the errors of `ask` and `deposit`; RetryableError `QUOTE_EXPIRED`,
+ *   `TRANSACTION_UNKNOWN`, `FUNDS_MISSING`, `TOKEN_BALANCE_TOO_LOW`.
  */
 export async function askQuery(
   context: AskerContext,
@@ -89,30 +87,27 @@ export async function askQuery(
   try {
     return asked((await payAndSend(sender, "ask", { token, needed, funding: options.funding, call })).hash, false);
   } catch (error) {
-    // Somebody with the same store, or this process before it died, was faster: the question is asked, and paid once.
+    // Another user of this store, or this process before a crash, already asked and paid.
     if (isQuorateError(error, "QUESTION_ALREADY_ASKED")) return asked(undefined, true);
-    // A wallet may have sent it again with a higher fee while nobody looked.
+    // The wallet may have sped it up while nobody was watching.
     if (isQuorateError(error, "TRANSACTION_REPLACED") && (await isAsked())) return asked(undefined, true);
     throw error;
   }
 }
 
-/** Money that came back. */
+/** The refund for an unanswered question. */
 export type RefundedQuery = {
   readonly queryId: Hex;
-  /** Transaction that ended the question, when this store sent it. */
+  /** The transaction that ended the question, if it was sent from this store. */
   readonly hash?: Hex;
-  /** The price, base units, available in the asker's account. */
+  /** The price in base units, now available in the asker's account. */
   readonly amount: bigint;
 };
 
 /**
- * Ends a question whose provider stayed silent: the price comes back, and the provider's bond is burnt.
+ * Ends a question that its provider didn't answer, which refunds the price and burns the provider's bond.
  *
- * @param context The asker's context.
- * @param queryId Query that was asked.
- * @param options Signal, time limit.
- * @throws FatalError `QUOTE_MISSING`, `QUERY_NOT_ASKED`, `QUERY_ANSWERED`; what `expire` throws before the deadline
+ * @throws FatalError `QUOTE_MISSING`, `QUERY_NOT_ASKED`, `QUERY_ANSWERED`; the errors of `expire` before the deadline.
  */
 export async function refundQuery(
   context: AskerContext,
@@ -140,9 +135,8 @@ export async function refundQuery(
 }
 
 /**
- * The quote of a record.
+ * Returns a record's quote.
  *
- * @param record Record of a query.
  * @throws FatalError `QUOTE_MISSING`
  */
 export function quoteOf(record: QueryRecord): NonNullable<QueryRecord["quote"]> {
@@ -153,22 +147,15 @@ export function quoteOf(record: QueryRecord): NonNullable<QueryRecord["quote"]> 
   );
 }
 
-/**
- * A query that the chain does not know.
- *
- * @param queryId Query.
- * @returns FatalError `QUERY_NOT_ASKED`
- */
+/** The error for a query that isn't on chain. */
 export function notAsked(queryId: Hex): FatalError {
   return new FatalError("QUERY_NOT_ASKED", `Query ${queryId} hasn't been asked and paid for yet. Ask it first.`);
 }
 
 /**
- * Waits until the transaction that asks a query is mined; a local account sends it again, with a higher fee if it has to.
+ * Waits until the transaction that asks a query is mined. For a local account, it rebroadcasts and bumps the fee as
+ * needed.
  *
- * @param context The asker's context.
- * @param queryId Query that was asked.
- * @param signal Ends the wait.
  * @throws FatalError `QUERY_NOT_ASKED` when it had no effect; RetryableError `TRANSACTION_UNKNOWN`
  */
 export async function finishAsking(context: AskerContext, queryId: Hex, signal?: AbortSignal): Promise<void> {
@@ -180,7 +167,7 @@ export async function finishAsking(context: AskerContext, queryId: Hex, signal?:
   if (finished === undefined && !(await isAsked())) throw notAsked(queryId);
 }
 
-/** Sends for a query: its record keeps what was sent. */
+/** A sender that journals to the query's record. */
 function senderOf(context: AskerContext, queryId: Hex, options: SendQueryOptions): JournaledSender<QueryPurpose> {
   return {
     ...context,

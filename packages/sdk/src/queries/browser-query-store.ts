@@ -3,10 +3,10 @@ import { decodeQueryRecord, encodeQueryRecord } from "./record.ts";
 import type { QueryStore } from "./store.ts";
 
 /**
- * Keeps an asker's queries in the browser, so that a page that is loaded again still opens the answers that it paid for. Every page of
- * the site can read them, and whoever clears the site's data loses the answers.
+ * Stores an asker's queries in IndexedDB, so that answers can still be decrypted after a reload. Every page of the site
+ * can read them, and clearing the site's data loses the answers.
  *
- * @param name Of the database.
+ * @param name The database's name.
  * @throws Each call: FatalError `STORAGE_UNAVAILABLE`.
  */
 export function browserQueryStore(name = "quorate-queries"): QueryStore {

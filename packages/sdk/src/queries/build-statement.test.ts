@@ -42,7 +42,7 @@ for (const [what, input, code] of [
   });
 }
 
-test("today is taken at any hour, wherever on earth it is said", () => {
+test("accepts today's date at any hour, in any time zone", () => {
   for (const hour of ["00:00:01", "05:26:00", "12:00:00", "23:59:59"]) {
     const now = Date.parse(`2026-12-18T${hour}Z`) / 1_000;
     for (const asOf of ["2026-12-17", "2026-12-18", "2026-12-19"]) {
@@ -53,7 +53,7 @@ test("today is taken at any hour, wherever on earth it is said", () => {
   }
 });
 
-test("without a day, a statement is about the day on the asker's own clock", (t) => {
+test("defaults to today in the asker's time zone", (t) => {
   const { TZ } = process.env;
   t.after(() => {
     if (TZ === undefined) delete process.env.TZ;

@@ -43,7 +43,7 @@ export function getQueryMarket({ client, network }: QueryClient): MarketClient {
 }
 
 /**
- * The single steps of a client's questions, such as their status, links and receipts.
+ * Returns the asker behind a query client, for individual steps such as status, links and receipts.
  *
  * @throws FatalError `QUERY_MARKET_MISSING`
  */

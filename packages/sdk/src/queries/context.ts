@@ -6,34 +6,29 @@ import type { MarketClient } from "../client.ts";
 import type { QueryRecord } from "./record.ts";
 import type { QueryStore } from "./store.ts";
 
-/** What the functions of an asker work with. */
+/** The dependencies that an asker's functions share. */
 export type AskerContext = {
-  /** Client of the query market. */
+  /** The query market's client. */
   readonly client: MarketClient;
   readonly domain: MarketDomain;
   readonly store: QueryStore;
   readonly verifiers: KnownVerifiers;
-  /** Keys of a ceremony that proofs are held against. */
+  /** Keys from a trusted setup, for verifying proofs. */
   readonly verificationKeys?: VerificationKeys | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Blocks until an answer or receipt counts, its own included. */
+  /** Blocks to wait for an answer or a transaction, including its own. */
   readonly confirmations: number;
-  /** Milliseconds between looks at the chain. */
   readonly pollIntervalMs: number;
-  /** Client of a domain provider. */
+  /** Creates the client for a data provider. */
   connect(url: string, signal?: AbortSignal): DomainClient;
 };
 
 const running = new WeakMap<QueryStore, Map<Hex, Mutex>>();
 
 /**
- * Runs what changes a query alone, among all clients of this process on its store: two that quote at once would seal two
- * questions to a key that opens one. Processes that share a store keep each other out themselves.
- *
- * @param context The asker's context.
- * @param queryId Query.
- * @param body What to run.
+ * Serializes changes to a query across all clients in this process that share its store. Two concurrent quotes would
+ * encrypt two questions to one single-use key. Separate processes need their own lock.
  */
 export function exclusively<T>({ store }: AskerContext, queryId: Hex, body: () => Promise<T>): Promise<T> {
   const mutexes = running.get(store) ?? new Map<Hex, Mutex>();
@@ -43,14 +38,7 @@ export function exclusively<T>({ store }: AskerContext, queryId: Hex, body: () =
   return mutex.run(body);
 }
 
-/**
- * Adds to the record of a query as it is now, so that what was stored meanwhile stays.
- *
- * @param context The asker's context.
- * @param queryId Query.
- * @param change What is added.
- * @returns The new record.
- */
+/** Merges a change into a query's latest record, so that concurrent updates aren't lost, and returns the new record. */
 export async function addToQuery(
   context: AskerContext,
   queryId: Hex,
@@ -62,11 +50,9 @@ export async function addToQuery(
 }
 
 /**
- * The record of a query.
+ * Loads a query's record.
  *
- * @param context The asker's context.
- * @param queryId Query.
- * @throws FatalError `QUERY_UNKNOWN` when the store has none; `QUERY_OF_OTHER_MARKET`.
+ * @throws FatalError `QUERY_UNKNOWN`, `QUERY_OF_OTHER_MARKET`.
  */
 export async function requireQuery(context: AskerContext, queryId: Hex): Promise<QueryRecord> {
   const record = await context.store.get(queryId);

@@ -30,61 +30,60 @@ import type { QueryRecord } from "./record.ts";
 import { makeShortLink, receiveConsent, type ShortLinkParameters } from "./short-link.ts";
 import type { QueryStore } from "./store.ts";
 
-/** Ports and settings of {@link createAsker}. */
+/** Options of {@link createAsker}. */
 export type AskerOptions = {
-  /** Client of the query market, with the wallet of the account that asks. */
+  /** A query market client with the asker's wallet. */
   readonly client: MarketClient;
   readonly store: QueryStore;
-  /** Code hashes of verifiers by circuit; no other verifier is asked. */
+  /** The code hashes of the accepted verifiers, by circuit. No other verifier is used. */
   readonly verifiers: KnownVerifiers;
-  /**
-   * Keys that the proofs of answers are held against, for verifiers of a ceremony: see `parseVerificationKey`. Those for
-   * development are known.
-   */
+  /** Verification keys from a trusted setup (see `parseVerificationKey`). The development keys are built in. */
   readonly verificationKeys?: VerificationKeys;
   readonly clock?: Clock;
   readonly logger?: Logger;
-  /** Blocks until an answer or receipt counts, its own included. Default 1. */
+  /** Blocks to wait for an answer or a transaction, including its own. Default 1. */
   readonly confirmations?: number;
-  /** Between looks at the chain, milliseconds. Default 1,000. */
+  /** How often to poll the chain, in milliseconds. Default 1,000. */
   readonly pollIntervalMs?: number;
-  /** For calls of domain providers. Default: the platform's. */
+  /** For calls to data providers. Default: the global `fetch`. */
   readonly fetch?: typeof fetch;
 };
 
-/** An asker: everything from a statement to a receipt. Each step may be repeated after any interruption. */
+/** The individual steps of a question, from statement to receipt. Each is safe to repeat after an interruption. */
 export type Asker = {
-  /** Makes and stores a query, and the request for the subject's consent. See `prepareQuery`. */
+  /** Creates and stores a query, and returns the request for the subject's consent. */
   prepare(parameters: PrepareQueryParameters): Promise<PreparedQuery>;
-  /** The request for consent again. */
+  /** Returns that consent request again. */
   consentRequest(queryId: Hex): Promise<ConsentRequest>;
-  /** A link of about 60 characters to that request, which relays carry, sealed: for a QR code. The same link after a reload. */
+  /**
+   * Uploads the encrypted consent request to relays, and returns a link of about 60 characters for a QR code. The link
+   * stays the same after a reload.
+   */
   shortLink(queryId: Hex, parameters: ShortLinkParameters): Promise<string>;
-  /** Waits for the consent that is given by the short link. */
+  /** Waits for a consent that is given through the short link. */
   consent(queryId: Hex, parameters: Pick<ShortLinkParameters, "relays" | "signal">): Promise<ConsentFile>;
-  /** Sends the sealed question; see `quoteQuery`. The consent may be left out when the question was stored before. */
+  /**
+   * Sends the encrypted question to the provider, and gets its quote. The consent can be left out if the question is
+   * already stored.
+   */
   quote(queryId: Hex, consent?: string, options?: { readonly signal?: AbortSignal }): Promise<SignedQuote>;
-  /** Escrows the price and asks; pays once. See `askQuery`. */
+  /** Asks the question on chain, and puts the price in escrow. It never pays twice. */
   ask(queryId: Hex, options?: AskQueryOptions): Promise<AskedQuery>;
   /** Waits until it is answered, expired or overdue. */
   wait(queryId: Hex, options?: WaitForQueryOptions): Promise<QueryView>;
-  /** Verifies the proof of the answer and opens it, both at home: the answer key goes nowhere. See `openAnswer`. */
+  /** Verifies the answer's proof and decrypts it, both locally, so the decryption key is never sent anywhere. */
   answer(queryId: Hex, options?: OpenAnswerOptions): Promise<OpenedAnswer>;
-  /** Takes the price back when the provider stayed silent. See `refundQuery`. */
+  /** Reclaims the price if the provider didn't answer in time. */
   refund(queryId: Hex, options?: SendQueryOptions): Promise<RefundedQuery>;
-  /** What can be shown to others. Whoever has it knows question and answer. */
+  /** Creates a receipt to show to others. It reveals both the question and the answer. */
   receipt(queryId: Hex): Promise<Receipt>;
-  /** Where a query stands. */
+  /** Returns a query's current status. */
   resume(queryId: Hex): Promise<QueryView>;
-  /** All queries of the store, oldest first. */
+  /** Lists all stored queries, oldest first. */
   list(): Promise<readonly QueryRecord[]>;
 };
 
-/**
- * Creates an asker's client. It holds no state of its own: what it must not forget is in the store, the rest on chain.
- *
- * @param options Ports and settings.
- */
+/** Creates an asker. It's stateless: everything is either in the store or on chain. */
 export function createAsker(options: AskerOptions): Asker {
   const context: AskerContext = {
     client: options.client,

@@ -45,15 +45,15 @@ import type { SubjectClient } from "./subject-client.ts";
 import { type KeyedSubject, withFurtherKeys } from "./subject-keys.ts";
 import { type GivenConsent, type SubjectState, type SubjectStore, subjectStateId } from "./subject-store.ts";
 
-/** Ports and settings of {@link createSubject}. */
+/** Options of {@link createSubject}. */
 export type SubjectOptions = {
-  /** Client of the query market; needs no wallet. */
+  /** A query market client. It needs no wallet. */
   readonly client: MarketClient;
   /** 32 bytes, from `deriveSubjectSecret` or a key file. */
   readonly secret: Uint8Array;
-  /** Domain provider that has the records. */
+  /** The data provider that holds the records. */
   readonly provider: Address;
-  /** Base URL of its agent, as the subject knows it: a request's own URL is never followed. */
+  /** The base URL of its server. A URL in a consent request is never used. */
   readonly providerUrl: string;
   /** Default: the provider's only dataset. */
   readonly dataset?: Hex | undefined;
@@ -62,20 +62,16 @@ export type SubjectOptions = {
   readonly verifiers: KnownVerifiers;
   readonly clock?: Clock;
   readonly signal?: AbortSignal | undefined;
-  /** For calls of the domain provider. Default: the platform's. */
+  /** For calls to the data provider. Default: the global `fetch`. */
   readonly fetch?: typeof fetch;
 };
 
-/**
- * Creates a subject's client. Nothing is signed that it did not compute itself.
- *
- * @param options Ports, secret, provider.
- */
+/** Creates a subject's client. It only signs values that it has computed itself. */
 export function createSubject(options: SubjectOptions): SubjectClient {
   return withFurtherKeys(options.secret, (secret, others) => subjectOfKey({ ...options, secret }, others));
 }
 
-/** The client of one key; `others` are the consents that were given under the subject's other ones. */
+/** The client for one key. `others` are the consents given under the subject's other keys. */
 function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly GivenConsent[]>): KeyedSubject {
   const { client, store, verifiers, clock = systemClock } = options;
   const domain = domainOf(client);
@@ -96,12 +92,12 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
       consents: [],
     };
 
-  /** One change after the other, each on what is stored: a consent that is forgotten would be told to nobody. */
+  /** Serializes updates to the stored state, because a lost consent would be missing from later reviews. */
   const changing = new Mutex();
   const changeState = (change: (state: SubjectState) => SubjectState): Promise<void> =>
     changing.run(async () => store.put(change(await loadState())));
 
-  /** Own records with what the reply says of them; `root` is the one that their paths lead to. */
+  /** Fetches the subject's records. `root` is the root that their Merkle proofs lead to. */
   const fetchRecords = async (): Promise<{
     state: SubjectState;
     root: bigint;
@@ -160,7 +156,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
     },
     async enrol({ code, papers }) {
       const { dataset } = await channel.dataset();
-      // What can't be anybody's papers would use up a try of the code.
+      // An invalid identity document would waste one of the code's attempts.
       const typed = papers === undefined ? NOBODY : personOf(papers);
       const reply = await channel
         .send("enrol", { code, nk: subject.nk, ...(papers === undefined ? {} : { papers }) })
@@ -169,7 +165,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
         });
       if (reply.kind !== "enrolled") throw unexpected(reply);
       const { person, subjectId } = reply;
-      // The provider may write them in another way; that it's the same person is seen here as well.
+      // The provider may spell the identity differently, so check locally that it's the same person.
       const written = person === typed ? papers : reply.papers;
       const isOurs =
         papers === undefined ||
@@ -227,8 +223,9 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
         channel.doubtAboutKey(request.questionKey),
       ]);
       const onChain = await readDataset(client, { dataset: request.dataset });
-      // The provider shows paths in its newest data. A consent is to a record, whatever root the question names in the end: it is
-      // enough that the record lies in published data, and that the request names published data as well.
+      // The provider's Merkle proofs are for its latest data. Consent applies to a record, whichever root the question
+      // ends up using. So it's enough that the record is under a published root, and that the request's root is
+      // published too.
       const isNewer = request.root !== shownRoot && asked.publishedAt > 0 && !asked.revoked;
       const root = isNewer ? now : asked;
       const query = queryOfQuestion(request);
@@ -241,7 +238,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
           path: requirePath(shown),
           stored: keptRecords(state, dataset, definition),
         },
-        // A consent that is given again, because its file was lost, is not an earlier answer of its own.
+        // Repeating a consent because its file was lost doesn't count as an earlier answer.
         earlier: consents.filter((given) => given.query !== query).map((given) => earlierOf(given, state, definition)),
         chainFacts: {
           root: isAddressEqual(onChain.provider, provider) ? root : { ...root, publishedAt: 0, askable: false },
@@ -257,7 +254,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
     },
     async consent(request, review, { notAfter } = {}) {
       const known = reviewed.get(review);
-      // The whole request, not its query alone: the one-time key that it is sealed to stands beside the query.
+      // Compare the whole request, because the one-time key that the consent is encrypted to isn't part of the query.
       if (known === undefined || known.request !== textOf(request)) {
         throw new FatalError("CONSENT_NOT_REVIEWED", "Review this request before you sign it.");
       }
@@ -276,7 +273,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
         notAfter: until,
         givenAt: clock.now(),
       };
-      // Stored before it leaves: what an asker may know is never forgotten.
+      // Store it before returning it, so that there's always a record of what an asker may know.
       await changeState((state) => ({
         ...state,
         seen: seenBefore(state, dataset, record) === undefined ? [...state.seen, seenOf(dataset, record)] : state.seen,
@@ -292,7 +289,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
   };
 }
 
-/** Papers that the provider put into the records since the subject enrolled or last accepted some. */
+/** A change that the provider made to the identity document since the subject enrolled or last accepted one. */
 type NewPapers = {
   readonly person: bigint;
   readonly papers: Papers | undefined;
@@ -305,7 +302,7 @@ function newPapers(
   before: Papers | undefined,
 ): NewPapers | undefined {
   if (person === undefined || person === own) return undefined;
-  // Without the papers behind the number nobody could say whose it is: the records show as foreign.
+  // Without the document behind the identity hash, the records can't be attributed, so they show as foreign.
   if (person !== NOBODY && (papers === undefined || personOf(papers) !== person)) return undefined;
   const now = person === NOBODY ? undefined : papers;
   return { person, papers: now, changes: papersChanges(before, now, person) };
@@ -324,7 +321,7 @@ function textOf(request: ConsentRequest): string {
   return canonicalJson(consentRequestToJson(request));
 }
 
-/** Providers refuse without a reason; for a code there are few. */
+/** Providers reject a code without a reason, but there are only a few possible ones. */
 function codeNotTaken(cause: unknown): FatalError {
   return new FatalError(
     "CANNOT_ANSWER",
@@ -333,7 +330,7 @@ function codeNotTaken(cause: unknown): FatalError {
   );
 }
 
-/** Only a subject's own key is asked about here, so there's one reason. */
+/** Only the subject's own key is used here, so there's just one possible reason. */
 function keyNotKnown(cause: unknown): never {
   if (!isQuorateError(cause, "CANNOT_ANSWER")) throw cause;
   throw new FatalError(

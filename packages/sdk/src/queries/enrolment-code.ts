@@ -1,13 +1,12 @@
 import { FatalError } from "@quorate/core";
 
-/** Digits and letters of a code; I, L, O and U are left out, since people mistake them. */
+/** A code's alphabet omits I, L, O and U, which are easily confused. */
 const CODE = /^[0-9A-HJKMNP-TV-Z]{16}$/;
 
 /**
- * Reads an enrolment code as people type it: in any case, with spaces or dashes anywhere, with O for 0 and I or L for 1.
+ * Normalizes a typed enrollment code. It ignores case, spaces and dashes, and reads O as 0 and I or L as 1.
  *
- * @param text As typed.
- * @returns As the provider printed it, `7K2M-9QXR-4TWA-B3CD`.
+ * @returns The code as the provider printed it, such as `7K2M-9QXR-4TWA-B3CD`.
  * @throws FatalError `ENROLMENT_CODE_INVALID`.
  */
 export function readEnrolmentCode(text: string): string {

@@ -10,7 +10,7 @@ function datasetWith(...offers: readonly Pick<DomainOffer, "circuit" | "token" |
   return { offers } as unknown as FetchedDataset;
 }
 
-test("a question is asked under the cheapest offer in the token that the provider names first", () => {
+test("picks the cheapest offer in the provider's first token", () => {
   const dataset = datasetWith(
     { circuit: "scorecard", token: dollars, price: 1n },
     { circuit: "sealed-answer", token: dollars, price: 2_500_000n },

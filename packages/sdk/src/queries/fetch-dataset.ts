@@ -5,32 +5,30 @@ import { type Address, type Hex, isAddressEqual } from "viem";
 
 /** Parameters of {@link fetchDataset}. */
 export type FetchDatasetParameters = {
-  /** Query market that the provider must answer on. */
+  /** The query market that the provider must serve. */
   readonly domain: MarketDomain;
-  /** Id; default: the provider's only dataset. */
+  /** The dataset ID. Default: the provider's only dataset. */
   readonly dataset?: string | undefined;
-  /** Whose dataset it must be; default: whom the agent answers for. */
+  /** The account that must own the dataset. Default: the one that the server names. */
   readonly provider?: Address | undefined;
 };
 
-/** A dataset by its provider's word, whose definition hashes to its id. */
+/** A dataset as its provider describes it, with a definition that was verified against its ID. */
 export type FetchedDataset = {
   readonly provider: Address;
   readonly dataset: Hex;
   readonly definition: DatasetDefinition;
   readonly offers: readonly DomainOffer[];
-  /** What the provider says of itself, not verified. */
+  /** The provider's own description, which isn't verified. */
   readonly profile?: Profile | undefined;
 };
 
 /**
- * Asks a domain provider's agent for a dataset, and holds the definition against its id: another definition, or another
- * provider, would have another one.
+ * Fetches a dataset from a data provider's untrusted server, and verifies its definition and provider against the
+ * dataset ID.
  *
- * @param agent Client of the agent, which is not trusted.
- * @param parameters Market, dataset, provider.
- * @throws FatalError `DOMAIN_OTHER_MARKET`, `DATASET_UNKNOWN`, `DATASET_AMBIGUOUS`, `DATASET_MISMATCH`, `DATASET_INVALID`; what
- * `createDomainClient` throws
+ * @throws FatalError `DOMAIN_OTHER_MARKET`, `DATASET_UNKNOWN`, `DATASET_AMBIGUOUS`, `DATASET_MISMATCH`,
+ *   `DATASET_INVALID`; the errors of `createDomainClient`.
  */
 export async function fetchDataset(
   agent: Pick<DomainClient, "url" | "info">,
@@ -66,13 +64,12 @@ export async function fetchDataset(
 }
 
 /**
- * The offer that a question is asked under: the cheapest in the token that the provider names first. Amounts of different tokens
- * say nothing about each other.
+ * Picks the offer for a question: the cheapest one in the token that the provider lists first. Prices in different
+ * tokens aren't comparable.
  *
- * @param dataset From {@link fetchDataset}.
- * @param circuit Of the statement.
- * @param token Only offers in this token count.
- * @returns Undefined when the provider answers no such statement.
+ * @param circuit The statement's circuit.
+ * @param token Only considers offers in this token.
+ * @returns Undefined if the provider doesn't answer such statements.
  */
 export function offerFor(
   { offers }: FetchedDataset,

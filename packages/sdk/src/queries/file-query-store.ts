@@ -4,31 +4,30 @@ import { sealedFiles } from "../internal/sealed-files.ts";
 import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
 import { type QueryStore, sortQueries } from "./store.ts";
 
-/** Settings of {@link fileQueryStore} and `fileSubjectStore`. */
+/** Options of {@link fileQueryStore} and `fileSubjectStore`. */
 export type FileQueryStoreOptions = {
-  /** Folder of the store; created with mode 0700. One file a record, mode 0600. */
+  /** Created with mode 0700. Each record is one file with mode 0600. */
   readonly directory: string;
-  /** Encrypts every record: AES-256-GCM under a scrypt key (N = 2^17, r = 8, p = 1). Without it files are plain JSON. */
+  /**
+   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
+   */
   readonly passphrase?: string;
-  /** 32 secret bytes that new records are encrypted under instead. What the passphrase has encrypted still opens with it. */
+  /**
+   * A 32-byte key to encrypt new records with instead. Records that were encrypted with the passphrase stay readable.
+   */
   readonly key?: Uint8Array;
 };
 
-/**
- * The key of a store's files, as `sealedFiles` asks for it.
- *
- * @param options Of the store.
- */
+/** Adapts a store's `key` option for `sealedFiles`. */
 export function keyOf({ key }: FileQueryStoreOptions): (() => Promise<Uint8Array>) | undefined {
   return key === undefined ? undefined : async () => key;
 }
 
 /**
- * A store of files for an asker's queries; after a crash the old record or the new one is there, never half of one.
+ * Stores an asker's queries in files. Writes are atomic, so a crash leaves either the old record or the new one.
  *
- * @param options Folder and passphrase.
- * @returns The store; its methods throw KEY_STORE_DAMAGED, KEY_STORE_LOCKED (a record needs a passphrase), and
- * KEY_STORE_PASSPHRASE_WRONG.
+ * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase) or
+ *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileQueryStore(options: FileQueryStoreOptions): QueryStore {
   const files = sealedFiles({ ...options, key: keyOf(options), what: "query" });

@@ -3,11 +3,10 @@ import { type FileQueryStoreOptions, keyOf } from "./file-query-store.ts";
 import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./subject-store.ts";
 
 /**
- * A store of files for a subject's client; after a crash the old state or the new one is there, never half of one.
+ * Stores a subject's state in files. Writes are atomic, so a crash leaves either the old state or the new one.
  *
- * @param options Folder and passphrase.
- * @returns The store; its methods throw KEY_STORE_DAMAGED, KEY_STORE_LOCKED (a state needs a passphrase), and
- * KEY_STORE_PASSPHRASE_WRONG.
+ * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a state needs a passphrase) or
+ *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileSubjectStore(options: FileQueryStoreOptions): SubjectStore {
   const files = sealedFiles({ ...options, key: keyOf(options), what: "subject" });

@@ -29,7 +29,7 @@ const [cipher, nullifier] = [2n ** 250n + 1n, 2n ** 251n + 1n];
 const answer = { quote, cipher, nullifier, proof };
 const another = { quote, cipher: cipher + 1n, nullifier: nullifier + 1n, proof: other };
 
-test("the proof of an answer is found in a call, in a batch, and in calls within a call", () => {
+test("finds an answer's proof in a direct call, a batch and a nested call", () => {
   const single = encodeAnswer({ market, ...answer });
   assert.deepEqual(proofsIn(single.data, cipher, nullifier), [proof]);
   const batch = encodeAnswerBatch({ market, answers: [another, answer] });
@@ -39,7 +39,7 @@ test("the proof of an answer is found in a call, in a batch, and in calls within
   assert.deepEqual(proofsIn(several.data, cipher, nullifier), [proof]);
 });
 
-test("what somebody wrote before the proof is a candidate beside it, what is cut off is none", () => {
+test("lists a decoy before the proof as another candidate, and skips a truncated one", () => {
   const head = concatHex([numberToHex(cipher, { size: 32 }), numberToHex(nullifier, { size: 32 })]);
   const junk = concatHex([head, ...other.map((word) => numberToHex(word, { size: 32 }))]);
   const { data } = encodeAnswer({ market, ...answer });

@@ -20,13 +20,7 @@ import type { FoundAnswer, QueryRecord } from "./record.ts";
 const WORD = 64;
 const PROOF_WORDS = 8;
 
-/**
- * What the proof of a query's answer is held against.
- *
- * @param context The asker's context.
- * @param record Record of a query with a quote.
- * @returns The circuit, and its key unless nobody named the one of this verifier.
- */
+/** Finds the circuit of a quoted query, and its verification key if one is configured for the verifier. */
 export function keyOf(
   { verificationKeys }: AskerContext,
   record: QueryRecord,
@@ -37,16 +31,15 @@ export function keyOf(
 
 /** An answer with its proof. */
 export type ProvenAnswer = FoundAnswer & {
-  /** Whether the proof was verified here; false for a verifier whose key nobody named. */
+  /** Whether the proof was verified locally. False if no key is configured for the verifier. */
   readonly isProven: boolean;
 };
 
 /**
- * The answer of a query as the chain has it, with its proof: the event names the transaction, and the proof stands behind
- * cipher and nullifier in its calldata, whichever contract was called. A node can say anything: the proof is verified here.
+ * Finds a query's answer and proof on chain. The event identifies the transaction, and the proof follows the cipher and
+ * nullifier in its calldata, whichever contract was called. The RPC endpoint isn't trusted, so the proof is verified
+ * locally.
  *
- * @param context The asker's context.
- * @param record Record of the query.
  * @throws FatalError `QUERY_NOT_ASKED`, `QUERY_EXPIRED`, `ANSWER_NOT_FOUND`; RetryableError `QUERY_PENDING`
  */
 export async function findAnswer(context: AskerContext, record: QueryRecord): Promise<ProvenAnswer> {
@@ -58,7 +51,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   const holds = ({ nullifier, proof }: Pick<FoundAnswer, "nullifier" | "proof">): Promise<boolean> =>
     verifyProof(circuit, proof, [cipher, nullifier, quote.root, quote.query], key);
   const { found } = record;
-  // The first release stored what it had not verified.
+  // The first release stored answers without verifying them.
   if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));
   const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock, {
@@ -77,7 +70,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   const { input } = await read(client.public.getTransaction({ hash: log.transactionHash }));
   const candidates = proofsIn(input, cipher, nullifier);
   for (const proof of candidates) {
-    // Anybody may carry the answer, and write whatever it likes before the real proof.
+    // Anyone can submit the answer, and put decoys before the real proof.
     if ((!isProven && candidates.length === 1) || (await holds({ nullifier, proof }))) {
       const answer = { cipher, nullifier, proof, transaction: log.transactionHash };
       await addToQuery(context, record.queryId, { found: answer });
@@ -88,12 +81,10 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
 }
 
 /**
- * Whatever stands behind a cipher and a nullifier in calldata, at any offset: a call within a call is not aligned to words.
+ * Finds everything that follows a cipher and nullifier in calldata. It tries every offset, because nested calls aren't
+ * word-aligned.
  *
- * @param input Calldata.
- * @param cipher From the event.
- * @param nullifier From the event.
- * @returns Candidates, in their order; anybody may have written some that are no proofs.
+ * @returns The candidates in order. Some may be decoys.
  */
 export function proofsIn(input: Hex, cipher: bigint, nullifier: bigint): readonly ProofWords[] {
   const text = input.slice(2);

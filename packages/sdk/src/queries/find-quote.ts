@@ -5,16 +5,13 @@ import { decodeQueryMarketLog } from "../query-logs.ts";
 import { type AskerContext, addToQuery } from "./context.ts";
 import type { QueryRecord } from "./record.ts";
 
-/** In place of the quote's signature, which is needed once: to ask. */
+/** A placeholder for the quote's signature, which is only needed to ask. */
 const USED: Hex = `0x${"00".repeat(65)}`;
 
 /**
- * The quote with which a query was asked already, from the chain, and stores it: a store that was brought back from a copy may have been
- * made before the question was asked and paid.
+ * Recovers and stores the quote of a query that was already asked. A restored backup may predate the payment.
  *
- * @param context The asker's context.
- * @param record Record of a query without a quote.
- * @returns The record with its quote; undefined when nobody has asked it.
+ * @returns The record with its quote, or undefined if the query wasn't asked.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findQuote(context: AskerContext, record: QueryRecord): Promise<QueryRecord | undefined> {
@@ -25,7 +22,7 @@ export async function findQuote(context: AskerContext, record: QueryRecord): Pro
     const event = decodeQueryMarketLog({ ...log, address: context.client.market, transactionIndex: 0, logIndex: 0 });
     if (event?.name !== "QuestionAsked") continue;
     const { quote } = event.args;
-    // The query binds statement, subject and answer key; the verifier judges whatever is answered.
+    // The query commits to the statement, subject and decryption key, and the verifier checks any answer.
     if (quote.query !== BigInt(queryId) || !isAddressEqual(quote.verifier, offer.verifier)) continue;
     const asked = { quote: { quote, signature: USED }, root: quote.root, refusedAt: undefined };
     return await addToQuery(context, queryId, asked);

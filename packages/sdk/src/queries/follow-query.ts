@@ -10,9 +10,15 @@ import { findQuote } from "./find-quote.ts";
 import type { QueryRecord } from "./record.ts";
 
 /**
- * Where a query stands. Before it is asked: `prepared` waits for consent, `sent` means that it is unknown whether the provider
- * got the question, `refused`, `quoted`, `asking` (a transaction may be under way), `lapsed` (nothing was paid). On chain:
- * `pending`, `overdue` (the price can be taken back), `answered`, `expired`.
+ * A query's stage.
+ *
+ * - `prepared`: waiting for consent.
+ * - `sent`: it's unknown whether the provider received the question.
+ * - `refused`, `quoted`: the provider's response.
+ * - `asking`: a transaction may be pending.
+ * - `lapsed`: it expired before anything was paid.
+ * - `pending`, `answered`, `expired`: its status on chain.
+ * - `overdue`: the price can be reclaimed.
  */
 export type QueryStage =
   | "prepared"
@@ -35,23 +41,21 @@ export type QueryView = {
   readonly provider: Hex;
   readonly dataset: Hex;
   readonly label?: string;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly createdAt: number;
-  /** Id of the question on chain, once there is a quote. */
+  /** The question's on-chain ID, once there's a quote. */
   readonly questionId?: Hex;
   /** Base units, once there is a quote. */
   readonly price?: bigint;
   /** Base units, once there is a quote. */
   readonly bond?: bigint;
-  /** Unix s: end of the quote before it is asked, of the provider's time while it is pending. */
+  /** Unix seconds. Before it's asked, this is the quote's expiry. While it's pending, it's the provider's deadline. */
   readonly deadline?: number;
 };
 
 /**
- * Where a query stands, by record and chain.
+ * Builds a query's view from its record and the chain.
  *
- * @param context The asker's context.
- * @param record Record of the query.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function viewQuery(context: AskerContext, record: QueryRecord): Promise<QueryView> {
@@ -88,7 +92,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
       return { ...quoted, stage: head.timestamp > deadline ? "overdue" : "pending", deadline };
     case QuestionStatus.None: {
       const waiting = { ...quoted, deadline: expiry };
-      // Not deep enough yet, or nowhere: a quote that has expired cannot be asked any more, whatever is under way.
+      // It's unconfirmed or missing. An expired quote can't be used anymore, even by a pending transaction.
       const isAsked = (await readQuestion(client, quote.quote)).status !== QuestionStatus.None;
       if (isAsked) return { ...waiting, stage: "asking" };
       if (expiry <= head.timestamp) return { ...waiting, stage: "lapsed" };
@@ -101,7 +105,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
   }
 }
 
-/** The newest block that counts: deep enough, and never before the query existed. */
+/** The latest block with enough confirmations, but never one from before the query was created. */
 function settledBlock({ confirmations }: AskerContext, record: QueryRecord, head: number): bigint {
   return BigInt(Math.max(Math.min(record.createdAtBlock, head), head - confirmations + 1));
 }
@@ -109,18 +113,15 @@ function settledBlock({ confirmations }: AskerContext, record: QueryRecord, head
 /** Options of {@link waitForQuery}. */
 export type WaitForQueryOptions = {
   readonly signal?: AbortSignal;
-  /** Told whenever the view changed. */
+  /** Called whenever the view changes. */
   readonly onChange?: (view: QueryView) => void;
 };
 
 /**
- * Waits until a query that was asked is answered, expired, or overdue.
+ * Waits until an asked query is answered, expired or overdue, and returns its last view. It keeps waiting through RPC
+ * outages.
  *
- * @param context The asker's context.
- * @param queryId Query.
- * @param options Signal, listener.
- * @returns The last view; `answered`, `expired` or `overdue`.
- * @throws FatalError `QUERY_NOT_ASKED`; the signal's reason. A node out of reach is waited for.
+ * @throws FatalError `QUERY_NOT_ASKED`; the signal's reason.
  */
 export async function waitForQuery(
   context: AskerContext,
@@ -141,7 +142,7 @@ export async function waitForQuery(
       if (view.stage === "answered") witness(context, `answered ${queryId}`);
       if (view.stage === "answered" || view.stage === "expired" || view.stage === "overdue") return view;
       if (view.stage === "quoted" || view.stage === "lapsed") throw notAsked(queryId);
-      // A reorganization or a forgetful node may have lost what asks it.
+      // The transaction may have been lost in a reorg, or dropped from the mempool.
       if (view.stage === "asking") await finishAsking(context, queryId, signal);
     } catch (error) {
       if (!(error instanceof RetryableError)) throw error;
@@ -152,11 +153,9 @@ export async function waitForQuery(
 }
 
 /**
- * The quote of a query that is answered, as deep as the asker's confirmations ask.
+ * Checks that a query's answer has enough confirmations.
  *
- * @param context The asker's context.
- * @param record Record of the query.
- * @returns The cipher on chain.
+ * @returns The encrypted answer.
  * @throws FatalError `QUERY_NOT_ASKED`, `QUERY_EXPIRED`; RetryableError `QUERY_PENDING`
  */
 export async function requireAnswered(context: AskerContext, record: QueryRecord): Promise<bigint> {

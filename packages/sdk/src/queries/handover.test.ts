@@ -19,11 +19,11 @@ const card = {
 const json = JSON.parse(JSON.stringify(toJson(card))) as Record<string, unknown>;
 
 describe("a card", () => {
-  test("is read as it was written", () => {
+  test("round-trips", () => {
     assert.deepEqual(parseSubjectCard(json, site), card);
   });
 
-  test("of another market, of no usable key, or of another form is refused", async () => {
+  test("is rejected for another market, an invalid key or the wrong format", async () => {
     const read = (change: object) => () => parseSubjectCard({ ...json, ...change }, site);
     await assertCode(read({ chainId: 1 }), "SUBJECT_CARD_OTHER_MARKET");
     await assertCode(read({ market: provider }), "SUBJECT_CARD_OTHER_MARKET");
@@ -38,12 +38,12 @@ describe("a card", () => {
 describe("a consent", () => {
   const file = consentFileOf({ query: 5n, sealed: "AQID", notAfter: 100 });
 
-  test("comes back as it was", () => {
+  test("round-trips", () => {
     assert.equal(file.query, `0x${"0".repeat(63)}5`);
     assert.deepEqual(parseConsentFile(JSON.parse(JSON.stringify(file)), file.query), file);
   });
 
-  test("to another question, or of another form, is refused", async () => {
+  test("is rejected for another question or the wrong format", async () => {
     await assertCode(() => parseConsentFile(file, `0x${"0".repeat(63)}6`), "CONSENT_FILE_OTHER_QUERY");
     await assertCode(() => parseConsentFile({ ...file, consent: "not base64!" }, file.query), "CONSENT_FILE_INVALID");
     await assertCode(() => parseConsentFile("", file.query), "CONSENT_FILE_INVALID");

@@ -17,10 +17,10 @@ const cardSchema = z.object({
 });
 
 /**
- * Reads the card that somebody hands to those who may ask about it.
+ * Parses the card that a subject gives to askers.
  *
- * @param json Parsed JSON from anywhere, numbers as decimal text.
- * @param site Query market that the reader uses; a card of another one is refused.
+ * @param json Untrusted parsed JSON, with numbers as decimal strings.
+ * @param site Your query market. A card for any other is rejected.
  * @throws FatalError `SUBJECT_CARD_INVALID`, `SUBJECT_CARD_OTHER_MARKET`.
  */
 export function parseSubjectCard(json: unknown, site: Pick<SubjectCard, "chainId" | "market">): SubjectCard {
@@ -42,13 +42,13 @@ export function parseSubjectCard(json: unknown, site: Pick<SubjectCard, "chainId
   return card;
 }
 
-/** A sealed consent as it travels from the subject to the asker, who cannot read it. */
+/** An encrypted consent as the subject sends it to the asker, who can't read it. */
 export type ConsentFile = {
   readonly version: 1;
   readonly query: Hex;
   /** Base64. */
   readonly consent: string;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly notAfter: number;
 };
 
@@ -59,11 +59,7 @@ const consentSchema = z.object({
   notAfter: z.int().nonnegative(),
 });
 
-/**
- * A consent in the form that travels.
- *
- * @param given From the subject's client.
- */
+/** Converts a subject's consent to its JSON form. */
 export function consentFileOf(given: SealedConsent): ConsentFile {
   return {
     version: 1,
@@ -74,10 +70,10 @@ export function consentFileOf(given: SealedConsent): ConsentFile {
 }
 
 /**
- * Reads a consent that came back.
+ * Parses a consent from a subject.
  *
- * @param json Parsed JSON from anywhere.
- * @param query Query that it must be for.
+ * @param json Untrusted parsed JSON.
+ * @param query The query that it must be for.
  * @throws FatalError `CONSENT_FILE_INVALID`, `CONSENT_FILE_OTHER_QUERY`.
  */
 export function parseConsentFile(json: unknown, query: Hex): ConsentFile {

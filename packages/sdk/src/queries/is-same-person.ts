@@ -1,10 +1,8 @@
 import { comparePapers, type Papers } from "@quorate/proofs";
 
 /**
- * Whether papers that two people wrote are those of one person. What reads Chinese names is large, and loaded for these alone.
- *
- * @param one Papers.
- * @param other Papers.
+ * Whether two transcriptions of an identity document describe the same person. The large table for Chinese names is
+ * only loaded when needed.
  */
 export async function isSamePerson(one: Papers, other: Papers): Promise<boolean> {
   const isChinese = /\p{Script=Han}/u.test(one.name + other.name);

@@ -4,7 +4,7 @@ import { assertCode } from "@quorate/testkit";
 import { consentFileOf } from "./handover.ts";
 import { consentLink, returnedConsent, returnWithConsent } from "./links.ts";
 
-test("no link asks for a consent that nobody can give", async () => {
+test("doesn't create a link for an invalid consent request", async () => {
   const error = await assertCode(
     () => consentLink({} as never, { app: "https://app.example/" }),
     "CONSENT_REQUEST_INVALID",
@@ -12,7 +12,7 @@ test("no link asks for a consent that nobody can give", async () => {
   assert.match(error.message, /dataset: /);
 });
 
-test("a consent comes back in the fragment, for its own question alone", async () => {
+test("returns a consent in the URL fragment, and only for its own question", async () => {
   const consent = consentFileOf({ query: 5n, sealed: "AQID", notAfter: 100 });
   const address = returnWithConsent("https://harbor.example/apply?id=7", consent);
   assert.equal(new URL(address).search, "?id=7");

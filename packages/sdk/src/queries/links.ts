@@ -1,4 +1,4 @@
-// A site asks a person for its consent by a link to a hosted web app, and gets the person back with the consent.
+// A site requests consent by linking to a hosted web app, which redirects back with the consent.
 import { type Hex, toLinkPart } from "@quorate/core";
 import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
 import { type LinkParameters, linkTo, returned } from "@quorate/receipt-check/links";
@@ -18,11 +18,10 @@ export {
 const CONSENT = "#quorate-consent=";
 
 /**
- * The link that asks a person for its consent. The page says what you would learn; after a yes it leads back to yours, where
- * {@link returnedConsent} reads the consent.
+ * Creates the link that asks a person for consent. The page explains what you would learn. If they agree, it redirects
+ * to your page, where {@link returnedConsent} reads the consent.
  *
  * @param request From `asker.prepare`.
- * @param parameters Web app and return address.
  * @throws FatalError `RETURN_ADDRESS_INVALID`; `CONSENT_REQUEST_INVALID` naming the fields.
  */
 export function consentLink(request: ConsentRequest, parameters: LinkParameters): string {
@@ -31,11 +30,11 @@ export function consentLink(request: ConsentRequest, parameters: LinkParameters)
 }
 
 /**
- * The consent that a person came back with.
+ * Reads the consent from the URL that a person was redirected to. Pass its `consent` to `asker.quote`.
  *
- * @param address Of your page, with its fragment: `location.href`.
+ * @param address Your page's `location.href`, including the fragment.
  * @param query The question that it must be for.
- * @returns Undefined when the person brings none, for example because it said no. `asker.quote` takes the member `consent`.
+ * @returns Undefined if there's none, for example because they declined.
  * @throws FatalError `CONSENT_FILE_INVALID`, `CONSENT_FILE_OTHER_QUERY`.
  */
 export function returnedConsent(address: string, query: Hex): ConsentFile | undefined {
@@ -44,10 +43,10 @@ export function returnedConsent(address: string, query: Hex): ConsentFile | unde
 }
 
 /**
- * Where a person returns to with a consent: the other end of {@link returnedConsent}.
+ * Builds the redirect URL that {@link returnedConsent} reads. The consent is encrypted to the provider, so it's safe in
+ * a URL.
  *
  * @param back From {@link checkReturnAddress}.
- * @param consent Sealed to the provider, so that the way may know it.
  */
 export function returnWithConsent(back: string, consent: ConsentFile): string {
   return `${back}${CONSENT}${toLinkPart(consent)}`;

@@ -10,30 +10,31 @@ import type { QueryRecord } from "./record.ts";
 /** Options of {@link openAnswer}. */
 export type OpenAnswerOptions = {
   /**
-   * Also opens an answer whose proof no node shows, because it is old or was carried by a contract that hides it. No node can have
-   * changed it, but the data provider and a node together can. Default false.
+   * Decrypts the answer even if no RPC endpoint has its proof, because it's old or was submitted through a contract
+   * that hides it. An endpoint alone can't alter the answer, but it could by colluding with the data provider. Default
+   * false.
    */
   readonly withoutProof?: boolean;
 };
 
-/** An answer that was opened. */
+/** A decrypted answer. */
 export type OpenedAnswer = {
   readonly queryId: Hex;
   /** Whether the statement holds for the record. */
   readonly answer: boolean;
   readonly cipher: bigint;
-  /** Whether its proof was verified here. False for a verifier whose key nobody named, and by `withoutProof`. */
+  /**
+   * Whether its proof was verified locally. False if no key is configured for the verifier, or if `withoutProof`
+   * skipped it.
+   */
   readonly isProven: boolean;
 };
 
 /**
- * Opens the answer of a query once its proof is verified: what a node says of it is not taken on trust.
+ * Verifies the proof of a query's answer, then decrypts it. The RPC endpoint isn't trusted.
  *
- * @param context The asker's context.
- * @param queryId Query.
- * @param options Whether a missing proof is put up with.
- * @throws FatalError `ANSWER_NOT_FOUND` when the node shows no proof that holds; `ANSWER_UNREADABLE` when it shows another cipher;
- * `QUERY_NOT_ASKED`, `QUERY_EXPIRED`; RetryableError `QUERY_PENDING`
+ * @throws FatalError `ANSWER_NOT_FOUND` if the endpoint has no valid proof, `ANSWER_UNREADABLE` if it returns another
+ *   cipher, `QUERY_NOT_ASKED`, `QUERY_EXPIRED`; RetryableError `QUERY_PENDING`.
  */
 export async function openAnswer(
   context: AskerContext,

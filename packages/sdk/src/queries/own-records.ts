@@ -15,33 +15,32 @@ import type { SubjectRecord } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { GivenConsent, SeenRecord, SubjectState } from "./subject-store.ts";
 
-/** A record of the subject, as its provider showed it. */
+/** One of the subject's records, as the provider returned it. */
 export type OwnRecordView = {
   /** Name of the attribute or scorecard. */
   readonly name: string;
   readonly record: RecordData;
-  /** Answers given or promised of the budget. */
+  /** How much of the record's budget is used by given or promised answers. */
   readonly used: number;
   readonly leaf: bigint;
   /**
-   * `published`: its leaf was recomputed with the subject's own key and lies under a root that the chain has. `unpublished`: not
-   * in the current tree. `foreign`: the leaf is not what the subject's key makes of it. `changed`: not what it was when it was
-   * first seen, or of other papers.
+   * - `published`: its leaf, recomputed with the subject's key, is under an on-chain root.
+   * - `unpublished`: it isn't in the current tree.
+   * - `foreign`: its leaf doesn't match the subject's key.
+   * - `changed`: its values or identity document differ from when it was first seen.
    */
   readonly state: "published" | "unpublished" | "foreign" | "changed";
-  /** What changed, each in words, as `income was 50 000 EUR and is 52 000 EUR now`; for `changed` only. */
+  /** For `changed` only: a sentence for each change, such as `income was 50 000 EUR and is 52 000 EUR now`. */
   readonly changes?: readonly string[] | undefined;
 };
 
-/** A record as the reply shows it, and with its definition. */
+/** A record from the provider's reply, with its definition. */
 export type FetchedRecord = { readonly shown: SubjectRecord; readonly record: RecordData };
 
 /**
- * The person that the provider puts into a subject's records.
+ * The identity hash that the provider puts in the subject's records.
  *
- * @param state What the subject's client keeps.
- * @param dataset Dataset of the records.
- * @throws FatalError `SUBJECT_NOT_ENROLLED` when the store knows of no enrolment.
+ * @throws FatalError `SUBJECT_NOT_ENROLLED` if the store has no enrollment.
  */
 export function personIn(state: SubjectState, dataset: Hex): bigint {
   const person = state.persons[dataset];
@@ -53,10 +52,8 @@ export function personIn(state: SubjectState, dataset: Hex): bigint {
 }
 
 /**
- * The record with the definition that its number names.
+ * Resolves a record from a reply against the dataset's definitions.
  *
- * @param shown Record of a reply.
- * @param definition Of the dataset.
  * @throws FatalError `RECORD_INVALID`
  */
 export function recordOf(shown: SubjectRecord, definition: DatasetDefinition): RecordData {
@@ -69,13 +66,7 @@ export function recordOf(shown: SubjectRecord, definition: DatasetDefinition): R
   );
 }
 
-/**
- * A kept record with the definition that its number names.
- *
- * @param seen What was kept.
- * @param definition Of the dataset.
- * @returns Undefined when the dataset does not define it.
- */
+/** Resolves a stored record against the dataset's definitions. Undefined if the dataset doesn't define it. */
 export function recordOfSeen(
   { topic, values, validFrom, validUntil, budget }: Omit<SeenRecord, "dataset">,
   definition: DatasetDefinition,
@@ -88,24 +79,13 @@ export function recordOfSeen(
   return scorecard === undefined ? undefined : { kind: "scorecard", scorecard, values, ...meta };
 }
 
-/**
- * What is kept of a record.
- *
- * @param dataset Dataset of the record.
- * @param record Record.
- */
+/** Converts a record to its stored form. */
 export function seenOf(dataset: Hex, record: RecordData): SeenRecord {
   const { validFrom, validUntil, budget } = record;
   return { dataset, topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
 }
 
-/**
- * The record as it was first seen, or accepted since.
- *
- * @param state What the subject's client keeps.
- * @param dataset Dataset of the record.
- * @param record The record now.
- */
+/** The record as it was first seen, or last accepted. */
 export function seenBefore(state: SubjectState, dataset: Hex, record: RecordData): SeenRecord | undefined {
   const topic = topicOf(record);
   return state.seen.findLast(
@@ -114,10 +94,8 @@ export function seenBefore(state: SubjectState, dataset: Hex, record: RecordData
 }
 
 /**
- * The record that a statement is about: of its attribute or scorecard, valid on its day.
+ * Finds the record that a statement is about: the one for its attribute or scorecard that is valid on its day.
  *
- * @param records Of the subject.
- * @param statement Statement.
  * @throws FatalError `RECORD_NOT_FOUND`
  */
 export function recordFor(records: readonly FetchedRecord[], statement: Statement): FetchedRecord {
@@ -125,7 +103,7 @@ export function recordFor(records: readonly FetchedRecord[], statement: Statemen
   const { asOf } = statement;
   const about = records.filter(({ record }) => topicOf(record) === nullifierTopic);
   const valid = about.filter(({ record }) => record.validFrom <= asOf && asOf <= record.validUntil);
-  // Without one that is valid, another one says in the refusal why there is no answer.
+  // If none is valid, return another one, so that the rejection can explain why.
   const found = valid.find(({ shown }) => shown.path !== undefined) ?? valid[0] ?? about[0];
   if (found !== undefined) return found;
   const name = statement.kind === "attribute" ? statement.attribute.name : statement.scorecard.name;
@@ -136,10 +114,9 @@ export function recordFor(records: readonly FetchedRecord[], statement: Statemen
 }
 
 /**
- * The path of a record that is published.
+ * Returns a published record's Merkle proof.
  *
- * @param shown Record of a reply.
- * @throws FatalError `RECORD_NOT_FOUND` when it is in no published tree.
+ * @throws FatalError `RECORD_NOT_FOUND` if it isn't in a published tree.
  */
 export function requirePath({ path, name }: SubjectRecord): NonNullable<SubjectRecord["path"]> {
   if (path !== undefined) return path;
@@ -149,13 +126,7 @@ export function requirePath({ path, name }: SubjectRecord): NonNullable<SubjectR
   );
 }
 
-/**
- * Records as the subject takes them now, without states that were corrected since.
- *
- * @param state What the subject's client keeps.
- * @param dataset Dataset of the records.
- * @param definition Of the dataset.
- */
+/** The records that the subject currently accepts, without superseded versions. */
 export function keptRecords(state: SubjectState, dataset: Hex, definition: DatasetDefinition): readonly RecordData[] {
   return state.seen
     .filter((seen) => seen.dataset === dataset)
@@ -165,13 +136,7 @@ export function keptRecords(state: SubjectState, dataset: Hex, definition: Datas
     });
 }
 
-/**
- * An earlier consent as the review takes it.
- *
- * @param given What was kept.
- * @param state What the subject's client keeps.
- * @param definition Of the dataset.
- */
+/** Converts a stored consent to the form that a review takes. */
 export function earlierOf(given: GivenConsent, state: SubjectState, definition: DatasetDefinition): AnsweredQuestion {
   const { dataset, validFrom, asker, givenAt } = given;
   const statement = parseStatement(given.statement);

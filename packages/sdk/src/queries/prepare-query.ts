@@ -36,55 +36,57 @@ import type { QueryRecord } from "./record.ts";
 
 /** Parameters of {@link prepareQuery}. */
 export type PrepareQueryParameters = {
-  /** Base URL of the domain provider's agent. */
+  /** The base URL of the data provider's server. */
   readonly providerUrl: string;
-  /** Id, or what `fetchDataset` gave, which isn't asked for again. Default: the provider's only dataset. */
+  /** A dataset ID, or the result of `fetchDataset` to save a request. Default: the provider's only dataset. */
   readonly dataset?: Hex | FetchedDataset | undefined;
   readonly statement: Statement;
-  /** Papers of the subject, as the asker saw them; else `person`; neither for records of nobody's papers. */
+  /**
+   * The subject's identity document, as you saw it. Pass either this or `person`, or neither for records that aren't
+   * tied to a document.
+   */
   readonly papers?: Papers | undefined;
-  /** `papers` of the subject's card: how the provider writes them, so that another spelling of yours is no other person. */
+  /**
+   * The `papers` from the subject's card. They hold the provider's spelling, so that yours can differ and still match.
+   */
   readonly cardPapers?: string | undefined;
-  /** From `personOf`. */
+  /** The identity hash of the subject's document. */
   readonly person?: bigint | undefined;
-  /** Of the subject for this provider, from its card. */
+  /** The subject's public key for this provider, from their card. */
   readonly subjectKey: SubjectKey;
-  /** Token to pay in; unless you name one, the provider chooses. */
+  /** The token to pay in. Default: the provider chooses. */
   readonly token?: DomainOffer["token"] | undefined;
-  /** Highest price, base units of the token of `offerFor`. */
+  /** The maximum price, in base units of the token that `findOffer` picks. */
   readonly maxPrice?: bigint | undefined;
-  /** What the asker calls itself; shown to the subject, checked by nobody. */
+  /** Your name as shown to the subject. It isn't verified. */
   readonly askerName?: string | undefined;
-  /** For people; never leaves the store. */
+  /** Your name for the query. It stays in the store. */
   readonly label?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
-/** What {@link prepareQuery} returns. */
+/** Return type of {@link prepareQuery}. */
 export type PreparedQuery = {
   readonly queryId: Hex;
-  /** For the subject: everything that the query is made of, but for the answer key. */
+  /** For the subject. It has all of the query's inputs except the decryption key. */
   readonly consentRequest: ConsentRequest;
-  /** What the provider advertises; its quote may not be worse. */
+  /** The provider's advertised terms. A quote with worse ones is rejected. */
   readonly offer: DomainOffer;
-  /** When the root that the answer will be proved from was published, unix s. */
+  /** When the root that the answer will be proved against was published, in Unix seconds. */
   readonly rootPublishedAt: number;
 };
 
-/** A one-time key that ends sooner leaves the subject no time, seconds. */
+/** A one-time key that expires sooner leaves the subject too little time. */
 const LEAST_KEY_LIFE_S = 60;
 
 /**
- * Makes a query: reads the provider's datasets and holds them against the chain, gets a one-time key, draws the secrets, and
- * stores all of it. Nothing that names the subject or the statement leaves but in the consent request, which the caller
- * hands to the subject.
+ * Creates and stores a query: verifies the provider's dataset against the chain, fetches a one-time key, and generates
+ * the secrets. The subject and the statement only appear in the consent request, which the caller gives to the subject.
  *
- * @param context The asker's context.
- * @param parameters Provider, statement, subject.
- * @returns Id and consent request.
  * @throws FatalError `DOMAIN_OTHER_MARKET`, `DATASET_UNKNOWN`, `DATASET_AMBIGUOUS`, `DATASET_MISMATCH`,
- * `STATEMENT_NOT_OFFERED`, `STATEMENT_VACUOUS`, `STATEMENT_STALE`, `STATEMENT_INVALID`, `PRICE_TOO_HIGH`,
- * `VERIFIER_UNKNOWN`, `QUESTION_KEY_INVALID`; RetryableError `DATASET_NOT_PUBLISHED`; what `createDomainClient` throws
+ *   `STATEMENT_NOT_OFFERED`, `STATEMENT_VACUOUS`, `STATEMENT_STALE`, `STATEMENT_INVALID`, `PRICE_TOO_HIGH`,
+ *   `VERIFIER_UNKNOWN`, `QUESTION_KEY_INVALID`; RetryableError `DATASET_NOT_PUBLISHED`; the errors of
+ *   `createDomainClient`.
  */
 export async function prepareQuery(context: AskerContext, parameters: PrepareQueryParameters): Promise<PreparedQuery> {
   const { client, domain, clock } = context;
@@ -103,7 +105,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   await requireVerifier(context, offer, context.verifiers[encoded.circuit]);
   parameters.signal?.throwIfAborted();
 
-  // The root first: whoever learns of a question cannot choose the tree that it is about.
+  // Read the root first, so that a provider that learns of the question can't choose the tree.
   const head = await getBlockHead(client);
   const onChain = await readDataset(client, { dataset });
   if (onChain.root === 0n || !isAddressEqual(onChain.provider, provider)) {
@@ -160,18 +162,14 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   return { queryId: record.queryId, consentRequest: consentRequestOf(record), offer, rootPublishedAt: publishedAt };
 }
 
-/** The person as the provider has it, if the card says how it wrote the same papers. */
+/** Uses the provider's spelling of the identity document, if the card has it. */
 async function personFor(seen: Papers, sealed: string | undefined): Promise<bigint> {
   const person = personOf(seen);
   const written = sealed === undefined ? undefined : await openPapers(sealed, seen);
   return written !== undefined && (await isSamePerson(written, seen)) ? personOf(written) : person;
 }
 
-/**
- * What the subject needs to recompute a query and to decide.
- *
- * @param record Record of the query.
- */
+/** Everything that the subject needs to recompute a query and decide on it. */
 export function consentRequestOf(record: QueryRecord): ConsentRequest {
   const { chainId, market, dataset, provider, asker, root, nonce, subjectKey, subjectNonce, person } = record;
   return {

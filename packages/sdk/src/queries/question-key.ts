@@ -6,13 +6,11 @@ import { judgeSigner } from "../internal/judge-signer.ts";
 import type { FetchedDataset } from "./fetch-dataset.ts";
 
 /**
- * Why a one-time key of a data provider may not be used: whoever could put a key of its own there would read what is sealed to it.
+ * Checks that a data provider's one-time key is authentic. Anyone who could substitute their own could read what's
+ * encrypted to it.
  *
- * @param client Client of the query market.
- * @param listed The provider's dataset.
- * @param signed Key with its signature.
- * @param now Unix s.
- * @returns Plain words; undefined when the provider stands behind it.
+ * @param now In Unix seconds.
+ * @returns Why it can't be used, or undefined if it can.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
 export async function doubtAboutKey(

@@ -19,16 +19,12 @@ import { findQuote } from "./find-quote.ts";
 import type { QueryRecord } from "./record.ts";
 
 /**
- * Sends the question, sealed, to the provider and gets its quote. The sealed bytes are stored before they leave, so that a lost
- * answer is asked for again with the same bytes; a quote that is stored is not asked for again.
+ * Sends the encrypted question to the provider, and gets its quote. The ciphertext is stored first, so that a retry
+ * sends the same bytes. A stored quote isn't requested again.
  *
- * @param context The asker's context.
- * @param queryId Query.
- * @param consent Sealed consent of the subject, base64; the stored one when absent.
- * @param signal Stops the call; what was sent stays sent.
- * @throws FatalError `CONSENT_MISSING`, `CANNOT_ANSWER` (nothing was paid; whether the provider will not or
- * the consent does not fit, nobody says), `QUOTE_MISMATCH`, `QUESTION_KEY_EXPIRED`; RetryableError of the connection: whether
- * the question arrived is unknown, and the same call again is safe
+ * @param consent The subject's encrypted consent in base64. Default: the stored one.
+ * @throws FatalError `CONSENT_MISSING`, `QUOTE_MISMATCH`, `QUESTION_KEY_EXPIRED`, `CANNOT_ANSWER` (nothing was paid,
+ *   and the provider doesn't say why); a RetryableError for a connection failure, after which it's safe to call again.
  */
 export async function quoteQuery(
   context: AskerContext,
@@ -42,7 +38,7 @@ export async function quoteQuery(
     return await requestQuote(context, record, consent, signal);
   } catch (error) {
     if (!isQuorateError(error, "CANNOT_ANSWER") && !isQuorateError(error, "QUESTION_KEY_EXPIRED")) throw error;
-    // Both say that nothing was paid. A store that was brought back from a copy may not know better.
+    // Both errors claim that nothing was paid, which a store restored from a backup can't know.
     const asked = await findQuote(context, record);
     if (asked?.quote === undefined) throw error;
     return asked.quote;
@@ -95,12 +91,12 @@ async function request(
   }
 }
 
-/** A root whose grace ends sooner than this may lapse before the question is paid, seconds. */
+/** A root with less of its grace period left could expire before the question is paid for. */
 const LEAST_GRACE_S = 900;
 
 /**
- * The root to ask about: that of the preparation while it can be asked, else the current one. A query does not commit to a root,
- * a consent to a record only, and a subject may take its time.
+ * Uses the root from `prepare` while it can still be queried, or else the current one. Neither the query nor the
+ * consent commits to a root, and the subject may take a while.
  */
 async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: number): Promise<bigint> {
   const { dataset, root } = record;
@@ -153,7 +149,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
   }
 }
 
-/** The quote binds the asker's money: everything in it is compared with what was asked and advertised. */
+/** The quote commits the asker's money, so every field is compared with what was asked and advertised. */
 async function requireGoodQuote(
   { client, domain }: AskerContext,
   record: QueryRecord,
@@ -182,7 +178,7 @@ async function requireGoodQuote(
     );
   }
   if (quote.expiry <= now) throw quoteExpired();
-  // The contract judges the signature again before it takes the price: one node's word costs gas at most.
+  // The contract verifies the signature again before taking the price, so a lying endpoint can only waste gas.
   const { standing } = await judgeSigner(client, {
     provider: quote.provider,
     digest: quoteDigest(quote, domain),
@@ -201,11 +197,7 @@ async function requireGoodQuote(
   }
 }
 
-/**
- * A quote whose time is over.
- *
- * @returns RetryableError `QUOTE_EXPIRED`
- */
+/** The error for an expired quote. */
 export function quoteExpired(): RetryableError {
   return new RetryableError(
     "QUOTE_EXPIRED",

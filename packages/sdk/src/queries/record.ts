@@ -16,67 +16,67 @@ import type { ProofWords } from "../actions/answer.ts";
 import type { AskedBatch, SentTransaction } from "../internal/send-journal.ts";
 import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "./schemas.ts";
 
-/** What an asker sends for a query. */
+/** The purpose of an asker's transaction. */
 export type QueryPurpose = "approve" | "deposit" | "ask" | "expire";
 
-/** What the chain showed of an answer. */
+/** An answer as it was found on chain. */
 export type FoundAnswer = {
   readonly cipher: bigint;
   readonly nullifier: bigint;
   readonly proof: ProofWords;
-  /** Transaction that answered. */
+  /** The transaction that answered. */
   readonly transaction: Hex;
 };
 
 /**
- * Everything that an asker needs to come back to a query: with it and the chain, nothing else has to survive.
- * Holds secrets: whoever has it reads the answer.
+ * Everything that an asker needs to resume a query, apart from the chain. It's secret: anyone who has it can read the
+ * answer.
  */
 export type QueryRecord = {
   readonly version: 1;
   /** The query as 32 bytes. */
   readonly queryId: Hex;
   readonly chainId: number;
-  /** Query market. */
+  /** The query market's address. */
   readonly market: Address;
   readonly asker: Address;
   readonly provider: Address;
-  /** Where the domain provider's agent listens. */
+  /** The base URL of the data provider's server. */
   readonly providerUrl: string;
   readonly dataset: Hex;
-  /** Definition of the dataset; hashes to it together with the provider. */
+  /** The dataset's definition. Together with the provider, it hashes to the dataset ID. */
   readonly definition: JsonObject;
-  /** As the package of proofs writes it. */
+  /** In the JSON format of `@quorate/proofs`. */
   readonly statement: JsonObject;
-  /** What the provider advertised when the query was prepared: the quote may not be worse. */
+  /** The provider's advertised terms when the query was prepared. A quote with worse ones is rejected. */
   readonly offer: DomainOffer;
   readonly root: bigint;
   readonly nonce: bigint;
   readonly subjectKey: SubjectKey;
   readonly subjectNonce: bigint;
   readonly person: bigint;
-  /** Answer key; secret. */
+  /** The answer's decryption key. Keep it secret. */
   readonly k: bigint;
-  /** One-time key that question and consent are sealed to. */
+  /** The one-time key that the question and consent are encrypted to. */
   readonly key: SignedQuestionKey;
-  /** What the asker calls itself towards the subject. */
+  /** The asker's name as shown to the subject. */
   readonly askerName?: string | undefined;
-  /** For people; never leaves the store. */
+  /** Your name for the query. It stays in the store. */
   readonly label?: string | undefined;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly createdAt: number;
-  /** Newest block when the record was made: every event of the query lies after it. */
+  /** The latest block when the record was created. All of the query's events come after it. */
   readonly createdAtBlock: number;
-  /** The sealed question, stored before it first leaves; a lost answer is asked for again with the same bytes. */
+  /** The encrypted question. It's stored before it's sent, so that a retry sends the same bytes. */
   readonly message?: QuestionMessage | undefined;
-  /** Set once the provider said that it cannot answer. Unix ms. */
+  /** When the provider said that it can't answer, in Unix milliseconds. */
   readonly refusedAt?: number | undefined;
   readonly quote?: SignedQuote | undefined;
-  /** In the order of sending. */
+  /** Oldest first. */
   readonly transactions: readonly SentTransaction<QueryPurpose>[];
-  /** Set while a wallet has been asked to send and has not answered. Unix ms. */
+  /** When the wallet was asked to send, in Unix milliseconds. It stays set until the wallet responds. */
   readonly askedWalletAt?: number | undefined;
-  /** Calls that the wallet was asked to send as one (EIP-5792); set together with `askedWalletAt`. */
+  /** The call batch (EIP-5792) that the wallet was asked to send. It's set together with `askedWalletAt`. */
   readonly askedBatch?: AskedBatch<QueryPurpose> | undefined;
   readonly found?: FoundAnswer | undefined;
 };
@@ -136,32 +136,25 @@ const recordSchema = z.strictObject({
     .optional(),
 });
 
-/**
- * A record as JSON text.
- *
- * @param record The record.
- */
+/** Serializes a query record as JSON. */
 export function encodeQueryRecord(record: QueryRecord): string {
   return JSON.stringify(z.encode(recordSchema as unknown as z.ZodType<QueryRecord, unknown>, record));
 }
 
 /**
- * Reads a record.
+ * Parses the output of {@link encodeQueryRecord}.
  *
- * @param text What `encodeQueryRecord` wrote.
- * @throws FatalError `KEY_STORE_DAMAGED` naming the fields that are wrong, never their values.
+ * @throws FatalError `KEY_STORE_DAMAGED`, which names the invalid fields but never their values.
  */
 export function decodeQueryRecord(text: string): QueryRecord {
   return decodeWith(recordSchema as unknown as z.ZodType<QueryRecord, unknown>, text, "query");
 }
 
 /**
- * Reads JSON of a store by a schema.
+ * Parses stored JSON with a schema.
  *
- * @param schema What it must be.
- * @param text What lies in the store.
- * @param what What the record is about, for the error.
- * @throws FatalError `KEY_STORE_DAMAGED` naming the fields that are wrong, never their values.
+ * @param what The kind of record, for the error message.
+ * @throws FatalError `KEY_STORE_DAMAGED`, which names the invalid fields but never their values.
  */
 export function decodeWith<T>(schema: z.ZodType<T, unknown>, text: string, what: string): T {
   let json: unknown;

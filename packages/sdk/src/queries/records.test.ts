@@ -119,7 +119,7 @@ const stores: readonly [string, (t: TestContext) => Promise<[QueryStore, Subject
   ],
 ];
 for (const [name, open] of stores) {
-  test(`a store of ${name} gives back what was put, the oldest first, and forgets for good`, async (t) => {
+  test(`the ${name} store returns records oldest first, and deletes them permanently`, async (t) => {
     const [queries, subjects] = await open(t);
     assert.equal(await queries.get(testHash(1)), undefined);
     await queries.put(recordOf(2));
@@ -141,7 +141,7 @@ for (const [name, open] of stores) {
   });
 }
 
-test("an encrypted record shows nothing, is for its owner only, and is nobody else's", async (t) => {
+test("an encrypted record leaks nothing, is private to its owner, and can't be swapped", async (t) => {
   const directory = await folder(t);
   const store = fileQueryStore({ directory, passphrase: "correct horse" });
   await store.put(recordOf(1));
@@ -155,7 +155,7 @@ test("an encrypted record shows nothing, is for its owner only, and is nobody el
   await assertCode(store.get("0x../../etc/passwd"), "QUERY_ID_INVALID");
 });
 
-test("a damaged record is refused by the names of its fields, never with their values", async () => {
+test("the error for a damaged record names its fields, but never their values", async () => {
   const json = JSON.parse(encodeQueryRecord(recordOf(1))) as Record<string, unknown>;
   const error = await assertCode(
     () => decodeQueryRecord(JSON.stringify({ ...json, k: `${SECRET}x` })),
@@ -167,7 +167,7 @@ test("a damaged record is refused by the names of its fields, never with their v
   await assertCode(() => decodeQueryRecord(JSON.stringify({ ...json, more: 1 })), "KEY_STORE_DAMAGED");
 });
 
-test("the entry for queries bundles for browsers, and the main entry holds nothing of the package of proofs", async () => {
+test("the queries entry bundles for browsers, and the main entry doesn't include @quorate/proofs", async () => {
   const inputsOf = async (entry: string): Promise<string[]> => {
     const { metafile } = await build({
       entryPoints: [fileURLToPath(new URL(entry, import.meta.url))],

@@ -23,7 +23,10 @@ export type RequestConsentParameters = Pick<PrepareQueryParameters, "papers" | "
   readonly statement: StatementInput;
   /** Default: the card's. */
   readonly dataset?: PrepareQueryParameters["dataset"];
-  /** The most that the answer may cost: a decimal string in the token, or base units. `null` accepts the advertised price. */
+  /**
+   * The most that the answer may cost: a decimal string in the token, or base units. `null` accepts the advertised
+   * price.
+   */
   readonly maxPrice: string | bigint | null;
   /** Default: the network's. Only without a `maxPrice` can the provider choose another one. */
   readonly token?: Address | undefined;
@@ -38,11 +41,11 @@ export type RequestedConsent = PreparedQuery & {
 };
 
 /**
- * Writes and stores a question about a person, and returns the request for their consent. Nothing is paid, and the data provider
- * learns neither the person nor the statement yet.
+ * Writes and stores a question about a person, and returns the request for their consent. Nothing is paid, and the data
+ * provider learns neither the person nor the statement yet.
  *
- * @throws FatalError `QUERY_PARAMETERS_INVALID`, `SUBJECT_CARD_INVALID`, `STATEMENT_UNCLEAR`, `TOKEN_NOT_OFFERED`, `PRICE_TOO_HIGH`,
- * and the errors of `Asker.prepare`.
+ * @throws FatalError `QUERY_PARAMETERS_INVALID`, `SUBJECT_CARD_INVALID`, `STATEMENT_UNCLEAR`, `TOKEN_NOT_OFFERED`,
+ *   `PRICE_TOO_HIGH`, and the errors of `Asker.prepare`.
  */
 export async function requestConsent(
   client: QueryClient,

@@ -12,11 +12,15 @@ import type { QueryClient } from "./types.ts";
 export type RunQueryParameters = {
   /** From `requestConsent`. Don't take it from the consent: that could be for an easier question. */
   readonly queryId: Hex;
-  /** The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once the question was sent. */
+  /**
+   * The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once the question was sent.
+   */
   readonly consent?: unknown;
 };
 
-/** What the asker agrees to before paying. The quote's price is never above the offer that `requestConsent` returned. */
+/**
+ * What the asker agrees to before paying. The quote's price is never above the offer that `requestConsent` returned.
+ */
 export type QueryProposal = { readonly queryId: Hex; readonly statement: string; readonly quote: Quote };
 
 /** Progress of a question. A resumed call reports the finished steps again. */
@@ -28,15 +32,20 @@ export type QueryEvent =
   | { readonly type: "status"; readonly queryId: Hex; readonly view: QueryView }
   | ({ readonly type: "refunded" } & RefundedQuery);
 
-/** Callbacks and settings of {@link runQuery}. The signal stops only this call: what was paid goes on. */
+/**
+ * Callbacks and options of {@link runQuery}. The signal only stops this call, not a question that is already paid for.
+ */
 export type RunQueryOptions = AskQueryOptions &
   OpenAnswerOptions & {
     readonly onEvent?: ((event: QueryEvent) => void) | undefined;
-    /** Asked before paying, unless an earlier call has begun to pay. False ends the call with `QUERY_DECLINED`. Default: agree. */
+    /**
+     * Asked before paying, unless an earlier call has begun to pay. False ends the call with `QUERY_DECLINED`. Default:
+     * agree.
+     */
     readonly confirm?: ((proposal: QueryProposal) => boolean | Promise<boolean>) | undefined;
     /**
-     * Goes on even if the network has no verification key for the provider's verifier. The proof can't be verified then, so the data
-     * provider and an RPC endpoint together could change the answer. Default false.
+     * Goes on even if the network has no verification key for the provider's verifier. The proof can't be verified
+     * then, so the data provider and an RPC endpoint together could change the answer. Default false.
      */
     readonly withoutKey?: boolean | undefined;
   };
@@ -45,11 +54,12 @@ export type RunQueryOptions = AskQueryOptions &
 export type QueryOutput = QueryView & OpenedAnswer;
 
 /**
- * Takes a question from the person's consent to its verified answer: gets the quote, pays, waits, verifies the proof and decrypts.
- * If no answer comes in time, it reclaims the payment and throws. Call it again after any interruption: a question is paid once.
+ * Takes a question from the person's consent to its verified answer: gets the quote, pays, waits, verifies the proof
+ * and decrypts. If no answer comes in time, it reclaims the payment and throws. Call it again after any interruption: a
+ * question is paid once.
  *
- * @throws FatalError `CANNOT_ANSWER`, `QUERY_DECLINED`, `VERIFICATION_KEY_MISSING` (nothing was paid); `QUERY_EXPIRED` (the payment
- * is back); RetryableError if the provider or the chain can't be reached.
+ * @throws FatalError `CANNOT_ANSWER`, `QUERY_DECLINED`, `VERIFICATION_KEY_MISSING` (nothing was paid); `QUERY_EXPIRED`
+ *   (the payment is back); RetryableError if the provider or the chain can't be reached.
  */
 export async function runQuery(
   client: QueryClient,
@@ -60,7 +70,10 @@ export async function runQuery(
   return await finishQuery(client, queryId, options);
 }
 
-/** The first step of {@link runQuery}: sends the question with its consent, and returns the provider's quote. Nothing is paid. */
+/**
+ * The first step of {@link runQuery}: sends the question with its consent, and returns the provider's quote. Nothing is
+ * paid.
+ */
 export async function getQueryQuote(
   client: QueryClient,
   { queryId, consent }: RunQueryParameters,
@@ -118,7 +131,8 @@ export async function finishQuery(
     }
     const refunded = await sending(client, queryId, options, () => asker.refund(queryId, options)).catch(
       (error: unknown) => {
-        // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's refund.
+        // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's
+        // refund.
         if (!isQuorateError(error, "QUERY_ANSWERED") && !isQuorateError(error, "QUESTION_NOT_PENDING")) throw error;
       },
     );

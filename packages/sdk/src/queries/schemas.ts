@@ -1,11 +1,7 @@
 import { type Address, getAddress, type Hex, isHex } from "viem";
 import * as z from "zod";
 
-/**
- * Hex of so many bytes, of any number when absent.
- *
- * @param bytes Length.
- */
+/** Hex of the given number of bytes, or of any length. */
 export function hexSchema(bytes?: number): z.ZodType<Hex, unknown> {
   return z.custom<Hex>(
     (value) => isHex(value, { strict: true }) && (bytes === undefined || value.length === 2 + 2 * bytes),
@@ -13,14 +9,14 @@ export function hexSchema(bytes?: number): z.ZodType<Hex, unknown> {
   );
 }
 
-/** An account; checksummed inside, as written outside. */
+/** An address, which is checksummed when parsed. */
 export const addressSchema: z.ZodType<Address, string> = z.codec(
   z.string().regex(/^0x[0-9a-fA-F]{40}$/, "expected an address"),
   z.custom<Address>((value) => typeof value === "string"),
   { decode: (text) => getAddress(text), encode: (value) => value },
 );
 
-/** A number of up to 256 bits as decimal text. */
+/** A 256-bit number as a decimal string. */
 export const bigSchema: z.ZodType<bigint, string> = z.codec(
   z
     .string()
@@ -33,10 +29,10 @@ export const bigSchema: z.ZodType<bigint, string> = z.codec(
   { decode: (text) => BigInt(text), encode: (value) => value.toString() },
 );
 
-/** A whole number that JSON keeps exactly. */
+/** A safe integer. */
 export const countSchema: z.ZodType<number, number> = z.int().min(0);
 
-/** JSON whose shape the package of proofs knows. */
+/** JSON that `@quorate/proofs` validates. */
 export const jsonObjectSchema: z.ZodType<Readonly<Record<string, unknown>>, unknown> = z.record(
   z.string(),
   z.unknown(),

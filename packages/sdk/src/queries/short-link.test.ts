@@ -9,7 +9,7 @@ import { receiveConsent, sendConsent } from "./short-link.ts";
 
 const domain = { chainId: 31_337, market: getAddress("0x00000000000000000000000000000000000000b2") } as const;
 
-test("a consent finds the asker by the link alone, whatever else lies there", async () => {
+test("delivers a consent to the asker by its link, and ignores junk on the topic", async () => {
   const relays = memoryRelays(domain);
   const consent = consentFileOf({ query: 5n, sealed: "AQID", notAfter: Math.floor(Date.now() / 1_000) + 600 });
   const record = { k: 7n, queryId: consent.query } as QueryRecord;

@@ -1,4 +1,5 @@
-// Request and consent by way of relays, so that a link fits into a QR code and the asker sees the consent arrive.
+// Passes the request and the consent through relays, so that the link fits in a QR code and the asker sees the consent
+// arrive.
 import { bigEndian, FatalError, isQuorateError } from "@quorate/core";
 import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
 import { type LinkParameters, linkTo } from "@quorate/receipt-check/links";
@@ -6,27 +7,23 @@ import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClien
 import { type ConsentFile, parseConsentFile } from "./handover.ts";
 import type { QueryRecord } from "./record.ts";
 
-/** Where a short link leads, and which relays carry what it stands for. */
+/** The web app that a short link opens, and the relays that hold its request. */
 export type ShortLinkParameters = LinkParameters &
   CallOptions & {
-    /** Those of the web app, from `createRelayClient` of `@quorate/wire`. */
+    /** The web app's relays, from `createRelayClient` in `@quorate/wire`. */
     readonly relays: RelayClient;
   };
 
 type Handed = { readonly request?: unknown; readonly consent?: unknown };
 
-/** The same after a reload: it follows from the answer key, and doesn't tell it. */
+/** Derived one-way from the decryption key, so it's the same after a reload. */
 function secretOf({ k }: QueryRecord): string {
   return handoverSecret(bigEndian(k, 32));
 }
 
 /**
- * Leaves a request on relays, sealed.
+ * Uploads an encrypted consent request to relays, and returns its link of about 60 characters.
  *
- * @param record Of the query.
- * @param request For the subject.
- * @param parameters Web app, relays.
- * @returns The link, of about 60 characters.
  * @throws FatalError `HANDOVER_TOO_LONG`, `RETURN_ADDRESS_INVALID`; `RELAY_PUBLISH_FAILED`.
  */
 export async function makeShortLink(
@@ -42,10 +39,8 @@ export async function makeShortLink(
 }
 
 /**
- * Waits for the consent to a question whose short link was handed out.
+ * Waits for the consent that is sent through a query's short link.
  *
- * @param record Of the query.
- * @param parameters Relays, and a signal that ends the waiting.
  * @throws The signal's reason.
  */
 export async function receiveConsent(
@@ -61,11 +56,10 @@ export async function receiveConsent(
 }
 
 /**
- * Reads the request that a short link stands for.
+ * Fetches the consent request behind a short link.
  *
- * @param secret Last part of the link.
- * @param parameters Relays, and a signal that ends the waiting.
- * @throws FatalError `HANDOVER_NOT_FOUND` when the signal ended it first.
+ * @param secret The link's last segment.
+ * @throws FatalError `HANDOVER_NOT_FOUND` if the signal aborts before it's found.
  */
 export async function receiveRequest(
   secret: string,
@@ -79,11 +73,9 @@ export async function receiveRequest(
 }
 
 /**
- * Sends a consent to whoever made the short link.
+ * Sends a consent to the creator of a short link.
  *
- * @param secret Last part of the link.
- * @param consent Sealed to the provider.
- * @param parameters Relays.
+ * @param secret The link's last segment.
  * @throws `RELAY_PUBLISH_FAILED`.
  */
 export async function sendConsent(
@@ -94,7 +86,7 @@ export async function sendConsent(
   await handOver(relays, secret, { json: { consent } satisfies Handed, expiry: consent.notAfter }, { signal });
 }
 
-/** The first thing of a link that reads as what is wanted. Whoever has the link may leave nonsense there. */
+/** The first message on a link's topic that parses. Anyone who has the link can post junk there. */
 async function firstOf<T>(
   relays: RelayClient,
   secret: string,

@@ -2,32 +2,21 @@ import type { Hex } from "viem";
 import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
 
 /**
- * Where an asker keeps keys and progress of its queries. `put` is durable when its promise resolves: what it stored is there
- * after a crash of process or machine.
+ * Stores the keys and progress of an asker's queries. Once `put` resolves, the record must survive a crash or power
+ * failure.
  */
 export type QueryStore = {
-  /**
-   * Stores a record, in place of an earlier one of the same query.
-   *
-   * @param record The whole record.
-   */
+  /** Stores a record, replacing any earlier one for the same query. */
   put(record: QueryRecord): Promise<void>;
-  /**
-   * @param queryId Query.
-   * @returns The record, or undefined when there is none.
-   */
+  /** Returns a query's record, or undefined if there's none. */
   get(queryId: Hex): Promise<QueryRecord | undefined>;
-  /** @returns All records, oldest first. */
+  /** Returns all records, oldest first. */
   list(): Promise<readonly QueryRecord[]>;
-  /**
-   * Forgets a query and its answer key for good.
-   *
-   * @param queryId Query.
-   */
+  /** Permanently deletes a query and its decryption key. */
   delete(queryId: Hex): Promise<void>;
 };
 
-/** A store that forgets everything with the process. */
+/** An in-memory query store. */
 export function memoryQueryStore(): QueryStore {
   const records = new Map<Hex, string>();
   return {
@@ -47,11 +36,7 @@ export function memoryQueryStore(): QueryStore {
   };
 }
 
-/**
- * Records, oldest first.
- *
- * @param records In any order.
- */
+/** Sorts records oldest first. */
 export function sortQueries(records: readonly QueryRecord[]): QueryRecord[] {
   return [...records].sort((a, b) => a.createdAt - b.createdAt || (a.queryId < b.queryId ? -1 : 1));
 }

@@ -15,7 +15,7 @@ import { getBlockHead } from "../internal/head.ts";
 import { type FetchedDataset, fetchDataset } from "./fetch-dataset.ts";
 import { doubtAboutKey } from "./question-key.ts";
 
-/** What {@link createSubjectChannel} works with. */
+/** Options of {@link createSubjectChannel}. */
 export type SubjectChannelOptions = {
   readonly client: MarketClient;
   readonly domain: MarketDomain;
@@ -27,14 +27,17 @@ export type SubjectChannelOptions = {
   readonly fetch?: typeof fetch;
 };
 
-/** A subject's way to its provider: each message is sealed to a one-time key that the provider signed, each reply to one here. */
+/**
+ * A subject's encrypted channel to their provider. Messages are encrypted to a one-time key that the provider signed,
+ * and replies to one that is generated here.
+ */
 export type SubjectChannel = {
-  /** The dataset that is spoken about. */
+  /** The dataset that the messages are about. */
   dataset(): Promise<FetchedDataset>;
-  /** Why a one-time key may not be used; undefined when the provider stands behind it. */
+  /** Why a one-time key can't be used, or undefined if it's authentic. */
   doubtAboutKey(key: SignedQuestionKey): Promise<string | undefined>;
   /**
-   * Sends a message and opens its reply, which is never a refusal.
+   * Sends a message and decrypts the reply. A rejection is thrown.
    *
    * @throws FatalError `QUESTION_KEY_INVALID`, `SUBJECT_REFUSED`
    */
@@ -44,11 +47,7 @@ export type SubjectChannel = {
   ): Promise<Exclude<SubjectReply, { readonly kind: "refused" }>>;
 };
 
-/**
- * Opens a subject's way to its provider. Nothing is sent before it is used.
- *
- * @param options Ports, keys, provider.
- */
+/** Creates a subject's channel to their provider. Nothing is sent until it's used. */
 export function createSubjectChannel(options: SubjectChannelOptions): SubjectChannel {
   const { client, domain, subject, clock } = options;
   const { provider, publicKey } = subject;
@@ -59,7 +58,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
     dataset() {
       const found = fetched ?? fetchDataset(agent, { domain, provider, dataset: options.dataset });
       fetched = found;
-      // A lost answer is asked for again.
+      // Retries if the response is lost.
       found.catch(() => {
         fetched = undefined;
       });
@@ -72,7 +71,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
     async send(action, more = {}) {
       const { dataset } = await channel.dataset();
       const signed = await agent.questionKey({ dataset, asker: zeroAddress });
-      // Whoever could put a key of its own here would read code and papers.
+      // Anyone who could substitute their own key could read the enrollment code and the identity document.
       const isOurs = isAddressEqual(signed.key.provider, provider);
       const doubt = isOurs ? await channel.doubtAboutKey(signed) : "it is another provider's";
       if (doubt !== undefined) {
@@ -84,7 +83,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       const { encryptionKey } = signed.key;
       const context = { ...domain, provider, dataset, asker: zeroAddress };
       const reply = generateEncryptionKeyPair();
-      // The provider takes messages of its own time only, and refuses others without a reason: this clock may be wrong.
+      // The provider rejects messages with a skewed timestamp without saying why, and the local clock may be wrong.
       const at = agent.time() ?? unixSeconds(clock);
       const draft = { action, subjectKey: publicKey, replyKey: reply.publicKey, at, ...more };
       const signature = subject.sign(subjectRequestHash(draft, encryptionKey, context));

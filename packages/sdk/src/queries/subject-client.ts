@@ -4,68 +4,74 @@ import type { Address, Hex } from "viem";
 import type { OwnRecordView } from "./own-records.ts";
 import type { SubjectState } from "./subject-store.ts";
 
-/** What a subject gives to askers: where its records are, and under which key. Says nothing about them. */
+/**
+ * What a subject gives to askers: which provider holds their records, and under which key. It reveals nothing about the
+ * records.
+ */
 export type SubjectCard = {
   readonly version: 1;
   readonly chainId: number;
-  /** Query market. */
+  /** The query market's address. */
   readonly market: Address;
   readonly provider: Address;
   readonly providerUrl: string;
   readonly dataset: Hex;
   readonly subjectKey: SubjectKey;
-  /** ID details as the provider wrote them, sealed: only who saw the papers opens it. Absent for records of nobody's papers. */
+  /**
+   * The identity document as the provider spelled it, encrypted so that only someone who has seen the document can read
+   * it. Absent for records that aren't tied to one.
+   */
   readonly papers?: string | undefined;
 };
 
-/** Where a subject stands after enrolling. */
+/** The result of enrolling. */
 export type EnrolledSubject = {
-  /** Number of the person that the provider puts into its records; 0 for nobody's papers. */
+  /** The identity hash that the provider puts in the records, or 0 if they aren't tied to a document. */
   readonly person: bigint;
   readonly subjectId: bigint;
 };
 
-/** A consent, sealed to the provider: the asker carries it and cannot read it. */
+/** A consent that is encrypted to the provider. The asker forwards it, but can't read it. */
 export type SealedConsent = {
   readonly query: bigint;
   /** Base64. */
   readonly sealed: string;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly notAfter: number;
 };
 
 /**
- * The client of a subject at one provider. It holds no state of its own but the secret. A person with records under several references
- * has a key for each: questions find theirs, records and log are shown together.
+ * A subject's client for one provider. Its only state is the secret. Someone with records under several references has
+ * a key for each: questions use the matching key, and records and audit logs are merged.
  */
 export type SubjectClient = {
-  /** The newest key that enrolled, as far as this client has looked; `card` always names it. */
+  /** The newest enrolled key that this client has loaded. `card` always has the current one. */
   readonly publicKey: SubjectKey;
   /** What askers need to ask about this subject. */
   card(): Promise<SubjectCard>;
   /**
-   * Binds the records that the provider registered under a code to a key: the first one that is not bound to other records.
+   * Redeems an enrollment code, which binds the provider's records to the first unused key.
    *
-   * @throws FatalError `SUBJECT_REFUSED` with the provider's reason, `ENROLMENT_MISMATCH` when it has other papers
+   * @throws FatalError `SUBJECT_REFUSED` with the provider's reason; `ENROLMENT_MISMATCH` if the provider has a
+   *   different identity document.
    */
   enrol(parameters: { readonly code: string; readonly papers?: Papers | undefined }): Promise<EnrolledSubject>;
-  /** The subject's records; remembers them as seen. */
+  /** Fetches the subject's records, and remembers them to detect later changes. */
   records(): Promise<readonly OwnRecordView[]>;
   /**
-   * Takes a record as right that the provider changed since this client first saw it, so that questions about it can be reviewed
-   * again. Ask the subject first.
+   * Accepts the provider's change to a record, so that questions about it can be reviewed again. Ask the subject first.
    *
-   * @returns False when no changed record has this leaf.
+   * @returns False if no changed record has this leaf.
    */
   accept(leaf: bigint): Promise<boolean>;
   /**
-   * Recomputes all that a request asks to consent to, and says in plain words what will be learned.
+   * Recomputes everything in a consent request, and explains what the asker would learn.
    *
    * @throws FatalError `CONSENT_REFUSED_…`, `RECORD_NOT_FOUND`
    */
   review(request: ConsentRequest): Promise<ConsentReview>;
   /**
-   * Signs what was reviewed, and seals it to the provider. The consent is stored before it leaves.
+   * Signs a reviewed request, and encrypts the consent to the provider. It's stored before it's returned.
    *
    * @throws FatalError `CONSENT_NOT_REVIEWED`
    */
@@ -74,8 +80,8 @@ export type SubjectClient = {
     review: ConsentReview,
     options?: { readonly notAfter?: number | undefined },
   ): Promise<SealedConsent>;
-  /** Who asked what at the provider, by its log. */
+  /** Reads the provider's log of who asked what. */
   audit(): Promise<readonly SubjectAuditEntry[]>;
-  /** What the store keeps of this provider, newest key first; nothing before enrolling. */
+  /** The stored state for each key at this provider, newest first. Empty before enrolling. */
   states(): Promise<readonly SubjectState[]>;
 };

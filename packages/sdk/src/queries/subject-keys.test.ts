@@ -14,7 +14,7 @@ const married: Papers = { ...papers, name: "Ada King", documentNumber: "Z7" };
 
 type Reference = { readonly name: string; readonly papers?: Papers; code: string; key?: string };
 
-/** A provider that gives each key to one reference, as the agent does, and loses replies when told to. */
+/** A provider that binds each key to one reference, like the real one, and can be told to lose replies. */
 class Desk {
   readonly references: Reference[] = [];
   losesReply = false;
@@ -26,7 +26,7 @@ class Desk {
     return code;
   }
 
-  /** Reference of a key. */
+  /** Returns a key's reference. */
   of(key: string): Reference | undefined {
     return this.references.find((reference) => reference.key === key);
   }
@@ -108,7 +108,7 @@ describe("a person with several references at one provider", () => {
     assert.deepEqual(await subject.review(about(first)), ["E1", []]);
   });
 
-  test("finds its keys again on a machine that knows nothing, with a code that was used", async () => {
+  test("recovers their keys on a new machine with a used code", async () => {
     const desk = new Desk();
     const subject = clientOf(desk);
     await subject.enrol({ code: desk.register("E1", papers), papers });
@@ -120,7 +120,7 @@ describe("a person with several references at one provider", () => {
     assert.deepEqual(await elsewhere.records(), ["E2"]);
   });
 
-  test("whose reply was lost gets the same key when it tries again, also without papers", async () => {
+  test("gets the same key on retry after a lost reply, even without an identity document", async () => {
     const desk = new Desk();
     const stored = new Map<string, SubjectState>();
     const subject = clientOf(desk, stored);
@@ -134,7 +134,7 @@ describe("a person with several references at one provider", () => {
     assert.equal(new Set(desk.references.map(({ key }) => key)).size, 2);
   });
 
-  test("is told what is wrong when no key helps", async () => {
+  test("gets a clear error if no key works", async () => {
     const desk = new Desk();
     const subject = clientOf(desk);
     await assertCode(subject.enrol({ code: "NO-CODE" }), "CANNOT_ANSWER");

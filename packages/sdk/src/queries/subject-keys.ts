@@ -4,23 +4,23 @@ import type { SubjectKey } from "@quorate/wire";
 import type { SubjectClient } from "./subject-client.ts";
 import type { GivenConsent, SubjectState } from "./subject-store.ts";
 
-/** The client of one key of a subject. */
+/** The client for one of a subject's keys. */
 export type KeyedSubject = Omit<SubjectClient, "states"> & {
-  /** What the store keeps under this key. */
+  /** The stored state for this key. */
   state(): Promise<SubjectState | undefined>;
-  /** Notes in the store that the key is in use, wherever it enrolled. */
+  /** Records that the key is in use, even if it was enrolled on another machine. */
   keep(): Promise<void>;
 };
 
-/** Keys of one person at one provider: new papers come every ten years or so. */
+/** The limit per person and provider. Identity documents are renewed about every ten years. */
 const MOST_KEYS = 16;
 
 /**
- * Makes one client of the clients of all keys that follow from a secret. At the provider a key belongs to one reference for good: two
- * records with one nullifier key would use up each other's answers.
+ * Combines the clients for all keys derived from a secret. The provider binds each key to one reference permanently,
+ * because two records with one nullifier key would spend each other's budget.
  *
- * @param secret Of the subject.
- * @param make Makes the client of a key from its secret, and from what finds the consents that were given under the others.
+ * @param make Creates one key's client from its secret, and from a function that lists the consents under the other
+ *   keys.
  */
 export function withFurtherKeys(
   secret: Uint8Array,
@@ -38,7 +38,7 @@ export function withFurtherKeys(
   };
   let newest = at(0);
 
-  /** Keys that the store knows, oldest first. */
+  /** The stored keys, oldest first. */
   const inUse = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
     const found = [];
     for (let number = 0; number < MOST_KEYS; number += 1) {
@@ -49,13 +49,16 @@ export function withFurtherKeys(
     }
     return found;
   };
-  /** Those that enrolled, newest first. */
+  /** The enrolled keys, newest first. */
   const enrolled = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
     const found = (await inUse()).filter(({ state }) => Object.keys(state.persons).length > 0).reverse();
     newest = found[0]?.client ?? at(0);
     return found;
   };
-  /** What the provider says under each key. One that was replaced since is unknown to it, which is no fault while another is good. */
+  /**
+   * Calls the provider with each key. It doesn't know a key that was replaced, which is fine as long as another one
+   * works.
+   */
   const together = async <T>(read: (client: KeyedSubject) => Promise<readonly T[]>): Promise<readonly T[]> => {
     const [, ...older] = await enrolled();
     const parts = [read(newest)];
@@ -69,7 +72,7 @@ export function withFurtherKeys(
     }
     return (await Promise.all(parts)).flat();
   };
-  /** The client whose key a question names; the newest one where it names none of them, and refuses it. */
+  /** The client for the key that a question names. Otherwise the newest one, which rejects the question. */
   const named = async ([x, y]: SubjectKey): Promise<KeyedSubject> => {
     await enrolled();
     const isNamed = ({ publicKey }: KeyedSubject): boolean => publicKey[0] === x && publicKey[1] === y;
@@ -95,7 +98,7 @@ export function withFurtherKeys(
           await enrolled();
           return done;
         } catch (error) {
-          // With other papers than these the provider knows the key from an earlier code.
+          // A different identity document means that the key was already enrolled with an earlier code.
           if (isQuorateError(error, "ENROLMENT_MISMATCH")) mismatch ??= error;
           else if (!isBound(error)) throw mismatch ?? error;
           if (number === MOST_KEYS - 1) throw mismatch ?? error;

@@ -5,37 +5,39 @@ import * as z from "zod";
 import { decodeWith } from "./record.ts";
 import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "./schemas.ts";
 
-/** A record as the subject first saw it, or accepted it: a later state of it must not differ. */
+/** A record as the subject first saw or last accepted it, for detecting changes. */
 export type SeenRecord = {
   readonly dataset: Hex;
-  /** Number of the attribute, or of the scorecard's schema. */
+  /** The ID of the attribute, or of the scorecard's schema. */
   readonly topic: bigint;
   readonly values: readonly bigint[];
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly validFrom: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly validUntil: number;
   readonly budget: number;
-  /** Unix ms; when the subject took it in place of an earlier state, which stays in the list. */
+  /**
+   * When the subject accepted it in place of an earlier version, in Unix milliseconds. That version stays in the list.
+   */
   readonly acceptedAt?: number | undefined;
 };
 
-/** A consent that was given: what an asker may know since. */
+/** A consent that the subject gave, which shows what an asker may have learned. */
 export type GivenConsent = {
   readonly query: bigint;
   readonly dataset: Hex;
   readonly asker: Address;
-  /** As the package of proofs writes it. */
+  /** In the JSON format of `@quorate/proofs`. */
   readonly statement: JsonObject;
-  /** Start of the record that it is about, unix s. */
+  /** When the record in question became valid, in Unix seconds. */
   readonly validFrom: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly notAfter: number;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly givenAt: number;
 };
 
-/** What a subject's client keeps of one provider. No keys. */
+/** What a subject's client stores about one provider. It holds no secret keys. */
 export type SubjectState = {
   readonly version: 1;
   /** From {@link subjectStateId}. */
@@ -44,34 +46,25 @@ export type SubjectState = {
   readonly market: Address;
   readonly provider: Address;
   readonly subjectKey: SubjectKey;
-  /** By dataset: the person that the provider put into the records. */
+  /** By dataset: the identity hash that the provider put in the records. */
   readonly persons: Readonly<Record<Hex, bigint>>;
-  /** By dataset: the papers behind that number, as the provider wrote them. */
+  /** By dataset: the identity document behind that hash, as the provider spelled it. */
   readonly papers?: Readonly<Record<Hex, Papers>> | undefined;
   readonly seen: readonly SeenRecord[];
   readonly consents: readonly GivenConsent[];
 };
 
-/** Where a subject's client keeps what it saw and what it consented to. `put` is durable when its promise resolves. */
+/**
+ * Stores the records that a subject has seen and the consents that they gave. A state is durable once `put` resolves.
+ */
 export type SubjectStore = {
-  /**
-   * Stores a state, in place of an earlier one of the same id.
-   *
-   * @param state The whole state.
-   */
+  /** Stores a state, replacing any earlier one with the same ID. */
   put(state: SubjectState): Promise<void>;
-  /**
-   * @param stateId From `subjectStateId`.
-   * @returns The state, or undefined when there is none.
-   */
+  /** Returns the state with an ID from {@link subjectStateId}, or undefined if there's none. */
   get(stateId: Hex): Promise<SubjectState | undefined>;
 };
 
-/**
- * Id of a state: one for each key of a subject at a provider of a market.
- *
- * @param of Market, provider, subject's key.
- */
+/** Returns the state ID for a market, provider and subject key. */
 export function subjectStateId(of: {
   readonly chainId: number;
   readonly market: Address;
@@ -86,7 +79,7 @@ export function subjectStateId(of: {
   );
 }
 
-/** A store that forgets everything with the process. */
+/** An in-memory subject store. */
 export function memorySubjectStore(): SubjectStore {
   const states = new Map<Hex, string>();
   return {
@@ -138,20 +131,15 @@ const stateSchema = z.strictObject({
   ),
 }) as unknown as z.ZodType<SubjectState, unknown>;
 
-/**
- * A state as JSON text.
- *
- * @param state The state.
- */
+/** Serializes a subject's state as JSON. */
 export function encodeSubjectState(state: SubjectState): string {
   return JSON.stringify(z.encode(stateSchema, state));
 }
 
 /**
- * Reads a state.
+ * Parses the output of {@link encodeSubjectState}.
  *
- * @param text What `encodeSubjectState` wrote.
- * @throws FatalError `KEY_STORE_DAMAGED` naming the fields that are wrong, never their values.
+ * @throws FatalError `KEY_STORE_DAMAGED`, which names the invalid fields but never their values.
  */
 export function decodeSubjectState(text: string): SubjectState {
   return decodeWith(stateSchema, text, "subject");

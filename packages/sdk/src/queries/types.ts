@@ -17,7 +17,7 @@ export type QueryNetwork = {
   readonly confirmations?: number | undefined;
 };
 
-/** What the question workflows act on. `connect` returns one as `queries`. */
+/** The client that the question workflows take. `connect` returns one as `queries`. */
 export type QueryClient = {
   /** The RPC endpoints and the wallet. Its `market` is ignored. */
   readonly client: MarketClient;

@@ -9,22 +9,19 @@ import {
 import type { Hex } from "viem";
 import { failureWords } from "../internal/failure-words.ts";
 
-/** What gives a program more, by the cause of its failure. */
+/** The limit to raise for each cause of failure. */
 const LIMITS: Readonly<Partial<Record<FailureCause, string>>> = {
   [failureCauses.FuelExhausted]: "--wall-time (in code: `limits.fuel`)",
   [failureCauses.MemoryExceeded]: "--memory (in code: `limits.memoryBytes`)",
   [failureCauses.OutputExceeded]: "--output (in code: `limits.outputBytes`)",
 };
 
-/** Shells give 255 at most, a WASI program can give more. */
+/** Shell exit codes stop at 255, but a WASI program's can be higher. */
 const MAX_GUESSED_EXIT_CODE = 65_535;
 
 /**
- * The failure that a panel agreed on. It needs no delivery: there are few failures, and the requester can hash each.
- *
- * @param jobId Job.
- * @param resultKey Result key of the job.
- * @param hashPrefix First bytes of the settled hash.
+ * The error for a failure that a panel agreed on. It needs no delivery, because there are few enough failures to hash
+ * each one and compare it with the settled hash.
  */
 export function failureOf(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex): FatalError {
   const failure = findFailure(resultKey, hashPrefix);

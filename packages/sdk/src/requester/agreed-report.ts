@@ -1,7 +1,7 @@
 import { FatalError, ReportCode } from "@quorate/core";
 import type { Hex } from "viem";
 
-/** What a provider means by its report, and what a requester can do about it. */
+/** The meaning of each report code, and what the requester can do about it. */
 const WORDS: Readonly<Record<keyof typeof ReportCode, string>> = {
   PackageUnavailable: "couldn't get the program and data. Check that your relays work, and that providers use them",
   PackageMismatch: "couldn't decrypt the program and data, or got different ones from those you paid for",
@@ -17,10 +17,10 @@ const USUALLY =
   "Usually the relays lost or damaged the program and data, or the program ran past its time limit. Check your relays, and try it with `quorate job preview`.";
 
 /**
- * The report that a panel agreed on. Its reasons are the providers' own word: the chain counts all reports as one vote.
+ * The error for a job whose panel agreed that it couldn't run it. The reasons are unverified, because the chain counts
+ * all reports as the same vote.
  *
- * @param jobId Job.
- * @param codes One for each provider whose reason the relays still have.
+ * @param codes One for each provider whose reason is still on the relays.
  */
 export function reportOf(jobId: Hex, codes: readonly ReportCode[]): FatalError {
   const reasons = (Object.keys(WORDS) as (keyof typeof ReportCode)[])

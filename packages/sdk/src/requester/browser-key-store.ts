@@ -3,10 +3,10 @@ import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
 import { decodeJobRecord, encodeJobRecord } from "./record.ts";
 
 /**
- * Keeps a requester's jobs in the browser, with their keys. Every page of the site can read them, and whoever clears the site's data
- * loses the results.
+ * Stores a requester's jobs and their keys in IndexedDB. Every page of the site can read them, and clearing the site's
+ * data loses the results.
  *
- * @param name Of the database.
+ * @param name The database's name.
  * @throws Each call: FatalError `STORAGE_UNAVAILABLE`.
  */
 export function browserKeyStore(name = "quorate-jobs"): RequesterKeyStore {

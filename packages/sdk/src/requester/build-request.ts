@@ -22,24 +22,20 @@ export type JobWishes = JobOptions;
 /** Parameters of {@link buildRequest}. */
 export type BuildRequestParameters = {
   readonly wishes: JobOptions;
-  /** Account that pays and opens. */
+  /** The account that opens and pays for the job. */
   readonly requester: Address;
   readonly prepared: Pick<PreparedPackage, "encrypted" | "contentHash" | "requirementsHash">;
-  /** Public half of a key pair made for this job. */
+  /** The public key of a key pair that was generated for this job. */
   readonly encryptionKey: Hex;
-  /** Time of the chain, unix s. */
+  /** Chain time in Unix seconds. */
   readonly now: number;
   /** Default: 32 random bytes. */
   readonly nonce?: bigint;
-  /** Windows that the market accepts. Default: those of a real chain. */
+  /** The windows that the market accepts. Default: the limits for public chains. */
   readonly windowLimits?: WindowLimits;
 };
 
-/**
- * Fills in what a requester left to the defaults.
- *
- * @param wishes What the requester decided.
- */
+/** Fills in the defaults that {@link buildRequest} uses. */
 export function completeWishes(
   wishes: JobOptions,
 ): Omit<
@@ -60,7 +56,7 @@ export function completeWishes(
     standbyBps: options.standbyBps,
     commitWindow: options.commitWindow,
     revealWindow: options.revealWindow,
-    // The single steps use set votes only when they're asked to.
+    // The low-level API only uses set votes when asked to.
     flags: (options.acceptProbation ? Flag.AcceptProbation : 0) + (wishes.setVotes === true ? Flag.SetVotes : 0),
     callback: options.callback ?? ZERO_ADDRESS,
     callbackGas: options.callbackGas,
@@ -68,10 +64,8 @@ export function completeWishes(
 }
 
 /**
- * Fills in the request for a package and checks it by the rules of `open`.
+ * Builds the job request for a package, and validates it by the rules of `open`. Its EIP-712 digest is the job ID.
  *
- * @param parameters Wishes, package, keys, time.
- * @returns The request; its EIP-712 digest is the job id.
  * @throws FatalError `INVALID_REQUEST_…` naming the field.
  */
 export function buildRequest(parameters: BuildRequestParameters): Request {
@@ -90,12 +84,7 @@ export function buildRequest(parameters: BuildRequestParameters): Request {
   return request;
 }
 
-/**
- * The most that a request can ever escrow: every place at the price ceiling, all spares and shadows opened.
- *
- * @param request The request.
- * @returns Base units.
- */
+/** The most that a request can put in escrow, in base units: all seats, spares and shadows at the maximum price. */
 export function escrowBoundOf(
   request: Pick<Request, "priceCeiling" | "seats" | "spares" | "shadows" | "standbyBps" | "carrierFee">,
 ): bigint {

@@ -1,11 +1,6 @@
 import type { RelayClient } from "@quorate/wire";
 
-/**
- * Says that this machine's clock is wrong, when the relays show it.
- *
- * @param relays Relay client.
- * @returns A sentence and what to do; undefined when the clock is right, or nothing is known of it.
- */
+/** Describes this machine's clock skew, as measured against the relays. Undefined if there's none, or it's unknown. */
 export function clockProblem(relays: RelayClient): string | undefined {
   const behindS = relays.clockBehindS?.();
   if (behindS === undefined) return undefined;

@@ -10,26 +10,26 @@ import { type KnownProvider, listProviders, trustedAmong } from "./list-provider
 
 /** Options of {@link collectOffers}. */
 export type CollectOffersOptions = {
-  /** Ends the collection: the iteration returns. */
+  /** Ends the iteration. */
   readonly signal?: AbortSignal;
-  /** Ends the collection after so long, milliseconds. Default: until the request expires. */
+  /** Ends the iteration after this many milliseconds. Default: when the request expires. */
   readonly timeoutMs?: number;
 };
 
-/** Most messages of one sender that are examined in this time: each costs calls of the chain, and offers are made again before they end. */
+/** The rate limit per sender. Checking an offer costs RPC calls, and providers renew offers before they expire. */
 const MAX_PER_SENDER = 4;
 const PER_SENDER_MS = 600_000;
 
-/** Most messages of one job that are examined, beside those in the name of providers on the allow list: a flood must not hide them. */
+/**
+ * The limit on messages per job from providers that aren't on the allow list, so that a flood can't hide those that
+ * are.
+ */
 const MAX_OF_STRANGERS = 512;
 
 /**
- * Offers for a job as they arrive on any relay, each opened, verified and judged. Ends when the request expires, the time is
- * over, or the signal aborts.
+ * Yields a job's offers as they arrive on any relay, decrypted, verified and judged. It ends when the request expires,
+ * the timeout passes, or the signal aborts.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param options Signal, time limit.
  * @throws FatalError `JOB_UNKNOWN`; RetryableError `NODE_UNREACHABLE`.
  */
 export async function* collectOffers(
@@ -80,7 +80,7 @@ export async function* collectOffers(
 
 /** Why there are no offers, or too few. */
 export type OfferDiagnosis = {
-  /** Stable code. */
+  /** A stable, machine-readable code. */
   readonly code:
     | "NO_RELAY_REACHABLE"
     | "CLOCK_WRONG"
@@ -100,23 +100,18 @@ export type OfferDiagnosis = {
 
 /** Options of `diagnoseOffers`. */
 export type DiagnoseOffersOptions = {
-  /** Stops the look-ups. */
+  /** Aborts the lookups. */
   readonly signal?: AbortSignal;
-  /** How amounts are written; base units unless given. */
+  /** Formats an amount. Default: base units. */
   readonly format?: (amount: bigint) => string;
-  /** How a figure is named that has to change; in words unless given. */
+  /** Describes a setting that has to change. Default: {@link describeChange}. */
   readonly describe?: (change: TermsChange) => string;
 };
 
 /**
- * Why a request finds no offers: every cause that can be seen from here, the most certain first.
+ * Explains why a request gets too few offers. It returns at least one cause, the most certain first.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param received What came so far.
- * @param funds The requester's free balance and tokens, base units.
- * @param options Signal, words for amounts.
- * @returns At least one diagnosis.
+ * @param funds What the requester has in the market and the wallet, and what the job needs, in base units.
  */
 export async function diagnoseOffers(
   context: RequesterContext,
@@ -164,13 +159,13 @@ export async function diagnoseOffers(
   }
   const clock = clockProblem(context.relays);
   if (clock !== undefined) {
-    // What is missing is there, and dropped for its time.
+    // With a wrong clock, messages arrive but are dropped for their timestamps.
     add("CLOCK_WRONG", clock);
     return found;
   }
   const online = trustedAmong(known, context.policy).filter(({ isOnline }) => isOnline);
   const { engine } = requirements;
-  // The size of the package isn't known any more; it's the least part of a price.
+  // The package size is no longer known, but it's the smallest part of a price.
   const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
   const { takers, others, needed, changes } = comparison;
   const codes = others.map(({ objections }) => objections.map(({ code }) => code));
@@ -216,7 +211,7 @@ export async function diagnoseOffers(
   return found;
 }
 
-/** Most providers whose balance is looked up to explain a wait. */
+/** The maximum number of providers whose balance is read for a diagnosis. */
 const MAX_LOOKS = 32;
 
 async function countAble(

@@ -51,7 +51,7 @@ function job(seconds: number, wishes: Partial<PlannedJob["wishes"]> = {}, memory
   };
 }
 
-test("enough providers take a job: the cheapest comes first, and nothing has to change", () => {
+test("lists the cheapest provider first, and suggests no changes if enough accept the job", () => {
   const all = [provider(1, { base: 70n }), provider(2, { base: 60n, perSecond: 1n }), provider(3), provider(4)];
   const { takers, others, changes } = compareTerms(all, job(30));
   assert.deepEqual(
@@ -61,7 +61,7 @@ test("enough providers take a job: the cheapest comes first, and nothing has to 
   assert.deepEqual([others, changes], [[], []]);
 });
 
-test("the limits that are too high are named with the most that enough providers take", () => {
+test("suggests the highest limits that enough providers accept", () => {
   const all = [
     provider(1, { wallTimeMs: 1_200_000 }),
     provider(2),
@@ -70,7 +70,7 @@ test("the limits that are too high are named with the most that enough providers
   ];
   const found = compareTerms(all, job(1_500, {}, 2 ** 31));
   assert.deepEqual([found.takers.length, found.needed], [0, 3]);
-  // Fuel follows from the time, so nobody has to hear of it. Provider 4 would need the shortest time, and isn't needed.
+  // Fuel is derived from the time, so it isn't mentioned. Provider 4 needs the shortest time, and isn't required.
   assert.deepEqual(
     found.changes.map((change) => describeChange(change, String)),
     ["a time limit of 10 min", "a memory limit of 1024 MiB"],
@@ -79,7 +79,7 @@ test("the limits that are too high are named with the most that enough providers
   assert.equal(compareTerms(all, changed).takers.length, 3);
 });
 
-test("a price is suggested for the limits as they will be, and a bond that fits to it", () => {
+test("suggests a price for the adjusted limits, and a matching bond", () => {
   const all = [1, 2, 3].map((index) => provider(index, { base: 1_000n, perSecond: 10n, most: 5_000n }));
   const { changes } = compareTerms(all, job(1_200, { priceCeiling: 6_000n }));
   assert.deepEqual(changes, [
@@ -89,7 +89,7 @@ test("a price is suggested for the limits as they will be, and a bond that fits 
   ]);
 });
 
-test("providers without terms are taken at their profile's word; for another engine or token nothing helps", () => {
+test("falls back to profiles without terms, and suggests nothing for another engine or token", () => {
   const silent = [1, 2, 3].map((index): KnownProvider => {
     const { profile } = provider(index, { base: 120n });
     return { profile, isOnline: true };
@@ -98,12 +98,12 @@ test("providers without terms are taken at their profile's word; for another eng
   assert.deepEqual(compareTerms(silent, job(1)).changes, [{ figure: "priceCeiling", to: 120n }]);
   const other = compareTerms([provider(1)], job(1, { token: testAddress(5) }));
   assert.deepEqual([other.others[0]?.objections.map(({ code }) => code), other.changes], [["TOKEN_NOT_ACCEPTED"], []]);
-  // Nobody has to hear of a limit that would change nothing.
+  // A limit that would make no difference isn't mentioned.
   const { reasons } = compareTerms([provider(1)], job(1_200, { token: testAddress(5) }));
   assert.deepEqual(reasons, [`token ${testAddress(5)} is not accepted`]);
 });
 
-test("a trust policy narrows providers down once it names some", () => {
+test("a trust policy filters providers once it names any", () => {
   const all = [provider(1), provider(2)];
   const [one, two] = all.map(({ profile }) => ({ provider: profile.provider })) as [never, never];
   const among = (allow: readonly never[], deny: readonly never[], accept: "allow-list" | "anyone" = "allow-list") =>

@@ -11,53 +11,53 @@ import type { KnownProvider } from "./list-providers.ts";
 
 /** A job as providers would see it. */
 export type PlannedJob = {
-  /** Without a price, every price will do. */
+  /** Without a price, any price is acceptable. */
   readonly wishes: Omit<JobOptions, "priceCeiling"> & { readonly priceCeiling?: bigint };
-  /** Engine and limits: `requirementsOf(manifest)`. */
+  /** The manifest's engine and limits. */
   readonly requirements: Requirements;
-  /** Size of the encrypted package: `encryptedBytes(package)`. */
+  /** The size of the encrypted package. */
   readonly packageBytes: number;
 };
 
-/** What a provider's published terms say to a job. */
+/** How one provider's published terms apply to a job. */
 export type TermsAnswer = {
   readonly provider: KnownProvider;
-  /** What it would ask, base units. Without published terms the lowest price of its profile, if that names one. */
+  /** Its price in base units. Without published terms, this is the minimum price in its profile, if there is one. */
   readonly price?: bigint;
-  /** Why it wouldn't take the job; empty if it would, as far as it says. */
+  /** Why it would decline the job. Empty if its terms accept it. */
   readonly objections: readonly TermsObjection[];
 };
 
-/** A figure of a job, and what it would have to be. */
+/** A job setting, and the value that it would need. */
 export type TermsChange = {
   readonly figure: TermsFigure;
-  /** Milliseconds, bytes, seconds, ten thousandths or base units, as the figure has them. */
+  /** In the setting's unit: milliseconds, bytes, seconds, basis points or base units. */
   readonly to: number | bigint;
 };
 
-/** What providers say to a job. */
+/** How the providers' published terms apply to a job. */
 export type TermsComparison = {
-  /** Those that would take it, the cheapest first. */
+  /** Providers that would accept it, cheapest first. */
   readonly takers: readonly TermsAnswer[];
-  /** The others. */
+  /** Providers that would decline it. */
   readonly others: readonly TermsAnswer[];
-  /** How many takers it needs: one for each seat, or all providers if they are fewer. */
+  /** How many must accept it: one per seat, or all providers if there are fewer. */
   readonly needed: number;
-  /** What to change so that enough take it. Empty when enough do, or when that would not help. */
+  /** What to change so that enough accept it. Empty if enough already do, or if no change would help. */
   readonly changes: readonly TermsChange[];
-  /** Why others don't take it, in words: what no change helps against, if there is such a thing. */
+  /** Why the others would decline. If some objections can't be fixed by a change, only those are listed. */
   readonly reasons: readonly string[];
 };
 
-/** Steps in which changes settle: a price follows from limits, and a bond from the price. */
+/** Iterations for the changes to converge: the price depends on the limits, and the bond on the price. */
 const ROUNDS = 4;
 
 /**
- * Holds a job against what providers publish, before anything is uploaded or paid. What they say is a hint: only an offer binds.
+ * Compares a job with the terms that providers publish, before anything is uploaded or paid. Those terms are only a
+ * hint, since only an offer is binding.
  *
- * @param providers From `listProviders`: those that are online, and trusted.
- * @param job The job.
- * @returns Who would take it at what price, why the others not, and what to change.
+ * @param providers The online, trusted providers from `listProviders`.
+ * @returns Who would accept it and at what price, why the others wouldn't, and what to change.
  */
 export function compareTerms(providers: readonly KnownProvider[], job: PlannedJob): TermsComparison {
   const answers = providers.map((provider) => answerOf(provider, job)).sort(byPrice);
@@ -87,7 +87,7 @@ function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
   const { profile, terms } = provider;
   if (terms !== undefined) return { provider, ...judgeByTerms(terms, asked) };
-  // Who publishes no terms says a little in its profile.
+  // Without published terms, fall back to the profile.
   const { engines, prices = [] } = profile.body;
   const { engine } = requirements;
   const price = prices.find(({ token }) => token.toLowerCase() === wishes.token.toLowerCase())?.from;
@@ -104,7 +104,7 @@ function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   return { provider, ...(price === undefined ? {} : { price }), objections };
 }
 
-/** Small changes with which enough providers take a job. */
+/** Finds small changes that make enough providers accept a job. */
 function planChanges(answers: readonly TermsAnswer[], needed: number, job: PlannedJob): readonly TermsChange[] {
   const easiest = answers
     .filter(({ objections }) => objections.every(({ figure }) => figure !== undefined))
@@ -117,14 +117,14 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
     const changed = withChanges(job, changes);
     const objections = easiest.flatMap((provider) => answerOf(provider, changed).objections);
     if (objections.length === 0) return [...changes].map(([figure, to]) => ({ figure, to }));
-    // Lower limits make a lower price.
+    // Lower limits mean a lower price.
     const beforePrice = objections.filter(({ figure }) => figure !== "priceCeiling");
     for (const objection of beforePrice.length > 0 ? beforePrice : objections) note(changes, objection, job);
   }
   return [];
 }
 
-/** How far a job is from what a provider takes. */
+/** How far a job is from what a provider accepts. */
 function distanceOf({ objections }: TermsAnswer): number {
   return objections
     .filter(({ figure }) => figure !== "priceCeiling")
@@ -133,7 +133,7 @@ function distanceOf({ objections }: TermsAnswer): number {
     }, 0);
 }
 
-/** Notes what would satisfy an objection and those before it. */
+/** Records the value that satisfies this objection and the earlier ones. */
 function note(
   changes: Map<TermsFigure, number | bigint>,
   { figure, least, most }: TermsObjection,
@@ -154,14 +154,14 @@ function note(
   }
 }
 
-/** Whether the fuel is what the time gives: who asks for less time asks for less of it, too. */
+/** Whether the fuel is derived from the time limit, so that lowering the time lowers it too. */
 function followsTime({ limits }: Requirements): boolean {
   return limits.fuel === fuelFor(limits.wallTimeMs);
 }
 
 function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number | bigint>): PlannedJob {
   const { requirements, packageBytes } = job;
-  // Limits and wishes each take what is theirs.
+  // The limits and the options each pick up their own fields.
   const changed = Object.fromEntries(changes) as Partial<Record<TermsFigure, never>>;
   const limits = { ...requirements.limits, ...changed };
   if (followsTime(requirements)) limits.fuel = fuelFor(limits.wallTimeMs);
@@ -173,9 +173,8 @@ function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number |
 }
 
 /**
- * A price that is easy to type, and leaves room for a package that is a little larger: three digits, rounded up.
- *
- * @param price Base units.
+ * Rounds a price in base units up to three significant digits, which is easy to type and leaves room for a slightly
+ * larger package.
  */
 export function roundPrice(price: bigint): bigint {
   const unit = 10n ** BigInt(Math.max(0, price.toString().length - 3));
@@ -183,10 +182,9 @@ export function roundPrice(price: bigint): bigint {
 }
 
 /**
- * A change in words.
+ * Describes a suggested change.
  *
- * @param change Of a job that too few providers take.
- * @param format Writes an amount.
+ * @param format Formats an amount.
  */
 export function describeChange({ figure, to }: TermsChange, format: (amount: bigint) => string): string {
   const seconds = Number(to) / (figure === "wallTimeMs" ? 1_000 : 1);

@@ -6,17 +6,14 @@ import { buildHistory, historyOf } from "../trust/history.ts";
 import type { RequesterContext } from "./context.ts";
 import { findJobLog, findOpening } from "./job-logs.ts";
 
-/** Most jobs that are looked up for one stranger, the newest first. */
+/** How many of an unknown provider's most recent jobs are looked up. */
 const MOST_JOBS = 16;
 
 /**
- * Whether a stranger may be taken for its track record: that record comes from whoever read the market, an index included. So the jobs
- * that it names are looked up again, at nodes that agree.
+ * Confirms an unknown provider's track record. It may come from an untrusted indexer, so its jobs are looked up again
+ * with a quorum of RPC endpoints.
  *
- * @param context The requester's context.
- * @param request Request of the job.
- * @param provider Provider of an offer.
- * @returns True also where the trust policy asks for no track record, or the one that was read is too short anyway.
+ * @returns Also true if the trust policy requires no track record, or if the claimed one is too short anyway.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
 export async function isHistorySure(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
@@ -29,7 +26,7 @@ export async function isHistorySure(context: RequesterContext, request: Request,
     const found: JobFacts[] = [];
     for (const jobId of counted.slice(-MOST_JOBS).toReversed()) {
       const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
-        // A job that the nodes can't show doesn't count.
+        // A job that the endpoints can't confirm doesn't count.
         if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
         throw error;
       });
@@ -45,7 +42,7 @@ export async function isHistorySure(context: RequesterContext, request: Request,
   }
 }
 
-/** Panel and verdicts of a job; what lies between does not count here. */
+/** Reads only a job's panel and verdicts. The events in between don't matter here. */
 async function readSettled(context: RequesterContext, client: MarketClient, jobId: Hex): Promise<JobFacts | undefined> {
   const at = { ...context, client };
   const opened = await findOpening(at, jobId);

@@ -8,10 +8,10 @@ import type { RequesterKeyStore } from "./key-store.ts";
 import type { PackageMaker } from "./make-package.ts";
 import type { OpenedResult, SealedResult } from "./open-result.ts";
 
-/** When the requester does what is others' duty: carry commitments and openings, promote, settle. */
+/** When the requester steps in as a keeper: submitting commitments and reveals, promoting spares, and settling. */
 export type SelfHelp = "off" | "late" | "always";
 
-/** Everything that the requester's parts work with. */
+/** The dependencies that a requester's functions share. */
 export type RequesterContext = {
   readonly client: MarketClient;
   readonly domain: MarketDomain;
@@ -21,31 +21,26 @@ export type RequesterContext = {
   readonly history: TrustedHistory;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Signs relay messages; undefined for an account that relays cannot verify, such as a smart account. */
+  /** Signs relay messages. Undefined for accounts that relays can't verify, such as smart accounts. */
   readonly signer: EnvelopeSigner | undefined;
-  /** Relays that must hold a package or message before it counts as published. */
+  /** How many relays must hold a package or message before it counts as published. */
   readonly leastRelays: number;
   readonly sources: readonly BlockSource[];
-  /** No event of the market lies before this block. */
+  /** The market has no events before this block. */
   readonly fromBlock: number;
-  /** Blocks from which on an event is acted on. */
+  /** Blocks to wait for before acting on an event. */
   readonly confirmations: number;
-  /** Milliseconds between looks at the chain. */
   readonly pollIntervalMs: number;
   readonly selfHelp: SelfHelp;
-  /** Encodes and encrypts packages, here or elsewhere. */
+  /** Encodes and encrypts packages, possibly in a worker. */
   readonly makePackage: PackageMaker;
-  /** Opens and hashes a delivered result, here or elsewhere. */
+  /** Decrypts and hashes a delivered result, possibly in a worker. */
   readonly openResult: (delivery: SealedResult) => Promise<OpenedResult>;
-  /** Secrets of the wallet that keys may follow from, that of new jobs first; empty where keys are random. */
+  /** The wallet's secrets that job keys are derived from. New jobs use the first. Empty if keys are random. */
   readonly secrets: readonly Uint8Array[];
 };
 
-/**
- * Code and message of anything that was thrown.
- *
- * @param error What was thrown.
- */
+/** The code and message of any thrown value. */
 export function explain(error: unknown): { readonly code: string; readonly message: string } {
   if (error instanceof QuorateError) return { code: error.code, message: error.message };
   return { code: "UNEXPECTED", message: error instanceof Error ? error.message : String(error) };

@@ -40,73 +40,79 @@ import { type SelectOffersOptions, selectPanel } from "./select-panel.ts";
 import { shareHead } from "./share-head.ts";
 import { type WatchJobOptions, watchJob } from "./watch-job.ts";
 
-/** Ports and settings of {@link createRequester}. */
+/** Options of {@link createRequester}. */
 export type RequesterOptions = {
-  /** With the wallet of the account that pays. */
+  /** Has the wallet that pays. */
   readonly client: MarketClient;
   readonly relays: RelayClient;
   readonly keyStore: RequesterKeyStore;
   readonly trustPolicy: TrustPolicy;
-  /** What is known of providers, from `buildHistory`. Default: nothing. */
+  /** The providers' track records, from `buildHistory`. Default: none. */
   readonly history?: TrustedHistory;
   readonly clock?: Clock;
   readonly logger?: Logger;
   /** Signs relay messages as the requester. Default: the wallet's account. */
   readonly signer?: EnvelopeSigner;
-  /** Relays that must hold package and request. Default 1. */
+  /** How many relays must accept the package and the request. Default 1. */
   readonly leastRelays?: number;
-  /** Nodes that jobs are followed on. Default: the client's own. */
+  /** The RPC endpoints for following jobs. Default: the client's. */
   readonly sources?: readonly BlockSource[];
-  /** First block with an event of the market. Default: from the address book, else 0. */
+  /** The first block that can have market events. Default: the address book's, or else 0. */
   readonly fromBlock?: number;
-  /** Blocks until an event or receipt counts, its own included. Default 1. */
+  /** Blocks to wait for an event or a transaction, including its own. Default 1. */
   readonly confirmations?: number;
-  /** Between looks at the chain, milliseconds. Default 1,000. */
+  /** How often to poll the chain, in milliseconds. Default 1,000. */
   readonly pollIntervalMs?: number;
-  /** When to do what is others' duty. Default `late`: once half of the window is over. */
+  /**
+   * When to step in as a keeper, and send the transactions that providers normally send. Default `late`: after half of
+   * the window.
+   */
   readonly selfHelp?: SelfHelp;
-  /** From `deriveRequesterSecret`: keys of jobs are derived from it instead of random, and found again. */
+  /** From `deriveRequesterSecret`. Job keys are derived from it rather than random, so they can be recovered. */
   readonly secret?: Uint8Array;
-  /** Others of `deriveRequesterSecrets`: jobs are found again with them too, and new ones get no keys from them. */
+  /** The other secrets from `deriveRequesterSecrets`. They're only used to recover old jobs. */
   readonly earlierSecrets?: readonly Uint8Array[];
-  /** Encodes and encrypts packages that the requester makes by itself, as `map` does: a page has a worker do it. Default: here. */
+  /**
+   * Encodes and encrypts the packages that the requester builds itself, as in `map`. A web page can use a worker for
+   * this. Default: this thread.
+   */
   readonly makePackage?: PackageMaker;
-  /** Opens and hashes a delivered result: a page has a worker do it. Default: here. */
+  /** Decrypts and hashes a delivered result. A web page can use a worker for this. Default: this thread. */
   readonly openResult?: (delivery: SealedResult) => Promise<OpenedResult>;
 };
 
-/** Options of calls that can be stopped. */
+/** Options of calls that can be aborted. */
 export type CallOptions = { readonly signal?: AbortSignal };
 
-/** A requester: everything from a package to its checked result. */
+/** The individual steps of a job, from its package to its verified result. */
 export type Requester = {
-  /** Requests a job: keys stored, package uploaded, request published. See `requestJob`. */
+  /** Stores a new job's keys, uploads its package, and publishes its request. */
   requestJob(parameters: RequestJobParameters, options?: CallOptions): Promise<RequestedJob>;
-  /** Uploads and publishes what an interrupted `requestJob` had stored. */
+  /** Finishes uploading and publishing after an interrupted `requestJob`. */
   continueRequest(
     jobId: Hex,
     parameters: { readonly prepared: PreparedPackage; readonly via?: PublishVia },
     options?: CallOptions,
   ): Promise<RequestedJob>;
-  /** Offers as they arrive, opened, verified and judged. */
+  /** Yields offers as they arrive, decrypted, verified and judged. */
   collectOffers(jobId: Hex, options?: CollectOffersOptions): AsyncIterable<ReceivedOffer>;
-  /** Why there are none, or too few. */
+  /** Explains why there are too few offers. */
   diagnoseOffers(
     jobId: Hex,
     received: readonly ReceivedOffer[],
     options?: DiagnoseOffersOptions,
   ): Promise<readonly OfferDiagnosis[]>;
-  /** Judges the offers again by the state of now, and picks seats, spares and shadows. */
+  /** Rechecks the offers against the current chain state, and picks seats, spares and shadows. */
   selectOffers(jobId: Hex, received: readonly ReceivedOffer[], options?: SelectOffersOptions): Promise<Selection>;
-  /** Opens the job; may be repeated after any interruption and pays once. */
+  /** Opens the job. It's safe to repeat after an interruption, and never pays twice. */
   openJob(jobId: Hex, selection?: Selection, options?: OpenSelectedJobOptions): Promise<OpenedJob>;
-  /** The job's state from now on, until it is settled. */
+  /** Yields the job's state until it's settled. */
   watchJob(jobId: Hex, options?: WatchJobOptions): AsyncIterable<JobView>;
-  /** The result, held against what the chain settled. */
+  /** Fetches the result, and verifies it against the settled hash. */
   fetchResult(jobId: Hex, options?: FetchResultOptions): Promise<JobResult>;
-  /** Program and data of a job, for as long as relays have them. Interpreters are only named. */
+  /** Fetches a job's program and data while relays still have them. Interpreters are only referenced. */
   fetchPackage(jobId: Hex, options?: CallOptions): Promise<Package>;
-  /** A certificate of an accepted result, for anybody to check with `checkCertificate`. */
+  /** Creates a certificate for an accepted result, which anyone can verify with `checkCertificate`. */
   certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
   /**
    * Runs a program once for each of many tasks, in as many jobs as it takes.
@@ -118,23 +124,24 @@ export type Requester = {
    * ```
    */
   map(parameters: MapParameters, options?: MapOptions): AsyncIterable<MappedJob>;
-  /** Where a job stands, from key store and chain. */
+  /** Returns a job's stage, from the key store and the chain. */
   resume(jobId: Hex, options?: CallOptions): Promise<ResumedJob>;
-  /** All jobs of the key store, oldest first. */
+  /** Lists all jobs in the key store, oldest first. */
   listJobs(): Promise<readonly JobRecord[]>;
   /**
-   * Brings jobs back into an empty key store: looks on chain for those that the wallet's account opened with keys that follow from
-   * its secrets. A single one is found by its id too, by whatever needs its keys.
+   * Restores a key store from the chain, by finding the account's jobs whose keys were derived from its secrets. Any
+   * method that needs a job's keys also recovers that one job by its ID.
    *
-   * @returns What was added, newest first.
-   * @throws FatalError `WALLET_MISSING`, `SEARCH_INCOMPLETE` (what was found until then is stored); RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+   * @returns The jobs that were added, newest first.
+   * @throws FatalError `WALLET_MISSING`, `SEARCH_INCOMPLETE` (the jobs found so far are stored); RetryableError
+   *   `NODE_UNREACHABLE`, `NODE_REFUSED`.
    */
   findJobs(options?: CallOptions): Promise<readonly JobRecord[]>;
-  /** How many places the trust policy asks for, given the known history. */
+  /** Plans the panel size that the trust policy requires, given the known history. */
   plan(): ReplicationPlan;
 };
 
-/** Fills in the defaults of what a requester works with. */
+/** Builds a requester's context, with defaults filled in. */
 export function createContext(options: RequesterOptions): RequesterContext {
   const { client, pollIntervalMs = 1_000 } = options;
   const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
@@ -170,11 +177,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
   };
 }
 
-/**
- * Creates a requester's client. It holds no state of its own: what it must not forget is in the key store, the rest on chain.
- *
- * @param options Ports and settings.
- */
+/** Creates a requester. It's stateless: everything is either in the key store or on chain. */
 export function createRequester(options: RequesterOptions): Requester {
   const { client } = options;
   const context = createContext(options);

@@ -7,14 +7,14 @@ import type { JobRecord } from "./record.ts";
 /** A result that matches what the chain settled. */
 export type JobResult = {
   readonly outcome: "ok";
-  /** Bytes that the program gave back; `readProgramResult` tells its output from its files. */
+  /** What the program returned. `readProgramResult` splits it into output and files. */
   readonly bytes: Uint8Array;
   readonly resultHash: Hex;
-  /** Whose delivery it was. */
+  /** The provider that delivered it. */
   readonly from: Address;
   /**
-   * Whether more than one node's word says that the panel agreed on it: nodes that say the same, or openings that a quorum of the panel
-   * signed. False with one node once the relays have dropped the openings.
+   * Whether the settlement is backed by more than one RPC endpoint, or by reveals that a quorum of the panel signed.
+   * With a single endpoint, it's false once the relays have dropped those reveals.
    */
   readonly confirmed?: boolean;
 };
@@ -27,11 +27,13 @@ export type DeliveryProblem = {
   readonly code: string;
 };
 
-/** Most deliveries of one sender, and of all in one go, that are looked at: anybody can post, and each costs a download. */
+/**
+ * How many deliveries are examined per sender, and in total per pass. Anyone can post one, and each costs a download.
+ */
 const MAX_PER_SENDER = 4;
 const MAX_DELIVERIES = 256;
 
-/** Room for HPKE and padding on top of the result: padding adds at most an eighth, and never less than this. */
+/** The allowance for HPKE and padding. Padding adds at most an eighth, and this is the minimum. */
 const SEAL_OVERHEAD_BYTES = 64 * 1024;
 
 export type SettledPanel = {
@@ -45,13 +47,15 @@ export type SettledPanel = {
 
 export type Expected = {
   readonly panel: SettledPanel | undefined;
-  /** By provider in lower case, itself included: accounts that are known to send for it. */
+  /** By lowercase provider address: the accounts known to send for it, including itself. */
   readonly speakers: ReadonlyMap<string, ReadonlySet<string>>;
   readonly resultKey: Uint8Array;
   readonly hashPrefix: Hex;
 };
 
-/** Goes through the deliveries that are there, those that aligned providers sent first, then what was not tried yet. */
+/**
+ * Tries the available deliveries, starting with those from providers that voted with the quorum, and then untried ones.
+ */
 export async function tryDeliveries(
   context: RequesterContext,
   record: JobRecord,
@@ -77,7 +81,7 @@ export async function tryDeliveries(
   }
   const candidates = deliveries
     .map(({ sender, body }) => ({ body, key: JSON.stringify(body), rank: rankOf(expected, sender, body) }))
-    // What the bytes said stays so; what a relay could not give may be there next time.
+    // Bad content stays bad, but a relay that failed to serve a block may have it next time.
     .filter(({ key }) => /^(BLOCK_|RELAY|$)/.test(tried.get(key)?.code ?? ""))
     .sort((a, b) => a.rank - b.rank || Number(tried.has(a.key)) - Number(tried.has(b.key)));
   for (const { body, key } of candidates.slice(0, MAX_DELIVERIES)) {
@@ -90,7 +94,7 @@ export async function tryDeliveries(
         aad: sealAad({ jobId: record.jobId, provider, ...context.domain }),
         sealed,
       });
-      // The contract keeps 27 bytes, its event has all 32.
+      // The contract stores 27 bytes, and its event has all 32.
       const isSettled = found.startsWith(expected.hashPrefix) && found === (expected.panel?.resultHash ?? found);
       if (isSettled) return { outcome: "ok", bytes, resultHash: found, from: provider };
       tried.set(key, { place, provider, code: "RESULT_MISMATCH" });
@@ -104,8 +108,8 @@ export async function tryDeliveries(
 }
 
 /**
- * What an aligned provider sent comes first, then the rest of the panel, then what others say in their names, then
- * strangers: the hash decides, the order saves work, and keeps a flood from hiding what is true.
+ * Orders deliveries: providers that voted with the quorum, the rest of the panel, unknown senders in their names, then
+ * everyone else. Only the hash decides. The order saves work, and keeps a flood from hiding the real result.
  */
 function rankOf({ panel, speakers }: Expected, sender: Address, { place, provider }: DeliveryBody): number {
   const expected = panel?.providers[place];
@@ -116,7 +120,7 @@ function rankOf({ panel, speakers }: Expected, sender: Address, { place, provide
   return isClaimed ? 2 : 3;
 }
 
-/** Who signed the offers of the panel: the agents that deliver, as a rule. */
+/** Recovers who signed the panel's offers. Those agents usually deliver too. */
 export async function readSpeakers(
   { domain }: RequesterContext,
   { jobId, selection }: JobRecord,
@@ -124,7 +128,7 @@ export async function readSpeakers(
   const speakers = (selection?.offers ?? []).map(async (offer) => {
     const provider = offer.provider.toLowerCase();
     const signer = await recoverSigner(offerDigest({ jobId, ...offer }, domain), offer.signature);
-    // An account with code signs in its own way; its agents are not known from here.
+    // A contract account has its own signature scheme, so its agents can't be recovered here.
     return [provider, new Set([provider, signer?.toLowerCase() ?? provider])] as const;
   });
   return new Map(await Promise.all(speakers));

@@ -26,12 +26,12 @@ import { accountOf } from "../internal/send-call.ts";
 
 /** Keys of one job. */
 export type JobKeys = {
-  /** 32 bytes; secret. */
+  /** 32 bytes. Keep it secret. */
   readonly packageKey: Uint8Array;
   readonly encryption: EncryptionKeyPair;
 };
 
-/** The secret of jobs that have none: keys that follow from it are known to everybody who reads the request. */
+/** The well-known secret for public jobs. Anyone who reads the request can derive their keys. */
 export const publicSecret: Uint8Array = hexToBytes(keccak256(stringToBytes("quorate/requester/public/v1")));
 
 const secretTypes = {
@@ -43,15 +43,14 @@ const secretTypes = {
 } as const;
 
 /**
- * Derives the requester's secret from a signature of its wallet, so that keys of all its jobs can be found again with the
- * wallet alone. The wallet must sign deterministically (RFC 6979), which is checked by signing twice.
+ * Derives the requester's secret from a wallet signature, so that the wallet alone can recover the keys of all its
+ * jobs. The wallet must sign deterministically (RFC 6979), which is checked by signing twice.
  *
- * Warning: any site that gets this signature reads all jobs of the requester in this market whose keys are derived, past and
- * future ones. The domain's name tells wallets what is signed.
+ * Warning: any site that gets this signature can read all of the requester's past and future jobs with derived keys in
+ * this market. The EIP-712 domain name shows users what they're signing.
  *
- * @param client Market client with a wallet.
- * @returns 32 secret bytes, the same from every wallet program that holds the key.
- * @throws FatalError `WALLET_NOT_DETERMINISTIC`: use random keys and back up the key store instead; `WALLET_MISSING`.
+ * @returns 32 secret bytes, which are the same in any wallet app with this key.
+ * @throws FatalError `WALLET_NOT_DETERMINISTIC` (use random keys and back up the key store instead), `WALLET_MISSING`.
  */
 export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8Array> {
   const [secret] = await deriveRequesterSecrets(client);
@@ -59,12 +58,11 @@ export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8
 }
 
 /**
- * As {@link deriveRequesterSecret}, with the secrets that earlier versions derived where a wallet ends its signatures in another
- * way. Keys of old jobs may follow from them: give all of them to `createRequester`.
+ * Like {@link deriveRequesterSecret}, but also returns the secrets that earlier versions derived from other encodings
+ * of the signature. Old jobs may depend on those, so pass all of them to `createRequester`.
  *
- * @param client Market client with a wallet.
- * @returns The secret of new jobs, then those of old ones.
- * @throws What `deriveRequesterSecret` throws.
+ * @returns The secret for new jobs, then those for old ones.
+ * @throws The errors of `deriveRequesterSecret`.
  */
 export async function deriveRequesterSecrets(client: MarketClient): Promise<readonly [Uint8Array, ...Uint8Array[]]> {
   const account = accountOf(client);
@@ -99,12 +97,10 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
 }
 
 /**
- * All that wallets write for one signature. They end it with 27 or 28, 0 or 1, or put that bit into `s` (EIP-2098).
+ * Lists the ways that wallets encode one signature: with v as 27 or 28, as 0 or 1, or packed into `s` (EIP-2098).
  *
- * @param signature As the wallet gave it.
- * @param hash What was signed.
- * @param signer Account of the wallet.
- * @returns The usual spelling first, 65 bytes with 27 or 28. A signature of a contract account stands as it is.
+ * @returns The standard encoding first, which is 65 bytes ending in 27 or 28. A contract account's signature is
+ *   returned unchanged.
  */
 async function spellingsOf(signature: Hex, hash: Hex, signer: Address): Promise<readonly [Hex, ...Hex[]]> {
   const given = signature.toLowerCase() as Hex;
@@ -115,7 +111,7 @@ async function spellingsOf(signature: Hex, hash: Hex, signer: Address): Promise<
   if (size === 64) sBytes[0] = (sBytes[0] ?? 0) & 0x7f;
   const s = bytesToHex(sBytes);
   for (const yParity of [0, 1]) {
-    // Which of the two it is, the signer's address tells, whatever the last byte says.
+    // The signer's address determines the parity, whatever the last byte says.
     const usual = concatHex([r, s, numberToHex(27 + yParity)]);
     const found = await recoverSigner(hash, usual);
     if (found === undefined || !isAddressEqual(found, signer)) continue;
@@ -130,11 +126,11 @@ function withTopBit(bytes: Uint8Array): Hex {
 }
 
 /**
- * Derives the keys of one job: HKDF-SHA256 of the secret, salted with market and nonce.
+ * Derives one job's keys from the secret with HKDF-SHA256, salted with the market and nonce.
  *
  * @param secret From `deriveRequesterSecret`.
- * @param nonce The request's nonce, 32 random bytes: a package key must never encrypt twice, on whatever machine.
- * @param domain Market.
+ * @param nonce The request's nonce. It must be 32 random bytes, because a package key must never be reused, even on
+ *   another machine.
  */
 export async function deriveJobKeys(secret: Uint8Array, nonce: bigint, domain: MarketDomain): Promise<JobKeys> {
   const salt = concatBytes([

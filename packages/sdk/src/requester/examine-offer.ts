@@ -25,55 +25,49 @@ import { isHistorySure } from "./confirm-history.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 
-/** What an offer's provider has on chain at this moment. */
+/** The current on-chain state of an offer's provider. */
 export type ProviderFacts = {
-  /** Free balance in the job's token, base units. */
+  /** Its available balance in the job's token, in base units. */
   readonly free: bigint;
   readonly onProbation: boolean;
 };
 
-/** A message that came as an offer. */
+/** A message that was received as an offer. */
 export type ReceivedOffer =
   | {
       readonly kind: "offer";
       /** Account that sent the message: the provider or its agent. */
       readonly sender: Address;
-      /** Without key wrap. */
+      /** Has no key wrap yet. */
       readonly offer: SignedOffer;
-      /** Key that signed for the provider, as the message says. */
+      /** The key that the message claims signed for the provider. */
       readonly agent: Address;
-      /** What the market would refuse about it now. */
+      /** Why the market would reject it right now. */
       readonly faults: readonly (keyof typeof OfferFault)[];
       readonly facts: ProviderFacts;
-      /** What stands behind it beside the word of one node; absent when it is refused anyway. */
+      /** Evidence beyond a single RPC endpoint. Absent if the offer is rejected anyway. */
       readonly backing?: OfferBacking | undefined;
       readonly judgement: OfferJudgement;
     }
   | {
       readonly kind: "unusable";
       readonly sender: Address;
-      /** Stable code. */
+      /** A stable, machine-readable code. */
       readonly code: string;
-      /** Plain words. */
+      /** A description for people. */
       readonly reason: string;
     };
 
-/** An offer whose seal is open. Nothing about it is verified. */
+/** A decrypted offer that hasn't been verified. */
 export type OpenedOffer = {
   readonly kind: "opened";
   readonly sender: Address;
-  /** Without key wrap. */
+  /** Has no key wrap yet. */
   readonly offer: SignedOffer;
   readonly agent: Address;
 };
 
-/**
- * Opens one offer. Errors that the sender caused become `unusable`. Costs no call of the chain.
- *
- * @param context The requester's context.
- * @param record Stored record of the job.
- * @param envelope Verified message of kind `offer`.
- */
+/** Decrypts one offer, without any RPC calls. Errors that the sender caused make it `unusable`. */
 export async function readOffer(
   context: RequesterContext,
   record: JobRecord,
@@ -92,12 +86,9 @@ export async function readOffer(
 }
 
 /**
- * Asks the chain about an opened offer and judges it by the trust policy.
+ * Checks a decrypted offer against the chain and the trust policy.
  *
- * @param context The requester's context.
- * @param record Stored record of the job.
- * @param opened Sender, offer, agent.
- * @returns The offer; `unusable` with `NODES_DISAGREE` when nodes contradict each other about it.
+ * @returns The offer, which is `unusable` with `NODES_DISAGREE` if RPC endpoints disagree about it.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function judgeReceived(
@@ -138,7 +129,7 @@ async function judgeOpened(
   };
   const received = { ...opened, kind: "offer" as const, faults, facts };
   const judgement = judgeOffer(policy, offer, known);
-  // Evidence costs requests: a flood of offers that nobody wants must not cause them.
+  // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
   const backing = await backingOf(context, record, offer, word);
   return { ...received, backing, judgement: judgeOffer(policy, offer, { ...known, backing }) };
@@ -147,11 +138,8 @@ async function judgeOpened(
 type Faults = readonly (keyof typeof OfferFault)[];
 
 /**
- * What the market would refuse about one offer, by nodes that agree where there are enough.
+ * Reads why the market would reject an offer, with a quorum of RPC endpoints if there are enough.
  *
- * @param context The requester's context.
- * @param record Stored record of the job.
- * @param offer Offer.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
 export function readFaults(
@@ -162,7 +150,9 @@ export function readFaults(
   return readSurely(client, (reader) => faultsOf(reader, request, offer));
 }
 
-/** Faults by which the market says that nobody who may has signed, and the one before which it does not look at the signature. */
+/**
+ * Faults that mean the signer isn't authorized, plus the one that the market reports without checking the signature.
+ */
 const signerFaults: Faults = [
   "BadSignature",
   "AgentExpired",
@@ -172,11 +162,8 @@ const signerFaults: Faults = [
 ];
 
 /**
- * What stands behind an offer beside the word of one node: who is believed here gets the package.
+ * Gathers evidence for an offer beyond a single RPC endpoint, because whoever is trusted here gets the package.
  *
- * @param context The requester's context.
- * @param record Stored record of the job.
- * @param offer Offer.
  * @param word From {@link readFaults}.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
@@ -204,12 +191,8 @@ export async function backingOf(
 }
 
 /**
- * What the market would refuse about one offer, asked through `checkOffers`: the offer at a place that it accepts, the other
- * places filled with blanks whose faults are ignored.
- *
- * @param client Market client.
- * @param request Request of the job.
- * @param offer One offer.
+ * Asks `checkOffers` about a single offer, by putting it in a place that it accepts and filling the rest with blanks,
+ * whose faults are ignored.
  */
 export async function faultsOf(
   client: MarketClient,

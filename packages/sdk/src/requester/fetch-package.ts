@@ -12,21 +12,18 @@ import type { RequesterContext } from "./context.ts";
 import { requireRecord } from "./find-again.ts";
 import type { JobRecord } from "./record.ts";
 
-/** A package as relays gave it. */
+/** A package fetched from relays. */
 export type FetchedPackage = {
-  /** As it was encoded. */
+  /** Its encoded form. */
   readonly bytes: Uint8Array;
-  /** Files that it shares, such as interpreters, are only named. */
+  /** Shared files, such as interpreters, are only referenced. */
   readonly pkg: Package;
 };
 
 /**
- * Program and data of a job, from the relays.
+ * Fetches a job's program and data from the relays. Its keys must be in the store.
  *
- * @param context The requester's context.
- * @param jobId Job whose keys are in the store.
- * @param options Signal.
- * @throws RetryableError `PACKAGE_NOT_ON_RELAYS`; FatalError for a package that isn't the job's.
+ * @throws RetryableError `PACKAGE_NOT_ON_RELAYS`; FatalError if the package isn't the job's.
  */
 export async function fetchPackage(
   context: RequesterContext,
@@ -36,13 +33,7 @@ export async function fetchPackage(
   return (await readBack(context, await requireRecord(context, jobId), signal)).pkg;
 }
 
-/**
- * {@link fetchPackage}, for a record.
- *
- * @param context The requester's context.
- * @param record Of the job.
- * @param signal Ends it.
- */
+/** Like {@link fetchPackage}, for a caller that has the record. */
 export async function readBack(
   { relays }: Pick<RequesterContext, "relays">,
   { jobId, request: { packageHash }, packageKey }: JobRecord,
@@ -62,12 +53,7 @@ export async function readBack(
   }
 }
 
-/**
- * Program and data that relays have dropped.
- *
- * @param jobId Job.
- * @param cause What the relays said.
- */
+/** The error for a package that the relays have dropped. */
 export function gone(jobId: Hex, cause: unknown): RetryableError {
   return new RetryableError(
     "PACKAGE_NOT_ON_RELAYS",

@@ -32,28 +32,25 @@ import type { JobRecord } from "./record.ts";
 /** Options of {@link fetchResult}. */
 export type FetchResultOptions = {
   readonly signal?: AbortSignal;
-  /** How long to wait for a delivery, milliseconds. Default 60,000. */
+  /** How long to wait for a delivery, in milliseconds. Default 60,000. */
   readonly timeoutMs?: number;
-  /** Whether to ask for the result again when none is there. Default true. */
+  /** Whether to ask providers to deliver again if the result is missing. Default true. */
   readonly redelivery?: boolean;
 };
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
-/** Providers deliver by themselves once a settlement is final. Asked in that time, they would upload everything twice. Milliseconds. */
+/** Providers deliver on their own once a settlement is final. Asking sooner than this would make them upload twice. */
 const FIRST_DELIVERY_MS = 10_000;
 
 /**
- * Fetches the result of an accepted job: collects deliveries from relays, opens each with the requester's key and holds it
- * against the hash that the chain settled. One good delivery by anyone is enough; every aligned provider is tried, and asked
- * to deliver again when none is there.
+ * Fetches an accepted job's result. It collects deliveries from relays, decrypts each, and verifies it against the
+ * settled hash. One valid delivery from anyone is enough. If there's none, it asks every provider that voted with the
+ * quorum to deliver again.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param options Signal, time limit, redelivery.
- * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`), `JOB_REPORTED`
- * (`details.reasons`), `RESULT_WRONG` (a local run contradicts it);
- * RetryableError `JOB_NOT_SETTLED`, `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (one node against the panel)
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`),
+ *   `JOB_REPORTED` (`details.reasons`), `RESULT_WRONG` (a local run contradicts it); RetryableError `JOB_NOT_SETTLED`,
+ *   `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (a single RPC endpoint contradicts the panel).
  */
 export async function fetchResult(
   context: RequesterContext,
@@ -157,7 +154,9 @@ export async function fetchResult(
   }
 }
 
-/** Ends the pause between polls when a provider of the panel first delivers. Polling still finds every other delivery. */
+/**
+ * Ends the pause between polls when a provider of the panel first delivers. Polling still finds every other delivery.
+ */
 async function listenForDeliveries(
   context: RequesterContext,
   jobId: Hex,
@@ -176,8 +175,8 @@ async function listenForDeliveries(
 }
 
 /**
- * Openings by the signatures of those who signed their offers. The panel is that of the key store, so no node has a say in it. Relays
- * keep openings until the time for them is over.
+ * Reads the reveals that were signed by the offers' signers. The panel comes from the key store, so no RPC endpoint can
+ * influence it. Relays keep reveals until the reveal window ends.
  */
 async function readOpenings(
   context: RequesterContext,
@@ -195,7 +194,7 @@ async function readOpenings(
   });
 }
 
-/** What as many seats as make a quorum opened. */
+/** The vote that a quorum of seats revealed. */
 function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
   const places = new Map<string, Set<number>>();
   for (const { opening } of openings) {
@@ -207,7 +206,7 @@ function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Openi
   return undefined;
 }
 
-/** Whether a relay took the wish for another delivery. */
+/** Requests redelivery, and returns whether a relay accepted the request. */
 async function askAgain(
   context: RequesterContext,
   record: JobRecord,
@@ -263,7 +262,7 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
   );
 }
 
-/** Only the panel tells who was aligned; without it every delivery is tried in any order. */
+/** The panel shows who voted with the quorum. Without it, deliveries are tried in any order. */
 async function readPanel(context: RequesterContext, record: JobRecord): Promise<SettledPanel | undefined> {
   const { jobId, createdAtBlock } = record;
   try {

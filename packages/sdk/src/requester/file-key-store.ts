@@ -5,58 +5,56 @@ import { sealedFiles } from "../internal/sealed-files.ts";
 import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
 
-/** Settings of {@link fileKeyStore}. */
+/** Options of {@link fileKeyStore}. */
 export type FileKeyStoreOptions = {
-  /** Folder of the store; created with mode 0700. One file a job, mode 0600. */
+  /** Created with mode 0700. Each job is one file with mode 0600. */
   readonly directory: string;
-  /** Encrypts every record: AES-256-GCM under a scrypt key (N = 2^17, r = 8, p = 1). Without it files are plain JSON. */
+  /**
+   * Encrypts every record with AES-256-GCM and a scrypt key (N = 2^17, r = 8, p = 1). Without it, files are plain JSON.
+   */
   readonly passphrase?: string;
   /**
-   * Gives 32 secret bytes of a requester, that its records are encrypted under instead; asked for when one is opened or written.
-   * What a {@link JobSummary} says stays readable, and so do records that were written before in the plain.
+   * Returns a requester's 32-byte key to encrypt with instead, and is called when a record is read or written. Each
+   * {@link JobSummary} stays readable without it, as do existing plain records.
    */
   readonly key?: (requester: Address) => Promise<Uint8Array>;
 };
 
-/** What a file says of its job without the key: nothing that opens package or result. */
+/** The part of a job's file that is readable without the key. Nothing in it can decrypt the package or the result. */
 export type JobSummary = {
   readonly jobId: Hex;
   readonly requester: Address;
   readonly token: Address;
   readonly label?: string | undefined;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly createdAt: number;
-  /** Every event of the job lies after this block. */
+  /** All of the job's events come after this block. */
   readonly createdAtBlock: number;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly publishedAt?: number | undefined;
   /** Whether a transaction was sent for it. */
   readonly isSent: boolean;
-  /** Last second at which the job could be opened, unix s. */
+  /** The last moment that the job could be opened, in Unix seconds. */
   readonly expiry: number;
 };
 
-/** A key store of files, which tells what needs no key. */
+/** A file-based key store that can also summarize jobs without their keys. */
 export type FileKeyStore = RequesterKeyStore & {
-  /**
-   * What can be said of a job without its keys. Where the whole record is under a passphrase, it is opened.
-   *
-   * @param jobId Job.
-   */
+  /** Returns a job's summary. If the whole record is encrypted with a passphrase, it's decrypted first. */
   summary(jobId: Hex): Promise<JobSummary | undefined>;
-  /** Ids of all jobs that have a file, readable or not. */
+  /** The IDs of all jobs that have a file, readable or not. */
   ids(): Promise<readonly Hex[]>;
   /**
-   * Encrypts the plain records of a requester, as an earlier version wrote them. Those that may still be opened on chain are left
-   * for later: another process may be writing to them.
+   * Encrypts a requester's plain records from an earlier version. It skips jobs that could still be opened, because
+   * another process may be writing to them.
    *
-   * @param requester Account whose key is at hand.
-   * @param now Unix seconds.
+   * @param requester An account whose key is available.
+   * @param now In Unix seconds.
    */
   seal(requester: Address, now: number): Promise<void>;
 };
 
-/** Time after which nobody writes to the record of a job that was not to be opened any more, seconds. */
+/** This long after a request has expired, nothing writes to its record anymore. */
 const AT_REST_S = 86_400;
 
 const hex = (digits: number) => z.templateLiteral(["0x", z.string().regex(new RegExp(`^[0-9a-fA-F]{${digits}}$`))]);
@@ -72,12 +70,10 @@ const openSchema = z.object({
 });
 
 /**
- * A key store of files. Every write goes to a temporary file that is synced and renamed, then the folder is synced: after a
- * crash the old record or the new one is there, never half of one.
+ * A file-based key store. Writes are atomic and durable, so a crash leaves either the old record or the new one.
  *
- * @param options Folder and passphrase or key.
- * @returns The store; its methods throw KEY_STORE_DAMAGED, KEY_STORE_LOCKED (a record needs a passphrase or key),
- * KEY_STORE_PASSPHRASE_WRONG, and `put` PASSPHRASE_EMPTY.
+ * @returns A store whose methods throw `KEY_STORE_DAMAGED`, `KEY_STORE_LOCKED` (a record needs a passphrase or key) or
+ *   `KEY_STORE_PASSPHRASE_WRONG`. `put` also throws `PASSPHRASE_EMPTY`.
  */
 export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
   const { key, ...others } = options;
@@ -136,7 +132,7 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
         try {
           record = decode(jobId, found.text);
         } catch {
-          // A damaged file is named when somebody asks for it.
+          // A damaged file is reported when its job is requested.
           continue;
         }
         const { request } = record;

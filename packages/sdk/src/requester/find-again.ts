@@ -14,7 +14,10 @@ import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
 import { findOpening, findOpenings, type JobLog } from "./job-logs.ts";
 import type { JobRecord } from "./record.ts";
 
-/** The widest that a package can have: those of a job are a hash on chain, and whoever only looks for its result needs a limit. */
+/**
+ * The loosest possible requirements. The chain only has a hash of the real ones, and fetching a result needs a size
+ * limit.
+ */
 const ANY_REQUIREMENTS: Requirements = {
   version: 1,
   engine: { name: "wasi-p1", version: "unknown" },
@@ -27,11 +30,9 @@ const ANY_REQUIREMENTS: Requirements = {
 };
 
 /**
- * The record of a job, from the key store, else found again with the wallet's secrets.
+ * Loads a job's record from the key store, or recovers it with the wallet's secrets.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @throws FatalError `JOB_UNKNOWN` when the key store has none; `JOB_OF_OTHER_MARKET`.
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_OF_OTHER_MARKET`.
  */
 export async function requireRecord(context: RequesterContext, jobId: Hex): Promise<JobRecord> {
   const record = (await context.keyStore.get(jobId)) ?? (await findJobAgain(context, jobId));
@@ -54,12 +55,10 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
 }
 
 /**
- * Makes the record of an opened job again, from its request on chain and the wallet's secrets, and stores it. That of a public job can be
- * made by anybody.
+ * Rebuilds and stores an opened job's record from its on-chain request and the wallet's secrets. Anyone can do this for
+ * a public job.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @returns The record; undefined for a job that is not open yet, or whose keys do not follow from the secrets.
+ * @returns Undefined if the job was never opened, or its keys weren't derived from these secrets.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobRecord | undefined> {
@@ -68,12 +67,10 @@ async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobR
 }
 
 /**
- * Finds all jobs of an account whose keys follow from the wallet's secrets and that the key store does not know, and stores them.
+ * Recovers all of an account's jobs whose keys were derived from the wallet's secrets, and that the key store doesn't
+ * have.
  *
- * @param context The requester's context.
- * @param requester Account of the wallet.
- * @param signal Stops between two requests.
- * @returns What was added.
+ * @returns The records that were added.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function findJobsAgain(
@@ -99,7 +96,7 @@ async function recordOf(
 ): Promise<JobRecord | undefined> {
   const { domain, client, keyStore } = context;
   const { request } = args;
-  // The id is a hash of the request: a node cannot make one up.
+  // The ID is the request's hash, so an RPC endpoint can't forge the request.
   if (jobIdOf(request, domain) !== jobId.toLowerCase()) return undefined;
   for (const secret of [...context.secrets, publicSecret]) {
     const { packageKey, encryption } = await deriveJobKeys(secret, request.nonce, domain);
@@ -120,7 +117,7 @@ async function recordOf(
       publishedAt: Number(timestamp) * 1_000,
       transactions: [],
     };
-    // Somebody else's public job is read, not kept.
+    // Someone else's public job is returned, but not stored.
     const isOurs = request.requester.toLowerCase() === client.wallet?.account?.address.toLowerCase();
     if (secret !== publicSecret || isOurs) await keyStore.put(record);
     return record;

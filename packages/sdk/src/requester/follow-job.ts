@@ -3,26 +3,23 @@ import { foldJobEvent, type JobEvent, type JobFacts, Pulse } from "@quorate/core
 import type { Hex } from "viem";
 import type { RequesterContext } from "./context.ts";
 
-/** Where a job stands on the canonical chain at one block. */
+/** A job's state at one block of the canonical chain. */
 export type JobUpdate = {
-  /** Absent before the job is open, and again after a reorganisation took its opening back. */
+  /** Absent before the job is opened, and after a reorg has undone that. */
   readonly facts: JobFacts | undefined;
   readonly head: { readonly number: number; readonly timestamp: number };
-  /** Whether the settlement is as deep as the requester's confirmations ask. */
+  /** Whether the settlement has the required confirmations. */
   readonly settlementIsFinal: boolean;
 };
 
 type PlacedEvent = { readonly block: number; readonly event: JobEvent };
 
 /**
- * Follows one job on the canonical chain. Every update is computed from the events themselves, so a reorganisation is just
- * another update. Updates that come while the consumer is busy are merged.
+ * Follows one job on the canonical chain. Each update is recomputed from the events, so a reorg is just another update.
+ * Updates are merged while the consumer is busy.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param fromBlock No event of the job lies before it.
- * @param signal Ends the iteration.
- * @throws What the follower throws: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ * @param fromBlock The job has no events before this block.
+ * @throws The follower's errors: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
  */
 export async function* followJob(
   context: RequesterContext,
@@ -44,7 +41,7 @@ export async function* followJob(
     filter: { address: context.domain.market, topics: [null, jobId] },
     chainId: context.domain.chainId,
     fromBlock,
-    // The receipt's own block is the first confirmation; the follower counts the blocks behind it.
+    // A transaction's own block is its first confirmation, but the follower only counts later blocks.
     confirmations: Math.max(0, context.confirmations - 1),
     sparse: true,
     pollIntervalMs: context.pollIntervalMs,
@@ -55,7 +52,7 @@ export async function* followJob(
       if (rollback !== undefined) events = events.filter(({ block }) => block <= rollback.toBlock);
       for (const block of batch.blocks) events.push(...eventsOf(block));
       finalTo = batch.finalTo;
-      // Until it has caught up, the facts are a past state and would show as the present one.
+      // Until the follower has caught up, its state is stale and would be mistaken for the current one.
       if (batch.caughtUp) {
         head = { number: batch.head.number, timestamp: batch.head.timestamp };
         pulse.fire();
@@ -85,11 +82,7 @@ export async function* followJob(
   }
 }
 
-/**
- * Events of jobs in a block, as `foldJobEvent` takes them.
- *
- * @param block Followed block.
- */
+/** The job events in a block, in the form that `foldJobEvent` takes. */
 export function eventsOf(block: FollowedBlock): PlacedEvent[] {
   return marketEvents([block]).flatMap((decoded) => {
     const event = jobEventOf(decoded, block.timestamp);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { setImmediate as tick } from "node:timers/promises";
 import { Gathering } from "./gathering.ts";
 
-test("items wait for those on their way, but not for one that's stuck or fails", async (t) => {
+test("waits for pending items, but not for one that is stuck or fails", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const groups: string[] = [];
   const gathering = new Gathering<string>(async (items) => void groups.push(items.join("")), 1_000);
@@ -27,7 +27,7 @@ test("items wait for those on their way, but not for one that's stuck or fails",
   assert.deepEqual(groups, ["ab", "c"]);
 });
 
-test("every item of a group hears of its failure, and the next group doesn't", async () => {
+test("a group's failure reaches all of its items, but not the next group", async () => {
   const gathering = new Gathering<number>(async (items) => assert.equal(items.length, 1, "too many"), 1_000);
   await Promise.all(
     [1, 2].map((item) =>

@@ -1,6 +1,6 @@
 /**
- * Collects items that become ready at about the same time, so that they're handled in one go. A group goes when nothing else is on its way,
- * or nothing has joined it for a while: what's on its way may be waiting for that group.
+ * Groups items that become ready at about the same time. A group is flushed when no other item is pending, or after a
+ * timeout without a new one, because a pending item may be waiting for that group.
  */
 export class Gathering<Item> {
   readonly #handle: (items: readonly Item[]) => Promise<void>;
@@ -10,8 +10,8 @@ export class Gathering<Item> {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /**
-   * @param handle Gets each group.
-   * @param patienceMs How long a group waits for its next item.
+   * @param handle Called with each group.
+   * @param timeoutMs How long a group waits for its next item.
    */
   constructor(handle: (items: readonly Item[]) => Promise<void>, patienceMs: number) {
     this.#handle = handle;
@@ -21,8 +21,8 @@ export class Gathering<Item> {
   /**
    * Adds an item once it's ready, and waits until its group is handled.
    *
-   * @param make Gets the item ready.
-   * @throws What `make` or the handling of the group throws.
+   * @param make Prepares the item.
+   * @throws The errors of `make` or of the group's handler.
    */
   async add(make: () => Promise<Item>): Promise<Item> {
     this.#coming += 1;

@@ -16,23 +16,19 @@ import { type FoundLog, findLog, findLogs } from "../internal/find-log.ts";
 import { getBlockHead } from "../internal/head.ts";
 import type { RequesterContext } from "./context.ts";
 
-/** An event of a job and the block that carries it. */
+/** A job event and its block. */
 export type JobLog<Name extends MarketEvent["name"]> = {
   readonly blockNumber: number;
   readonly args: Extract<MarketEvent, { name: Name }>["args"];
 };
 
-/** Requests for logs that are worth a try before the block of an opening is looked for by halves. */
+/** How many log requests to try before bisecting for the block that opened a job. */
 const FEW_REQUESTS = 24;
 
 /**
- * The event of a name that a job has at most once. For a single question; what is acted on over time is followed instead.
+ * Finds an event that a job has at most once. It's for one-off lookups: use a follower to react to events over time.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param name Name of the event.
- * @param fromBlock A block at which the job was requested or opened: the search begins there.
- * @returns The event, or undefined.
+ * @param fromBlock Where the search starts: a block at which the job was requested or opened.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
@@ -46,11 +42,8 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
 }
 
 /**
- * The opening of a job of which only the id is known.
+ * Finds the `JobOpened` event of a job from its ID alone. Undefined if it was never opened.
  *
- * @param context Market client, and the block of the deployment.
- * @param jobId Job.
- * @returns Undefined for a job that nobody has opened.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findOpening(
@@ -72,14 +65,10 @@ export async function findOpening(
 }
 
 /**
- * An event that a job is known to have, where somebody who may be lying says in which block it is.
+ * Finds an event that a job is known to have, given an untrusted hint about its block.
  *
- * @param client Reads the chain.
- * @param jobId Job.
- * @param name Name of the event.
- * @param search The block to try first, the first block that can have it, and a signal that ends the search.
- * @returns Undefined when the node has forgotten it.
- * @throws What the node throws when it can neither search its events nor read its old state.
+ * @returns Undefined if the RPC endpoint has pruned it.
+ * @throws The endpoint's error, if it can neither search logs nor read historical state.
  */
 export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   client: MarketClient,
@@ -98,10 +87,12 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   }
 }
 
-/** Phase of a job that is open: it's lower before, and higher once it's settled. */
+/** The phase of an open job. It's lower before that, and higher after settlement. */
 const OPEN = 1;
 
-/** Asks the contract from which block on a job is opened or settled. Fails at a node that keeps no old state. */
+/**
+ * Bisects contract state for the block where a job was opened or settled. It needs an endpoint with historical state.
+ */
 async function findByHalves<Name extends "JobOpened" | "JobSettled">(
   client: MarketClient,
   jobId: Hex,
@@ -125,15 +116,7 @@ async function findByHalves<Name extends "JobOpened" | "JobSettled">(
   return await jobLogIn(client, jobId, name, last);
 }
 
-/**
- * The event of a name that a job has in a block.
- *
- * @param client Reads the chain.
- * @param jobId Job.
- * @param name Name of the event.
- * @param blockNumber Block.
- * @returns Undefined where the block has none, or the node has forgotten it.
- */
+/** Finds a job's event in one block. Undefined if there's none, or the RPC endpoint has pruned it. */
 export async function jobLogIn<Name extends "JobOpened" | "JobSettled">(
   client: Pick<MarketClient, "public" | "market">,
   jobId: Hex,
@@ -149,11 +132,8 @@ export async function jobLogIn<Name extends "JobOpened" | "JobSettled">(
 }
 
 /**
- * Openings of all jobs that an account requested.
+ * Yields the `JobOpened` events of all jobs that an account requested.
  *
- * @param context The requester's context.
- * @param requester Account.
- * @param signal Ends the search.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function* findOpenings(
@@ -184,17 +164,15 @@ function decode<Name extends "JobOpened" | "JobSettled">(
 }
 
 /**
- * A block before which no event of the job lies: from the key store, else by looking for the job's opening.
+ * Finds a block before which the job has no events, from the key store or else from its `JobOpened` event. For an
+ * unopened job, it's the latest block.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @returns Block number; the newest one for a job that nobody has opened.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
 export async function findJobBlock(context: RequesterContext, jobId: Hex): Promise<number> {
   const record = await context.keyStore.get(jobId);
   if (record !== undefined) return record.createdAtBlock;
-  // The head first: a job that is opened between the two questions lies above it.
+  // Read the head first, so that a job that opens between the two reads comes after it.
   const head = await getBlockHead(context.client);
   return (await findOpening(context, jobId))?.blockNumber ?? head.number;
 }

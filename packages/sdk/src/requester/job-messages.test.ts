@@ -80,7 +80,7 @@ const collect = (envelopes: readonly Envelope[]) => envelopes.reduce(addMessage,
 const onlyAgentOfFirst = async (provider: Address, key: Address): Promise<boolean> =>
   provider === accounts[0].address && key === agent.address;
 
-test("only commitments by the provider of the place or its agent are carried", async () => {
+test("only submits commitments that the place's provider or its agent signed", async () => {
   const [a, b, c] = accounts;
   const messages = collect([
     await commitment(0, a.address, agent),
@@ -104,7 +104,7 @@ test("only commitments by the provider of the place or its agent are carried", a
   );
 });
 
-test("a commitment for a set shows that its place has voted, and is never carried", async () => {
+test("a set commitment marks its place as voted, and is never submitted", async () => {
   const [a, b, c] = accounts;
   const forSet = (place: number, provider: Address): Envelope =>
     envelope("set-commitment", { provider, place, commitment: testHash(1) });
@@ -115,7 +115,7 @@ test("a commitment for a set shows that its place has voted, and is never carrie
   assert.deepEqual(messageViewOf(more, factsOf(), testDomain).commitments, [0, 1, 2]);
 });
 
-test("a signature that is none is skipped, not thrown", async () => {
+test("skips a malformed signature without throwing", async () => {
   const [a] = accounts;
   const broken = envelope("commitment", {
     provider: a.address,
@@ -127,7 +127,7 @@ test("a signature that is none is skipped, not thrown", async () => {
   assert.deepEqual(found, []);
 });
 
-test("only openings that open the commitment on chain count", () => {
+test("only counts reveals that match the on-chain commitment", () => {
   const [a, b] = accounts;
   const facts = factsOf({
     committed: [0, 1],
@@ -148,7 +148,7 @@ test("only openings that open the commitment on chain count", () => {
   assert.deepEqual(messageViewOf(messages, facts, testDomain).openings, [0]);
 });
 
-test("a flood for one place is bounded, and repetitions change nothing", async () => {
+test("limits a flood for one place, and ignores duplicates", async () => {
   const [a] = accounts;
   let messages = noMessages;
   for (let index = 0; index < 40; index++)
@@ -158,7 +158,7 @@ test("a flood for one place is bounded, and repetitions change nothing", async (
   assert.equal(addMessage(once, await commitment(0, a.address, a)), once);
 });
 
-test("messages in the name of somebody who has not the place are not shown", async () => {
+test("hides messages that name the wrong provider for a place", async () => {
   const [a, b] = accounts;
   const messages = collect([
     envelope("delivery", { provider: b.address, place: 0, cids: [], size: 1 }),

@@ -11,20 +11,20 @@ import type { CommitmentBody, DeliveryBody, Envelope, EnvelopeBodies, OpeningBod
 import { type Address, isAddressEqual } from "viem";
 import type { MessageView } from "./job-view.ts";
 
-/** Most messages of one kind that are kept for a place: anybody can post, and only a few can be real. */
+/** The limit per place and kind of message. Anyone can post, and only a few can be real. */
 const MAX_PER_PLACE = 8;
 
-/** Messages of one job as they came from relays. Nothing in them is believed before it is checked against the chain. */
+/** A job's messages as they came from relays. They're untrusted until they're checked against the chain. */
 export type JobMessages = {
   readonly offers: number;
   readonly commitments: ReadonlyMap<number, readonly CommitmentBody[]>;
-  /** They show progress, and can't be carried to the chain. */
+  /** These show progress, but can't be submitted on chain. */
   readonly setCommitments: ReadonlyMap<number, readonly EnvelopeBodies["set-commitment"][]>;
   readonly openings: ReadonlyMap<number, readonly OpeningBody[]>;
   readonly deliveries: ReadonlyMap<number, readonly DeliveryBody[]>;
 };
 
-/** No messages. */
+/** The empty state. */
 export const noMessages: JobMessages = {
   offers: 0,
   commitments: new Map(),
@@ -33,13 +33,7 @@ export const noMessages: JobMessages = {
   deliveries: new Map(),
 };
 
-/**
- * Adds a message.
- *
- * @param messages Messages so far.
- * @param envelope Verified message of the job's topic.
- * @returns New messages; the same object when nothing was added.
- */
+/** Adds a verified message from the job's topic. Returns the same object if nothing changed. */
 export function addMessage(messages: JobMessages, envelope: Envelope): JobMessages {
   switch (envelope.kind) {
     case "offer":
@@ -84,12 +78,8 @@ function addTo<Body>(
 }
 
 /**
- * What of the messages is true as far as the chain tells: openings that open a commitment, messages that name the provider of
- * their place.
- *
- * @param messages Messages so far.
- * @param facts Facts of the job, once open.
- * @param domain Market.
+ * Summarizes the messages that agree with the chain: reveals that match a commitment, and messages that name the right
+ * provider for their place.
  */
 export function messageViewOf(messages: JobMessages, facts: JobFacts | undefined, domain: MarketDomain): MessageView {
   const named = <Body extends { readonly provider: Address }>(
@@ -114,13 +104,7 @@ function isProviderOf(facts: JobFacts | undefined, place: number, provider: Addr
   return expected !== undefined && isAddressEqual(expected, provider);
 }
 
-/**
- * Openings that open a commitment on chain, one a place, lowest place first.
- *
- * @param messages Messages so far.
- * @param facts Facts of the job.
- * @param domain Market.
- */
+/** The reveals that match an on-chain commitment, one per place, in place order. */
 export function trueOpenings(messages: JobMessages, facts: JobFacts, domain: MarketDomain): readonly OpeningBody[] {
   return facts.committed
     .flatMap((place) => {
@@ -137,13 +121,10 @@ export function trueOpenings(messages: JobMessages, facts: JobFacts, domain: Mar
 }
 
 /**
- * Commitments on relays that could still be carried: signed by the provider of the place or by somebody who `mayAct` for it.
+ * The commitments on relays that could still be submitted, one per place, in place order. Each is signed by the place's
+ * provider or its agent.
  *
- * @param messages Messages so far.
- * @param facts Facts of the job.
- * @param domain Market.
- * @param mayAct Whether a key is an agent in force of a provider.
- * @returns One a place, lowest place first.
+ * @param mayAct Whether a key is a provider's currently authorized agent.
  */
 export async function carriableCommitments(
   messages: JobMessages,

@@ -13,11 +13,11 @@ import {
 } from "@quorate/core";
 import type { Address, Hex } from "viem";
 
-/** Where one place of the panel stands. */
+/** The state of one place in the panel. */
 export type SeatState =
   /** Has to commit before its deadline. */
   | "waiting"
-  /** A spare that is not needed so far. */
+  /** A spare that hasn't been needed. */
   | "standby"
   | "committed"
   | "declined"
@@ -29,50 +29,50 @@ export type SeatState =
   /** A shadow that had not committed when revealing began. */
   | "released";
 
-/** One place of the panel. */
+/** One place in the panel. */
 export type SeatView = {
   readonly place: number;
   readonly provider: Address;
-  /** Base units. */
+  /** In base units. */
   readonly price: bigint;
   readonly role: PlaceRole;
-  /** Weighted seat that it holds now. */
+  /** The voting seat that it currently holds. */
   readonly seat?: number;
   readonly state: SeatState;
-  /** Commit deadline, unix s of the chain, for those that hold a seat. */
+  /** The commit deadline in chain time (Unix seconds), if it holds a seat. */
   readonly deadline?: number;
-  /** Once opened. */
+  /** Set once revealed. */
   readonly outcome?: number;
-  /** Once opened. */
+  /** Set once revealed. */
   readonly resultHash?: Hex;
-  /** Once settled. */
+  /** Set once settled. */
   readonly verdict?: Verdict;
-  /** Compensation, base units, once settled. */
+  /** Its payout in base units. Set once settled. */
   readonly paid?: bigint;
 };
 
-/** What relays hold for a job, as far as it is readable without the package. */
+/** What the relays hold for a job, as far as it's readable without the package. */
 export type MessageView = {
   readonly offers: number;
-  /** Places whose commitment lies on a relay. */
+  /** Places whose commitment is on a relay. */
   readonly commitments: readonly number[];
-  /** Places whose opening lies on a relay. */
+  /** Places whose reveal is on a relay. */
   readonly openings: readonly number[];
-  /** Places that say that they delivered. */
+  /** Places that claim to have delivered. */
   readonly deliveries: readonly number[];
 };
 
-/** What the requester did, or tried, in place of others. */
+/** A keeper action that the requester performed or attempted. */
 export type HelpView = {
   readonly action: "open" | "carry-commitments" | "promote" | "carry-openings" | "settle";
   readonly state: "sent" | "failed";
-  /** Transaction, when sent. */
+  /** Its transaction, if one was sent. */
   readonly hash?: Hex;
-  /** Why it failed, in words. */
+  /** Why it failed. */
   readonly reason?: string;
 };
 
-/** Names of statuses for people and JSON. */
+/** The names of job statuses, for display and JSON. */
 export const statusNames = ["none", "committing", "revealing", "settleable", "accepted", "inconclusive"] as const;
 
 /** A job as its requester sees it at one block. */
@@ -80,47 +80,43 @@ export type JobView = {
   readonly jobId: Hex;
   readonly status: JobStatus;
   readonly statusName: (typeof statusNames)[number];
-  /** All times are compared with this block's. */
+  /** The block that all deadlines are compared with. */
   readonly head: { readonly number: number; readonly timestamp: number };
   /**
-   * Set while the chain doesn't have the job any more, though it had: a reorganization took its opening back. It may come again by
-   * itself. `openJob` without a selection sends it again, and pays once.
+   * Set while a reorg has undone the transaction that opened the job. It may be mined again on its own. Calling
+   * `openJob` without a selection resends it, and never pays twice.
    */
   readonly openingIsGone?: true;
   readonly terms?: Terms;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly openedAt?: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly revealAt?: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly revealDeadline?: number;
   readonly panel: readonly SeatView[];
   /** Seats that a spare could take. */
   readonly vacant: readonly number[];
-  /** Places of spares that are left. */
+  /** The places of the remaining spares. */
   readonly sparesLeft: readonly number[];
-  /** Weighted votes, most first. */
+  /** Votes by seat holders, most common first. */
   readonly tally: readonly VoteCount[];
   readonly money: {
-    /** Base units. */
+    /** In base units. */
     readonly escrow: bigint;
-    /** Once settled, base units. */
+    /** In base units. Set once settled. */
     readonly refunded?: bigint;
-    /** Once settled, base units. */
+    /** In base units. Set once settled. */
     readonly burnt?: bigint;
-    /** Once settled: all compensation together, base units. */
+    /** The total payout in base units. Set once settled. */
     readonly paid?: bigint;
   };
   readonly messages: MessageView;
-  /** Newest last. */
+  /** The requester's keeper actions, oldest first. */
   readonly help: readonly HelpView[];
 };
 
-/**
- * Puts a job's view together from facts, time of the chain, and messages.
- *
- * @param input What is known.
- */
+/** Builds a job's view from its on-chain facts, the chain time, and relay messages. */
 export function jobViewOf(input: {
   readonly jobId: Hex;
   readonly facts: JobFacts | undefined;
@@ -205,7 +201,7 @@ function seatStateOf(
   if (facts.committed.includes(place)) return "committed";
   if (role === "shadow") return status.status === JobStatus.Committing ? "waiting" : "released";
   if (seat === -1) return role === "spare" && !wasPromoted(place, facts) ? "standby" : "replaced";
-  // After the settlement the clock says nothing any more: whoever has not committed by then was late.
+  // Deadlines no longer matter after settlement: anyone who hadn't committed by then was late.
   if (facts.settled !== undefined || (deadline !== undefined && now >= deadline)) return "late";
   return "waiting";
 }
@@ -214,12 +210,7 @@ function wasPromoted(place: number, facts: JobFacts): boolean {
   return facts.promotions.some(({ spare }) => spare === place);
 }
 
-/**
- * Tells whether two views differ in anything but the block.
- *
- * @param a One.
- * @param b Other.
- */
+/** Whether two views are equal, ignoring the block. */
 export function sameView(a: JobView, b: JobView): boolean {
   const text = ({ head: _head, ...view }: JobView): string =>
     JSON.stringify(view, (_, value: unknown) => (typeof value === "bigint" ? `${value}n` : value));

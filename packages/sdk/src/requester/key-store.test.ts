@@ -20,7 +20,7 @@ function recordOf(id: number, changes: Partial<JobRecord> = {}): JobRecord {
     jobId: testHash(id),
     chainId: 31337,
     market: testAddress(0x3a),
-    // Addresses come back checksummed, as everywhere inside.
+    // Addresses are checksummed when parsed.
     request: buildRequest({
       nonce: 2n ** 255n,
       requester: getAddress(testAddress(0xa11ce)),
@@ -66,17 +66,17 @@ async function behaves(store: RequesterKeyStore): Promise<void> {
   assert.equal((await store.list()).length, 1);
 }
 
-test("a memory store keeps, replaces, lists by age and forgets", () => behaves(memoryKeyStore()));
+test("the memory store puts, replaces, lists by age and deletes", () => behaves(memoryKeyStore()));
 
-test("a browser's store keeps, replaces, lists by age and forgets", () => behaves(browserKeyStore()));
+test("the browser store puts, replaces, lists by age and deletes", () => behaves(browserKeyStore()));
 
-test("a file store keeps, replaces, lists by age and forgets", async (t) =>
+test("the file store puts, replaces, lists by age and deletes", async (t) =>
   behaves(fileKeyStore({ directory: await folder(t) })));
 
-test("an encrypted file store keeps, replaces, lists by age and forgets", async (t) =>
+test("the encrypted file store puts, replaces, lists by age and deletes", async (t) =>
   behaves(fileKeyStore({ directory: await folder(t), passphrase: "correct horse" })));
 
-test("files are for their owner only, even where they were not before, and no temporary file stays", async (t) => {
+test("makes files private, even existing ones, and leaves no temporary file", async (t) => {
   const directory = await folder(t);
   const store = fileKeyStore({ directory });
   await store.put(recordOf(1));
@@ -89,7 +89,7 @@ test("files are for their owner only, even where they were not before, and no te
   assert.deepEqual(await readdir(directory), [`${testHash(1)}.json`]);
 });
 
-test("with a passphrase no secret is in the file, and another session with it reads what this one wrote", async (t) => {
+test("a passphrase keeps secrets out of the file, and decrypts it in another session", async (t) => {
   const directory = await folder(t);
   await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
   const text = await readFile(join(directory, `${testHash(1)}.json`), "utf8");
@@ -100,7 +100,7 @@ test("with a passphrase no secret is in the file, and another session with it re
   assert.equal((await fileKeyStore({ directory, passphrase: "correct horse" }).list()).length, 2);
 });
 
-test("a wrong passphrase, a missing one, and a changed file fail by name", async (t) => {
+test("a wrong passphrase, a missing one and a tampered file each get their error code", async (t) => {
   const directory = await folder(t);
   const file = join(directory, `${testHash(1)}.json`);
   await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
@@ -128,7 +128,7 @@ test("an encrypted record cannot be passed off as another job's", async (t) => {
   await assertCode(plain.get(testHash(2)), "KEY_STORE_DAMAGED");
 });
 
-test("a damaged record is refused by the names of its fields, never with their values", async () => {
+test("the error for a damaged record names its fields, but never their values", async () => {
   await assertCode(() => decodeJobRecord("{"), "KEY_STORE_DAMAGED");
   const json = { ...JSON.parse(encodeJobRecord(recordOf(1))), packageKey: `${SECRET}00` };
   const error = await assertCode(() => decodeJobRecord(JSON.stringify(json)), "KEY_STORE_DAMAGED");
@@ -136,17 +136,17 @@ test("a damaged record is refused by the names of its fields, never with their v
   assert.ok(!error.message.includes(SECRET.slice(2)));
 });
 
-test("a job id that is no hash never becomes a path", async (t) => {
+test("never uses a malformed job ID as a path", async (t) => {
   const store = fileKeyStore({ directory: await folder(t) });
   await assertCode(store.get("0x../../etc/passwd"), "JOB_ID_INVALID");
 });
 
-test("a guess at a passphrase costs as much as at a key file of a wallet, and an empty one is refused", async (t) => {
+test("a passphrase is as costly to guess as a wallet keystore's, and can't be empty", async (t) => {
   const directory = await folder(t);
   await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
   const { kdf, n } = JSON.parse(await readFile(join(directory, `${testHash(1)}.json`), "utf8"));
   assert.deepEqual([kdf, n], ["scrypt", 2 ** 17]);
-  // Another process writes under the same derived key: reading a folder costs one derivation.
+  // Another process reuses the derived key, so reading a folder costs one derivation.
   await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(2));
   const salts = [1, 2].map(
     async (id) => JSON.parse(await readFile(join(directory, `${testHash(id)}.json`), "utf8")).salt,
@@ -156,7 +156,7 @@ test("a guess at a passphrase costs as much as at a key file of a wallet, and an
   assert.equal((await readdir(directory)).length, 2);
 });
 
-test("what an earlier version encrypted opens, and is written anew at the higher cost", async (t) => {
+test("decrypts an earlier version's records, and rewrites them at the higher cost", async (t) => {
   const directory = await folder(t);
   await cp(new URL("../fixtures/released", import.meta.url), directory, { recursive: true });
   const store = fileKeyStore({ directory, passphrase: "correct horse" });
@@ -169,7 +169,7 @@ test("what an earlier version encrypted opens, and is written anew at the higher
   assert.deepEqual(await fileKeyStore({ directory, passphrase: "correct horse" }).get(testHash(1)), record);
 });
 
-test("under a requester's key a file tells what needs no key, and nothing else", async (t) => {
+test("with a requester's key, only the summary stays readable", async (t) => {
   const directory = await folder(t);
   const asked: string[] = [];
   const keyed = (fill: number): ReturnType<typeof fileKeyStore> =>
@@ -204,12 +204,12 @@ test("under a requester's key a file tells what needs no key, and nothing else",
   assert.deepEqual(asked, [], "nobody is asked for a key");
   await assertCode(fileKeyStore({ directory }).get(testHash(1)), "KEY_STORE_LOCKED");
   await assertCode(keyed(2).get(testHash(1)), "KEY_STORE_PASSPHRASE_WRONG");
-  // What is open is bound: another label does not open.
+  // The summary is authenticated, so a changed label fails to decrypt.
   await writeFile(file, text.replace('"mine"', '"ours"'));
   await assertCode(keyed(1).get(testHash(1)), "KEY_STORE_PASSPHRASE_WRONG");
 });
 
-test("plain records are encrypted once nobody writes to them, each whole at any moment", async (t) => {
+test("encrypts plain records atomically once nothing writes to them", async (t) => {
   const directory = await folder(t);
   const plain = fileKeyStore({ directory });
   const mine = recordOf(1);
@@ -219,7 +219,7 @@ test("plain records are encrypted once nobody writes to them, each whole at any 
   for (const record of [mine, others, fresh]) await plain.put(record);
   await writeFile(join(directory, `${testHash(4)}.json`), "garbage");
   const keyed = fileKeyStore({ directory, key: async () => new Uint8Array(32).fill(1) });
-  // Interrupted after any of them, it goes on the next time.
+  // After an interruption at any record, the next call continues.
   for (let again = 0; again < 2; again += 1) {
     await keyed.seal(mine.request.requester, expiry + 86_401);
     const isPlain = await Promise.all(

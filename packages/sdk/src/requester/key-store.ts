@@ -2,32 +2,21 @@ import type { Hex } from "viem";
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
 
 /**
- * Where a requester keeps keys and progress of its jobs. `put` is durable when its promise resolves: what it stored is there
- * after a crash of process or machine.
+ * Stores the keys and progress of a requester's jobs. Once `put` resolves, the record must survive a crash or power
+ * failure.
  */
 export type RequesterKeyStore = {
-  /**
-   * Stores a record, in place of an earlier one of the same job.
-   *
-   * @param record The whole record.
-   */
+  /** Stores a record, replacing any earlier one for the same job. */
   put(record: JobRecord): Promise<void>;
-  /**
-   * @param jobId Job.
-   * @returns The record, or undefined when there is none.
-   */
+  /** Returns a job's record, or undefined if there's none. */
   get(jobId: Hex): Promise<JobRecord | undefined>;
-  /** @returns All records, oldest first. */
+  /** Returns all records, oldest first. */
   list(): Promise<readonly JobRecord[]>;
-  /**
-   * Forgets a job and its keys for good.
-   *
-   * @param jobId Job.
-   */
+  /** Permanently deletes a job and its keys. */
   delete(jobId: Hex): Promise<void>;
 };
 
-/** A key store that forgets everything with the process: for tests, and for jobs whose result nobody needs later. */
+/** An in-memory key store, for tests and for jobs whose results aren't needed later. */
 export function memoryKeyStore(): RequesterKeyStore {
   const records = new Map<Hex, string>();
   return {
@@ -47,11 +36,7 @@ export function memoryKeyStore(): RequesterKeyStore {
   };
 }
 
-/**
- * Records, oldest first.
- *
- * @param records In any order.
- */
+/** Sorts records oldest first. */
 export function sortRecords(records: readonly JobRecord[]): JobRecord[] {
   return [...records].sort((a, b) => a.createdAt - b.createdAt || (a.jobId < b.jobId ? -1 : 1));
 }

@@ -3,21 +3,18 @@ import { type Profile, type RelayClient, readTerms } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import type { TrustPolicy } from "../trust/policy.ts";
 
-/** A provider that relays know. */
+/** A provider that has a profile on the relays. */
 export type KnownProvider = {
-  /** What it says about itself: its name is a claim. */
+  /** Its own description. The name isn't verified. */
   readonly profile: Profile;
   readonly isOnline: boolean;
-  /** What it takes and for how much; absent while it doesn't publish that. */
+  /** What it accepts and at what price, if it publishes that. */
   readonly terms?: ProviderTerms;
 };
 
 /**
- * The providers that relays know, with the terms that they publish.
+ * Lists the providers on the relays with their published terms, ordered by address.
  *
- * @param relays Client of the relays.
- * @param options Signal, clock.
- * @returns Ordered by provider.
  * @throws RetryableError `RELAYS_UNREACHABLE`.
  */
 export async function listProviders(
@@ -28,10 +25,10 @@ export async function listProviders(
   const records = await relays.listProfiles(options);
   const statements = await (relays.listTerms?.(records, options) ?? Promise.resolve([])).catch(() => {
     signal?.throwIfAborted();
-    // They only save a wait.
+    // Terms are optional: they only save waiting time.
     return [];
   });
-  // The first of a provider counts.
+  // Use each provider's first entry.
   const statementOf = new Map(statements.toReversed().map((each) => [each.provider.toLowerCase(), each]));
   const now = unixSeconds(clock);
   return records.map(({ profile, presence }) => {
@@ -43,11 +40,7 @@ export async function listProviders(
 }
 
 /**
- * Those of some providers that a trust policy may seat.
- *
- * @param providers Providers.
- * @param policy The requester's policy.
- * @returns All of them while the policy names nobody yet.
+ * Filters providers to those that a trust policy may seat. Returns all of them if the policy doesn't name anyone yet.
  */
 export function trustedAmong(
   providers: readonly KnownProvider[],

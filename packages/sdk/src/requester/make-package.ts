@@ -22,41 +22,38 @@ export type MakePackageParameters = {
   readonly manifest: Manifest;
   /** Program and data by file name; text is encoded as UTF-8. */
   readonly files: ReadonlyMap<string, Uint8Array | string> | Readonly<Record<string, Uint8Array | string>>;
-  /**
-   * 32 bytes; random by default. One package, one key: give a derived key only if nothing else was ever encrypted under it.
-   */
+  /** 32 bytes. Default: random. Never reuse a key: only pass a derived one if it hasn't encrypted anything else. */
   readonly packageKey?: Uint8Array;
   /**
-   * Names of files that are public, such as an interpreter: the package names them by their hash, relays get them in the plain, and
-   * providers keep them. Whoever sees that they are fetched can tell which ones a job uses.
+   * The names of public files, such as an interpreter. The package refers to them by hash, relays store them
+   * unencrypted, and providers cache them. Anyone who sees them being fetched can tell which ones a job uses.
    */
   readonly shared?: readonly string[];
 };
 
-/** A package, encrypted and ready to be asked for. */
+/** An encrypted package that is ready for a job request. */
 export type PreparedPackage = {
   readonly package: Package;
-  /** 32 bytes; secret. Whoever has it reads the package. */
+  /** 32 bytes. Anyone who has it can read the package. */
   readonly packageKey: Uint8Array;
   readonly encrypted: EncryptedPackage;
-  /** `contentHash` of the request. */
+  /** For the request's `contentHash`. */
   readonly contentHash: Hex;
   readonly requirements: Requirements;
-  /** `requirementsHash` of the request. */
+  /** For the request's `requirementsHash`. */
   readonly requirementsHash: Hex;
-  /** Public blocks of the files that the package shares. */
+  /** The unencrypted blocks of the shared files. */
   readonly sharedBlocks?: readonly Block[];
 };
 
-/** Makes packages here or elsewhere; the shape of {@link makePackage}. */
+/** A function like {@link makePackage}, which may run in a worker. */
 export type PackageMaker = (
   parameters: Omit<MakePackageParameters, "files"> & Pick<Package, "files">,
 ) => PreparedPackage | Promise<PreparedPackage>;
 
 /**
- * Encodes and encrypts program and data. Nothing leaves the machine.
+ * Encodes and encrypts a program and its data, without uploading anything.
  *
- * @param parameters Manifest, files, optionally a key.
  * @returns The encrypted blocks with their key and hashes.
  * @throws FatalError `MANIFEST_MALFORMED`, `PACKAGE_MALFORMED`, `PACKAGE_TOO_LARGE`.
  */

@@ -13,59 +13,59 @@ import { watchJob } from "./watch-job.ts";
 /** Parameters of `Requester.map`. */
 export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {
   readonly tasks: readonly MapTask[];
-  /** Tasks of one job; the limits of the manifest are those of all of them together. Default 100. */
+  /** Tasks per job, which share the manifest's limits. Default 100. */
   readonly perJob?: number;
-  /** For each job. */
+  /** The options for each job. */
   readonly wishes: JobWishes;
-  /** For people; stays in the key store. Each of several jobs gets its number added. */
+  /** Your name for the jobs, numbered if there are several. It stays in the key store. */
   readonly label?: string;
-  /** Lets everybody read program, data and results, as `requestJob` says. Default false. */
+  /** Lets everyone read the program, data and results. Default false. */
   readonly public?: boolean;
-  /** Jobs of an earlier call with the same tasks, by their number: they go on, and are paid once. */
+  /** The jobs of an earlier call with the same tasks, by number. They're resumed, and never paid for twice. */
   readonly jobs?: ReadonlyMap<number, Hex>;
-  /** Numbers of jobs whose results you have: they are left out. */
+  /** The numbers of jobs to skip because you already have their results. */
   readonly done?: ReadonlySet<number>;
   /**
-   * Numbers of tasks that would end their whole job, from `findStoppers`: nobody runs them, and they fail as a crash (`Trap`). Add one only
-   * while its job isn't among `jobs`.
+   * The numbers of tasks that would end their whole job, from `findPoisonTasks`. They aren't run, and fail as a crash
+   * (`Trap`). Only add one while its job isn't in `jobs`.
    */
   readonly leaveOut?: ReadonlySet<number>;
 };
 
 /** Options of `Requester.map`. */
 export type MapOptions = {
-  /** What was opened goes on without this process: store the jobs, and call again. */
+  /** Opened jobs continue without this process. Store their IDs and call again. */
   readonly signal?: AbortSignal;
-  /** Jobs under way at a time. Default 8. */
+  /** The maximum number of jobs running at once. Default 8. */
   readonly atOnce?: number;
-  /** How long offers for a job are awaited, milliseconds. Default 120,000. */
+  /** How long to wait for each job's offers, in milliseconds. Default 120,000. */
   readonly offersMs?: number;
-  /** Is told each job before anything is paid for it, to store it; the payment waits for it. */
+  /** Awaited before each job is paid for, so that you can store its ID. */
   readonly onJob?: (number: number, jobId: Hex) => void | Promise<void>;
-  /** Is told each job once it's open, with what it holds in escrow, base units. */
+  /** Called when a job is opened, with its escrow in base units. */
   readonly onOpened?: (number: number, escrow: bigint) => void;
-  /** Surrounds every opening, for example with a lock that other processes see. */
+  /** Wraps each transaction that opens a job, for example in a lock that other processes see. */
   readonly sending?: <T>(send: () => Promise<T>) => Promise<T>;
 };
 
-/** What became of the tasks of one job. */
+/** The outcome of one job's tasks. */
 export type MappedJob = {
   readonly number: number;
-  /** Number of its first task, from 0. */
+  /** The index of its first task. */
   readonly first: number;
   readonly jobId?: Hex;
 } & (
   | {
       readonly results: readonly TaskResult[];
-      /** What the job took in all, base units. */
+      /** The job's total cost in base units. */
       readonly cost: bigint;
       readonly error?: undefined;
     }
   | {
       readonly results?: undefined;
-      /** What the job took all the same, if it's settled. */
+      /** What the job cost anyway, if it's settled. */
       readonly cost?: bigint;
-      /** Why there are none. Another call without this job among `jobs` asks again. */
+      /** Why there are no results. To retry, call again without this job in `jobs`. */
       readonly error: unknown;
     }
 );

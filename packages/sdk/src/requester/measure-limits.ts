@@ -16,7 +16,10 @@ export type MeasuredLimits = {
   /** The raised limits that the program ran with. */
   readonly tried: RunLimits;
   readonly result: RunResult;
-  /** Limits that are enough, with a margin; those that already were enough are unchanged. Undefined if it still gave no result. */
+  /**
+   * Limits that are enough, with a margin; those that already were enough are unchanged. Undefined if it still gave no
+   * result.
+   */
   readonly needed: RunLimits | undefined;
 };
 
@@ -28,7 +31,7 @@ const MIN_TRIED_MEMORY_BYTES = 2_048 * MIB;
 const MARGIN = 1.25;
 
 /**
- * Tells whether a run ended at a limit on time, fuel, memory or output, so that a higher one may help.
+ * Whether a run ended at its time, fuel, memory or output limit, so that a higher one may help.
  *
  * @param result From `previewPackage`.
  */
@@ -43,7 +46,8 @@ export function hitLimit(result: RunResult): boolean {
 }
 
 /**
- * Finds out which limits a program needs, by running it here with five times its time and fuel, and at least 2 GiB of memory.
+ * Finds out which limits a program needs, by running it here with five times its time and fuel, and at least 2 GiB of
+ * memory.
  *
  * @param pkg A package without tasks that hit one of its limits.
  * @param options As for `previewPackage`.

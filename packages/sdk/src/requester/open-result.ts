@@ -1,28 +1,27 @@
 import { type Hex, openSealed, resultHashOf } from "@quorate/core";
 
-/** A delivered result as it lies on relays, with what opens it. Structured clones carry it to a worker. */
+/** A delivered result as it's stored on relays, with the keys to decrypt it. It can be posted to a worker. */
 export type SealedResult = {
-  /** X25519 key of the job that opens it, 32 bytes. */
+  /** The job's 32-byte X25519 private key. */
   readonly encryptionPrivateKey: Hex;
-  /** From `deriveResultKey`: part of the hash. */
+  /** From `deriveResultKey`. It's an input to the result hash. */
   readonly resultKey: Uint8Array;
-  /** Job and provider that it is bound to, from `sealAad`. */
+  /** The associated data that binds it to a job and provider, from `sealAad`. */
   readonly aad: Uint8Array;
   readonly sealed: Uint8Array;
 };
 
-/** An opened result; whether it is the accepted one, the hash tells. */
+/** A decrypted result. Compare its hash with the settled one. */
 export type OpenedResult = {
   readonly bytes: Uint8Array;
   readonly resultHash: Hex;
 };
 
 /**
- * Opens and hashes a delivered result: a second of computing for the largest. A page has a worker do it, by
- * `createRequester({ openResult })`.
+ * Decrypts and hashes a delivered result, which takes about a second for the largest. A web page can run it in a worker
+ * via `createRequester({ openResult })`.
  *
- * @param parameters Delivery and keys.
- * @throws FatalError `SEAL_DOES_NOT_OPEN` when it was sealed to another key, for another job or by another provider, or was changed.
+ * @throws FatalError `SEAL_DOES_NOT_OPEN` if it's for another key, job or provider, or was tampered with.
  */
 export async function openResult({
   encryptionPrivateKey,

@@ -29,28 +29,29 @@ import { sealKeyWraps } from "./seal-key-wraps.ts";
 
 /** Options of {@link openSelectedJob}. */
 export type OpenSelectedJobOptions = {
-  /** Stops between steps; what was sent stays sent, and the next call goes on from there. */
+  /** Stops between steps. It doesn't cancel what was sent, and the next call resumes from there. */
   readonly signal?: AbortSignal;
   /**
-   * How a missing balance is paid in: `permit` in the transaction that opens, `deposit` before it, `none` not at all. `auto`,
-   * the default: with the opening in one batch where the wallet can (EIP-5792), else by permit where token and wallet can.
+   * How a shortfall is deposited: by `permit` in the same transaction, by a `deposit` before it, or not at all
+   * (`none`). The default, `auto`, uses a call batch (EIP-5792) if the wallet supports it, or else a permit if the
+   * token and wallet support that.
    */
   readonly funding?: Funding;
-  /** For each receipt, milliseconds. Default 180,000. */
+  /** How long to wait for each receipt, in milliseconds. Default 180,000. */
   readonly timeoutMs?: number;
   /**
-   * Set after looking at the wallet's history, when a wallet never answered whether it sent: says that nothing is pending.
-   * Default false.
+   * If the wallet never reported whether it sent a transaction, check its history, and set this to confirm that nothing
+   * is pending. Default false.
    */
   readonly nothingIsPending?: boolean;
   /**
-   * Waits for what was sent before and sends nothing new. Default false. When an earlier transaction was cancelled or replaced, that is
-   * said with `TRANSACTION_REPLACED`; a call without this option then opens the job.
+   * Only waits for earlier transactions, and sends nothing new. If one was canceled or replaced, it throws
+   * `TRANSACTION_REPLACED`, and a call without this option then opens the job. Default false.
    */
   readonly onlyLook?: boolean;
   /**
-   * Asks the wallet to send what still waits for a block again, with a higher fee and the same number. Default false. A local account
-   * does so by itself.
+   * Asks the wallet to resend a pending transaction with the same nonce and a higher fee. Local accounts do this
+   * automatically. Default false.
    */
   readonly raiseFee?: boolean;
 };
@@ -58,25 +59,22 @@ export type OpenSelectedJobOptions = {
 /** A job that is open. */
 export type OpenedJob = {
   readonly jobId: Hex;
-  /** Transaction that opened it, when this store sent it. */
+  /** The transaction that opened it, if it was sent from this store. */
   readonly hash?: Hex;
-  /** Base units. */
+  /** In base units. */
   readonly escrow: bigint;
-  /** True when it was open already, or an earlier transaction was found again. */
+  /** Whether it was already open, or an earlier transaction was found. */
   readonly resumed: boolean;
 };
 
 /**
- * Opens a job with the selected panel. Looks at the chain before it sends anything, stores every transaction before its
- * broadcast, and goes on from whatever an earlier call left: a job is paid once, wherever a process dies.
+ * Opens a job with the selected panel. It checks the chain before sending, journals every transaction before its
+ * broadcast, and resumes an earlier call, so a job is paid for only once, even after a crash.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param selection The panel; the stored one when absent.
- * @param options Signal, funding, time limit.
- * @throws FatalError `SELECTION_INCOMPLETE`, `SELECTION_MISSING`, `OFFERS_REFUSED` (select again), `OFFER_DOUBTFUL` (who
- * signed may not see the package; select again without them), and everything that
- * `openJob` and `deposit` throw; RetryableError `TRANSACTION_UNKNOWN`, `PACKAGE_NOT_ON_RELAYS`, `FUNDS_MISSING`
+ * @param selection Default: the stored panel.
+ * @throws FatalError `SELECTION_INCOMPLETE`, `SELECTION_MISSING`, `OFFERS_REFUSED` (select again), `OFFER_DOUBTFUL` (a
+ *   signer isn't proven, so select again without that offer), and the errors of `openJob` and `deposit`; RetryableError
+ *   `TRANSACTION_UNKNOWN`, `PACKAGE_NOT_ON_RELAYS`, `FUNDS_MISSING`.
  */
 export async function openSelectedJob(
   context: RequesterContext,
@@ -92,15 +90,15 @@ export async function openSelectedJob(
   try {
     return await openAnew(context, await requireRecord(context, jobId), selection, options);
   } catch (error) {
-    // Somebody with the same key store, or this process before it died, was faster: the job is open, and paid once. Or a wallet
-    // sent it again with a higher fee while nobody looked.
+    // Another user of this key store, or this process before a crash, already opened and paid for the job. Or the
+    // wallet sped up the transaction while nobody was watching.
     const mayBeOpen = isQuorateError(error, "JOB_ALREADY_OPENED") || isQuorateError(error, "TRANSACTION_REPLACED");
     if (!mayBeOpen || (await getJob(context.client, { jobId })).phase === "none") throw error;
     return { jobId, escrow: storedEscrow(await requireRecord(context, jobId)), resumed: true };
   }
 }
 
-/** Opens a job that nothing was sent for yet, or nothing that has an effect. */
+/** Opens a job that has no pending or successful transaction. */
 async function openAnew(
   context: RequesterContext,
   before: JobRecord,
@@ -117,12 +115,9 @@ async function openAnew(
 }
 
 /**
- * Checks and stores the panel of a job, and makes the call that opens it.
+ * Checks and stores a job's panel, and encodes the call that opens it.
  *
- * @param context The requester's context.
- * @param before Record of the job.
- * @param selection The panel; the stored one when absent.
- * @param signal Stops between steps.
+ * @param selection Default: the stored panel.
  */
 export async function prepareOpening(
   context: RequesterContext,
@@ -146,7 +141,7 @@ export async function prepareOpening(
   };
 }
 
-/** Why what was sent for a job did not open it. */
+/** The error for an earlier transaction that didn't open the job. */
 async function withoutEffect({ client }: RequesterContext, { jobId, transactions }: JobRecord): Promise<QuorateError> {
   const last = transactions.at(-1);
   if (last === undefined) {
@@ -177,13 +172,7 @@ async function finishEarlier(
   return found === undefined ? undefined : opened(found.hash);
 }
 
-/**
- * Sends for jobs: the record of each keeps what was sent.
- *
- * @param context The requester's context.
- * @param jobIds Jobs. If there are several, their records know of the same transactions.
- * @param options Signal, time limit.
- */
+/** A sender that journals to each job's record. Several records must already list the same transactions. */
 export function senderOf(
   context: RequesterContext,
   jobIds: readonly [Hex, ...Hex[]],
@@ -205,7 +194,10 @@ function storedEscrow({ request, selection }: JobRecord): bigint {
   return selection === undefined ? 0n : escrowOf(termsOf(request, selection.spares, selection.offers));
 }
 
-/** Fixes the panel with its key wraps, before anything is sent: sealing is random, and a repeated `open` should be the same call. */
+/**
+ * Stores the panel with its key wraps before anything is sent. Encryption is randomized, and a retry should send the
+ * same call.
+ */
 async function storeSelection(
   context: RequesterContext,
   record: JobRecord,
@@ -250,7 +242,7 @@ async function storeSelection(
   return next;
 }
 
-/** Who signed an offer can read the package as soon as its key wrap leaves, which a simulation is enough for. */
+/** An offer's signer can read the package as soon as its key wrap leaves this machine, even in a simulation. */
 async function requireBacking(
   context: RequesterContext,
   record: JobRecord,
@@ -276,10 +268,10 @@ async function requireBacking(
   );
 }
 
-/** Blocks that relays are asked about at a time. */
+/** How many blocks to look up on the relays concurrently. */
 const CHECKS_AT_ONCE = 6;
 
-/** A package that nobody can fetch ends in reports, for call-out fees. */
+/** If nobody can fetch the package, providers report that, and the requester still pays the no-result fee. */
 async function requirePackage({ relays }: RequesterContext, record: JobRecord, signal?: AbortSignal): Promise<void> {
   const options = signal === undefined ? {} : { signal };
   const check = (cid: string) => relays.checkBlock?.(cid, options) ?? relays.getBlock(cid, options);

@@ -12,12 +12,11 @@ import { prepareOpening, senderOf } from "./open-selected-job.ts";
 export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };
 
 /**
- * Tries to open jobs in one transaction, which saves about 60,000 gas for each further one. It's noted in the record of each before
- * the broadcast. Call `openSelectedJob` for each afterwards: that finds the job open, opens it alone, or says why it can't.
+ * Tries to open several jobs in one transaction, which saves about 60,000 gas per additional job. It's journaled in
+ * each job's record before the broadcast. Call `openSelectedJob` for each afterward, which finds it open, opens it
+ * alone, or says why it can't.
  *
- * @param context The requester's context.
- * @param jobs Jobs. Those that something was sent for before are left out.
- * @param signal Stops between steps; what was sent stays sent.
+ * @param jobs Those with an earlier transaction are skipped.
  * @throws RetryableError `TRANSACTION_UNKNOWN`; the signal's reason.
  */
 export async function openTogether(
@@ -25,7 +24,7 @@ export async function openTogether(
   jobs: readonly SelectedJob[],
   signal?: AbortSignal,
 ): Promise<void> {
-  // Somebody who turns this down in a wallet would be asked again for every job.
+  // A user who declines this prompt would otherwise be asked again for every job.
   if (jobs.length < 2 || accountOf(context.client).type !== "local") return;
   const options = signal === undefined ? {} : { signal };
   const prepared = await Promise.allSettled(
@@ -51,7 +50,7 @@ export async function openTogether(
   } catch (error) {
     signal?.throwIfAborted();
     if (isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;
-    // The money may do for some of them, or a provider's balance for some of its bonds.
+    // The funds may cover only some of the jobs, or a provider's balance only some of its bonds.
     context.logger.info("open.not-together", { jobs: all.length, error });
   }
 }

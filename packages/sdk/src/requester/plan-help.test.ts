@@ -9,7 +9,7 @@ import { planHelp } from "./plan-help.ts";
 const OPENED = 1_000;
 const noMessages = { offers: 0, commitments: [], openings: [], deliveries: [] };
 
-/** Two seats, a spare; windows of 600 s and 300 s. */
+/** Two seats and a spare, with windows of 600 s and 300 s. */
 function factsOf(changes: Partial<JobFacts> = {}): JobFacts {
   const request = buildRequest({ seats: 2, quorum: 2, spares: 1, shadows: 1, commitWindow: 600, revealWindow: 300 });
   return {
@@ -36,7 +36,7 @@ const bothCommitted = factsOf({
     { place: 0, commitment: testHash(10) },
     { place: 1, commitment: testHash(11) },
   ],
-  lastCommitAt: OPENED + 200, // later than the time of a silent shadow
+  lastCommitAt: OPENED + 200, // After the deadline for a silent shadow.
 });
 const carried = (place: number): { place: number; commitment: `0x${string}`; signature: `0x${string}` } => ({
   place,
@@ -52,32 +52,32 @@ const plan = (
   open: readonly number[] = [],
 ) => planHelp({ facts, now, mode, commitments: places.map(carried), openings: open.map(opening) });
 
-test("commitments wait for half of the window, then all of them go together", () => {
+test("waits for half of the window, then submits all commitments together", () => {
   assert.equal(plan(factsOf(), OPENED + 299, "late", [0, 1]), undefined);
   const due = plan(factsOf(), OPENED + 300, "late", [0, 1]);
   assert.deepEqual(due, { action: "carry-commitments", commitments: [carried(0), carried(1)] });
   assert.equal(plan(factsOf(), OPENED + 1, "always", [0])?.action, "carry-commitments");
 });
 
-test("where votes may come by a set, commitments wait for half of the window whatever was asked for", () => {
+test("always waits for half of the window if set votes are allowed", () => {
   const { request, ...rest } = factsOf();
   const bySets = { ...rest, request: { ...request, flags: Flag.SetVotes } };
   assert.equal(plan(bySets, OPENED + 299, "always", [0, 1]), undefined);
   assert.equal(plan(bySets, OPENED + 300, "always", [0, 1])?.action, "carry-commitments");
 });
 
-test("what can no longer count is not carried: a spare without a seat, a second commitment, a late one", () => {
+test("skips commitments that can't count: an unseated spare's, a duplicate and a late one", () => {
   assert.equal(plan(factsOf(), OPENED + 400, "late", [2]), undefined);
   assert.equal(plan(factsOf({ committed: [0], lastCommitAt: OPENED + 1 }), OPENED + 400, "late", [0]), undefined);
   const late = plan(factsOf(), OPENED + 600, "always", [0]);
   assert.equal(late?.action, "promote", "the seat is vacant by now");
 });
 
-test("a shadow's commitment is carried like a seat's", () => {
+test("submits a shadow's commitment like a seat's", () => {
   assert.equal(plan(factsOf(), OPENED + 300, "late", [3])?.action, "carry-commitments");
 });
 
-test("a vacant seat gets its spare once half of the time for it is over, and never after its end", () => {
+test("promotes a spare after half of the promotion window, and never after its end", () => {
   const half = factsOf({ committed: [0], lastCommitAt: OPENED + 1 });
   assert.equal(plan(half, OPENED + 600), undefined);
   assert.equal(plan(half, OPENED + 750)?.action, "promote");
@@ -88,12 +88,12 @@ test("a vacant seat gets its spare once half of the time for it is over, and nev
   assert.equal(plan(declined, OPENED + 500)?.action, "promote");
 });
 
-test("without a spare left nothing is promoted", () => {
+test("promotes nothing if no spare is left", () => {
   const none = factsOf({ declined: [1, 2], lastDeclineAt: OPENED + 100 });
   assert.equal(plan(none, OPENED + 550, "always"), undefined);
 });
 
-test("openings wait for half of the reveal window, and those on chain are not repeated", () => {
+test("submits reveals after half of the reveal window, except those already on chain", () => {
   const revealing = { ...bothCommitted, openings: [{ place: 0, outcome: 1, resultHash: testHash(5) }] };
   assert.equal(plan(revealing, OPENED + 349, "late", [], [0, 1]), undefined);
   assert.deepEqual(plan(revealing, OPENED + 350, "late", [], [0, 1]), {
@@ -103,7 +103,7 @@ test("openings wait for half of the reveal window, and those on chain are not re
   assert.equal(plan(revealing, OPENED + 350, "late", [], [0]), undefined);
 });
 
-test("a job that nobody settles is settled after a grace, and at once when asked to", () => {
+test("settles an unsettled job after a grace period, or immediately if asked to", () => {
   const end = OPENED + 200 + 300;
   assert.equal(plan(bothCommitted, end), undefined);
   assert.equal(plan(bothCommitted, end, "always")?.action, "settle");
@@ -111,7 +111,7 @@ test("a job that nobody settles is settled after a grace, and at once when asked
   assert.equal(plan(bothCommitted, end + 150)?.action, "settle");
 });
 
-test("self-help that is off, and a settled job, plan nothing", () => {
+test("plans nothing if the keeper fallback is off or the job is settled", () => {
   assert.equal(plan(bothCommitted, OPENED + 10_000, "off"), undefined);
   const settled = {
     status: JobStatus.Inconclusive,
@@ -129,7 +129,7 @@ test("self-help that is off, and a settled job, plan nothing", () => {
 const viewAt = (facts: JobFacts | undefined, timestamp: number) =>
   jobViewOf({ jobId: testHash(1), facts, head: { number: 1, timestamp }, messages: noMessages, help: [] });
 
-test("a view says what each place is at, and turns with the clock of the chain", () => {
+test("a view shows each place's state, and changes with chain time", () => {
   assert.equal(viewAt(undefined, OPENED).statusName, "none");
   assert.deepEqual(
     viewAt(factsOf(), OPENED + 1).panel.map(({ state }) => state),
@@ -162,7 +162,7 @@ test("a view says what each place is at, and turns with the clock of the chain",
   assert.equal(revealing.panel[3]?.state, "released");
 });
 
-test("two views are the same when only the block differs", () => {
+test("two views are equal if only the block differs", () => {
   const view = viewAt(factsOf(), OPENED + 1);
   assert.equal(sameView(view, viewAt(factsOf(), OPENED + 2)), true);
   assert.equal(sameView(view, viewAt(factsOf(), OPENED + 600)), false);

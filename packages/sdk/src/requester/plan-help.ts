@@ -11,22 +11,20 @@ import {
 } from "@quorate/core";
 import type { SelfHelp } from "./context.ts";
 
-/** Something the requester can do for a job in place of others. */
+/** A transaction that the requester can send as a fallback keeper. */
 export type HelpPlan =
   | { readonly action: "carry-commitments"; readonly commitments: readonly CarriedCommitment[] }
   | { readonly action: "promote" }
   | { readonly action: "carry-openings"; readonly openings: readonly Opening[] }
   | { readonly action: "settle" };
 
-/** Longest wait before the requester settles in place of those who earn the carrier fee, seconds. */
+/** The longest that the requester waits for someone else to settle and earn the settlement fee. */
 const MAX_SETTLE_GRACE_S = 300;
 
 /**
- * What the requester should do now in place of others: nothing while there is time for them, something once half of the
- * window is over.
+ * Picks the requester's next keeper action, if any. Providers get the first half of each window to act themselves.
  *
- * @param input Facts, time of the chain (unix s), verified messages, mode.
- * @returns The one thing to do, or undefined.
+ * @param input `now` is chain time in Unix seconds.
  */
 export function planHelp(input: {
   readonly facts: JobFacts;
@@ -47,8 +45,8 @@ export function planHelp(input: {
         const deadline = status.deadlines[status.occupants.indexOf(place)] ?? facts.openedAt + commitWindow;
         return 2 * (deadline - now) <= commitWindow;
       });
-      // One that is due takes the others along: a carried commitment costs little more than none.
-      // Where votes may come by a set, the first half of the window is for that.
+      // Once one commitment is due, submit the others with it, since each extra one costs little. With set votes, the
+      // first half of the window is reserved for the set.
       const isSetTime = (facts.request.flags & Flag.SetVotes) !== 0 && 2 * (now - facts.openedAt) < commitWindow;
       if (open.length > 0 && ((always && !isSetTime) || isDue))
         return { action: "carry-commitments", commitments: open };

@@ -1,17 +1,18 @@
 import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 
-/** Runs a package; the shape of the sandbox's `runPackage`. */
+/** A function like the sandbox's `runPackage`. */
 export type PackageRunner = (pkg: Package, options?: { readonly signal?: AbortSignal }) => Promise<RunResult>;
 
 /**
- * Runs a package here with the engine that providers use: a function that fails at home fails n times for money elsewhere.
+ * Runs a package locally with the providers' engine. A program that fails here would fail at every provider, and you
+ * would still pay.
  *
- * The engine is loaded on first use, so that programs that never preview do not carry it.
+ * The engine is loaded on first use, so apps that never preview don't load it.
  *
- * @param pkg Manifest and files.
- * @param options Signal; another runner, for example one in a process of its own.
- * @returns What an honest provider would vote. A report says that this process can't tell: providers have more stack and memory.
+ * @param options `run` replaces the runner, for example with one that uses a separate process.
+ * @returns What an honest provider would vote. A report means that this process can't tell, because providers have more
+ *   stack and memory.
  */
 export async function previewPackage(
   pkg: Package,

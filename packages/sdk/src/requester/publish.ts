@@ -5,7 +5,7 @@ import { announceJob } from "../actions/announce-job.ts";
 import type { RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 
-/** Where the encrypted package lies. */
+/** Which relays hold the encrypted package. */
 export type UploadReport = {
   /** Relays that hold every block. */
   readonly complete: readonly string[];
@@ -14,14 +14,12 @@ export type UploadReport = {
 };
 
 /**
- * Uploads an encrypted package and reads its root back.
+ * Uploads an encrypted package, and reads its root back.
  *
- * @param context The requester's context.
- * @param blocks Root first, then the leaves.
- * @param signal Stops the upload; it can be repeated.
- * @param until Blocks that relays keep until then anyway aren't sent: only for public ones, which other jobs name too. Unix s.
- * @returns Where it lies.
- * @throws RetryableError `PACKAGE_NOT_STORED` when fewer relays than asked for hold every block.
+ * @param blocks The root, then the leaves.
+ * @param until In Unix seconds. Skips blocks that relays already keep until then. Only use it for public blocks that
+ *   other jobs share.
+ * @throws RetryableError `PACKAGE_NOT_STORED` if too few relays hold every block.
  */
 export async function uploadPackage(
   context: RequesterContext,
@@ -32,7 +30,7 @@ export async function uploadPackage(
   const options = signal === undefined ? {} : { signal };
   let complete = new Set(context.relays.urls);
   const incomplete = new Map<string, QuorateError>();
-  // Leaves first: a root that can be read promises leaves that can be read.
+  // Upload the leaves first, so that a readable root implies readable leaves.
   for (const { cid, bytes } of [...blocks].reverse()) {
     const report = await context.relays.putBlock(cid, bytes, { ...options, until });
     complete = new Set(report.accepted.filter((url) => complete.has(url)));
@@ -46,7 +44,7 @@ export async function uploadPackage(
     );
   }
   const root = blocks[0];
-  // Read back through the client, which checks the bytes: "accepted" is only a relay's word.
+  // Read it back through the client, which verifies the bytes, rather than trusting the relay's "accepted".
   if (root !== undefined) await context.relays.getBlock(root.cid, options);
   return { complete: [...complete], incomplete: [...incomplete].map(([url, error]) => ({ url, error })) };
 }
@@ -60,24 +58,21 @@ function describeFailures(failures: ReadonlyMap<string, QuorateError>): string {
 /** How a request reaches providers. */
 export type PublishVia = "relays" | "chain" | "both";
 
-/** What became of a request. */
+/** Where a request was published. */
 export type PublishReport = {
-  /** Relays that took it; of an announced request its requirements. */
+  /** The relays that accepted the request or, if it was announced on chain, its requirements. */
   readonly relays: readonly string[];
-  /** Transaction that announced it, if any. */
+  /** The transaction that announced it, if any. */
   readonly announcement?: `0x${string}` | undefined;
 };
 
 /**
- * Publishes a request to providers: signed on relays, as an event on chain, or both. An event holds only the hash of the
- * requirements; their document goes to the relays first, where it needs no signature of the requester: it proves itself by its hash.
+ * Publishes a request to providers: as a signed relay message, as an on-chain event, or both. An event only has the
+ * hash of the requirements, so they're uploaded to the relays first. That needs no signature from the requester,
+ * because the hash authenticates them.
  *
- * @param context The requester's context.
- * @param record Stored record of the job.
- * @param options Way, signal.
- * @returns Where it was published.
- * @throws FatalError `SIGNER_MISSING` for relays without a key that signs envelopes; RetryableError `REQUEST_NOT_PUBLISHED`, before
- *   anything is sent to the chain.
+ * @throws FatalError `SIGNER_MISSING` if nothing can sign relay messages; RetryableError `REQUEST_NOT_PUBLISHED`,
+ *   before any transaction is sent.
  */
 export async function publishRequest(
   context: RequesterContext,
@@ -116,7 +111,7 @@ export async function publishRequest(
   return { relays, announcement: hash };
 }
 
-/** Puts a message on the topic of requests; returns the relays that took it. */
+/** Posts a message to the requests topic, and returns the relays that accepted it. */
 async function send(
   context: RequesterContext,
   until: number,

@@ -15,11 +15,10 @@ export type ReadJobsParameters = {
 };
 
 /**
- * Reads all jobs of a market up to the newest block: what `buildHistory` counts.
+ * Reads all of a market's jobs up to the latest block, as input for `buildHistory`.
  *
- * @param parameters Market, nodes, first block.
- * @returns Facts of each job, in the order of opening.
- * @throws What the follower throws: `CHAIN_MISMATCH`, `SOURCE_UNAVAILABLE`.
+ * @returns Each job's facts, in the order they were opened.
+ * @throws The follower's errors: `CHAIN_MISMATCH`, `SOURCE_UNAVAILABLE`.
  */
 export async function readJobs(parameters: ReadJobsParameters): Promise<readonly JobFacts[]> {
   const { domain, sources, fromBlock, signal, clock, logger } = parameters;
@@ -44,7 +43,7 @@ export async function readJobs(parameters: ReadJobsParameters): Promise<readonly
   for (const { event } of events) {
     const { jobId } = event.args;
     const before = jobs.get(jobId);
-    // A job that was opened before the first block cannot be understood from its later events.
+    // A job that was opened before the first block can't be reconstructed from its later events.
     if (before === undefined && event.eventName !== "JobOpened") continue;
     jobs.set(jobId, foldJobEvent(before, event));
   }

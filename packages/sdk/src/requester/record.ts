@@ -12,25 +12,25 @@ import * as z from "zod";
 import type { AskedBatch, SentTransaction as JournaledTransaction } from "../internal/send-journal.ts";
 import { hexSchema as hex } from "../queries/schemas.ts";
 
-/** Characters of a job's label. */
+/** The maximum length of a job's label, in characters. */
 export const MAX_LABEL = 200;
 
-/** Something the requester sent for a job, stored before it was broadcast. */
+/** A job's transaction, as it's journaled before its broadcast. */
 export type SentTransaction = JournaledTransaction<"approve" | "deposit" | "open">;
 
-/** The panel that was fixed for `open`, key wraps included. */
+/** The panel that is passed to `open`, including key wraps. */
 export type StoredSelection = {
-  /** Spares among `offers`. */
+  /** How many of `offers` are spares. */
   readonly spares: number;
-  /** Seats, spares, shadows. */
+  /** Seats first, then spares, then shadows. */
   readonly offers: readonly SignedOffer[];
   /** Why each was chosen, in the order of `offers`. */
   readonly reasons: readonly { readonly role: PlaceRole; readonly reasons: readonly string[] }[];
 };
 
 /**
- * Everything that a requester needs to come back to a job: with it and the chain, nothing else has to survive.
- * Holds secrets: whoever has it reads the package and the result.
+ * Everything that a requester needs to resume a job, apart from the chain. It's secret: anyone who has it can read the
+ * package and the result.
  */
 export type JobRecord = {
   readonly version: 1;
@@ -38,30 +38,36 @@ export type JobRecord = {
   readonly chainId: number;
   readonly market: Address;
   readonly request: Request;
-  /** Of the package; the widest possible ones for a job that was found again on chain, where only their hash stands. */
+  /**
+   * The package's requirements. A job that was recovered from the chain has the loosest possible ones, because the
+   * chain only has their hash.
+   */
   readonly requirements: Requirements;
   /** Root of the encrypted package. */
   readonly packageCid: string;
-  /** 32 bytes; secret. */
+  /** 32 bytes. Keep it secret. */
   readonly packageKey: Hex;
-  /** X25519, the private half of `request.encryptionKey`; secret. */
+  /** The X25519 private key for `request.encryptionKey`. Keep it secret. */
   readonly encryptionPrivateKey: Hex;
-  /** For people; never leaves the store. */
+  /** Your name for the job. It stays in the store. */
   readonly label?: string | undefined;
-  /** Unix ms. */
+  /** In Unix milliseconds. */
   readonly createdAt: number;
-  /** Newest block when the record was made: every event of the job lies after it. */
+  /** The latest block when the record was created. All of the job's events come after it. */
   readonly createdAtBlock: number;
-  /** Set once the package lies on relays and the request was published or announced. Unix ms. */
+  /** When the package was uploaded and the request published or announced, in Unix milliseconds. */
   readonly publishedAt?: number | undefined;
   readonly selection?: StoredSelection | undefined;
   /** What an honest provider votes, according to a local run. Any other settled result is refused. */
   readonly localVote?: { readonly outcome: number; readonly resultHash: Hex } | undefined;
-  /** In the order of sending. */
+  /** Oldest first. */
   readonly transactions: readonly SentTransaction[];
-  /** Set while a wallet has been asked to send and has not answered: its answer may have been lost. Unix ms. */
+  /**
+   * When the wallet was asked to send, in Unix milliseconds. It stays set until the wallet responds, which it may never
+   * do.
+   */
   readonly askedWalletAt?: number | undefined;
-  /** Calls that the wallet was asked to send as one (EIP-5792); set together with `askedWalletAt`. */
+  /** The call batch (EIP-5792) that the wallet was asked to send. It's set together with `askedWalletAt`. */
   readonly askedBatch?: AskedBatch<SentTransaction["purpose"]> | undefined;
 };
 
@@ -125,20 +131,15 @@ const recordSchema = z.strictObject({
   askedBatch: z.strictObject({ purpose: purposeSchema, id: z.string().max(4096) }).optional(),
 });
 
-/**
- * A record as JSON text.
- *
- * @param record The record.
- */
+/** Serializes a job record as JSON. */
 export function encodeJobRecord(record: JobRecord): string {
   return JSON.stringify(z.encode(recordSchema as unknown as z.ZodType<JobRecord, unknown>, record));
 }
 
 /**
- * Reads a record.
+ * Parses the output of {@link encodeJobRecord}.
  *
- * @param text What `encodeJobRecord` wrote.
- * @throws FatalError `KEY_STORE_DAMAGED` naming the fields that are wrong, never their values.
+ * @throws FatalError `KEY_STORE_DAMAGED`, which names the invalid fields but never their values.
  */
 export function decodeJobRecord(text: string): JobRecord {
   let json: unknown;

@@ -27,41 +27,39 @@ export type RequestJobParameters = {
   readonly wishes: JobWishes;
   /** How providers learn of it. Default `relays`. */
   readonly via?: PublishVia;
-  /** For people; stays in the key store. */
+  /** Your name for the job. It stays in the key store. */
   readonly label?: string;
   /**
-   * Default: 32 random bytes. Where keys are derived only the lower half of it is taken and the rest is random, since another
-   * machine with the same wallet may use the same number; all of it if the package is encrypted under its key (`deriveJobKeys`).
+   * Default: 32 random bytes. With derived keys, only its lower half is used and the rest is random, because another
+   * machine with the same wallet may pick the same nonce. All of it is used if the package is already encrypted with
+   * its key (`deriveJobKeys`).
    */
   readonly nonce?: bigint;
   /**
-   * Lets everybody read program, data and result from the start: the keys follow from the request itself. Anybody can then certify the
-   * result. Default false.
+   * Lets everyone read the program, data and result, by deriving the keys from the request itself. Anyone can then
+   * certify the result. Default false.
    */
   readonly public?: boolean;
 };
 
-/** A job that providers can offer for. */
+/** A published job that is waiting for offers. */
 export type RequestedJob = {
   readonly jobId: Hex;
   readonly request: Request;
-  /** The most that opening can escrow, base units. */
+  /** The most that opening it can put in escrow, in base units. */
   readonly escrowBound: bigint;
   readonly record: JobRecord;
-  /** Relays that lack package or request; the job goes on with the others. */
+  /** Relays that didn't get the package or the request. The job continues with the others. */
   readonly missingRelays?: readonly string[];
 };
 
 /**
- * Requests a job: makes its keys and stores them durably, uploads the encrypted package, publishes the request. Nothing leaves
- * the machine before its keys are stored.
+ * Requests a job: creates and stores its keys, uploads the encrypted package, and publishes the request. Nothing leaves
+ * this machine until the keys are stored durably.
  *
- * @param context The requester's context.
- * @param parameters Package, wishes, way.
- * @param options Signal; secret that keys are derived from.
- * @returns The job, ready for `collectOffers`.
- * @throws FatalError `INVALID_REQUEST_…`, `JOB_KNOWN`, `NONCE_USED` (derived keys only); RetryableError `PACKAGE_NOT_STORED`, `REQUEST_NOT_PUBLISHED`, `RELAY_PUBLISH_FAILED`:
- * call `continueRequest` with the same package.
+ * @throws FatalError `INVALID_REQUEST_…`, `JOB_KNOWN`, `NONCE_USED` (derived keys only); RetryableError
+ *   `PACKAGE_NOT_STORED`, `REQUEST_NOT_PUBLISHED` or `RELAY_PUBLISH_FAILED`, after which you call `continueRequest`
+ *   with the same package.
  */
 export async function requestJob(
   context: RequesterContext,
@@ -106,13 +104,10 @@ export async function requestJob(
 }
 
 /**
- * Uploads and publishes what `requestJob` had stored when it was interrupted. May be repeated.
+ * Finishes uploading and publishing after an interrupted `requestJob`. Safe to repeat.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param parameters The same manifest and files, under whatever key; way.
- * @param signal Stops between steps.
- * @throws FatalError `PACKAGE_DIFFERS`; what `uploadPackage` and `publishRequest` throw.
+ * @param parameters The same manifest and files, encrypted with any key.
+ * @throws FatalError `PACKAGE_DIFFERS`; the errors of `uploadPackage` and `publishRequest`.
  */
 export async function continueRequest(
   context: RequesterContext,
@@ -122,7 +117,7 @@ export async function continueRequest(
 ): Promise<RequestedJob> {
   const record = await requireRecord(context, jobId);
   const packageKey = hexToBytes(record.packageKey);
-  // After a restart only the files are left: under the stored key they give the same blocks again.
+  // After a restart only the files are left, but encrypting them with the stored key gives the same blocks.
   const prepared = equalBytes(parameters.prepared.packageKey, packageKey)
     ? parameters.prepared
     : await context.makePackage({ ...parameters.prepared.package, packageKey });
@@ -143,7 +138,7 @@ async function sendRequest(
   signal: AbortSignal | undefined,
 ): Promise<RequestedJob> {
   const { expiry, commitWindow } = record.request;
-  // Interpreters and the like: most relays have them already.
+  // Most relays already have shared files such as interpreters.
   const shared = await uploadPackage(context, prepared.sharedBlocks ?? [], signal, expiry + 2 * commitWindow);
   const uploaded = await uploadPackage(context, prepared.encrypted.blocks, signal);
   const published = await publishRequest(context, record, { via, ...(signal === undefined ? {} : { signal }) });
@@ -156,10 +151,10 @@ async function sendRequest(
   return { jobId, request, escrowBound: escrowBoundOf(request), record: next, missingRelays };
 }
 
-/** Package keys that a request of this process has used. */
+/** The package keys that this process has used in a request. */
 const requestedKeys = new WeakSet<Uint8Array>();
 
-/** A package under a key that no other request has: two requests of one package would be seen to be the same. */
+/** Gives the package a key that no other request has, so that two requests for one package can't be linked. */
 async function keysOf(
   context: RequesterContext,
   { prepared, nonce }: RequestJobParameters,
@@ -175,7 +170,7 @@ async function keysOf(
   let unique = randomNonce();
   if (nonce !== undefined) {
     await refuseUsedNonce(context, requester, nonce);
-    // Whoever derived the key beforehand has encrypted under it already, where it does not hold up a page.
+    // The caller may already have derived the key and encrypted the package, for example in a worker.
     const { packageKey, encryption } = await deriveJobKeys(secret, nonce, domain);
     if (equalBytes(prepared.packageKey, packageKey)) return { prepared, encryption, nonce };
     unique = ((unique >> 128n) << 128n) | lowerHalf(nonce);
@@ -192,7 +187,7 @@ function randomNonce(): bigint {
   return bytesToBigInt(crypto.getRandomValues(new Uint8Array(32)));
 }
 
-/** Derived keys depend on the nonce: a second package under the same one would be encrypted under the same key. */
+/** Derived keys depend on the nonce, so reusing a nonce would reuse a key. */
 async function refuseUsedNonce(context: RequesterContext, requester: Address, nonce: bigint): Promise<void> {
   const { chainId, market } = context.domain;
   const used = (await context.keyStore.list()).some(

@@ -32,7 +32,7 @@ function requestOf(wishes: Partial<JobWishes> = {}): ReturnType<typeof buildRequ
   });
 }
 
-test("a request with nothing but token and price is one that the market opens", () => {
+test("a request with only a token and a price is valid", () => {
   const request = requestOf();
   assert.deepEqual(
     [request.seats, request.quorum, request.spares, request.shadows, request.bond, request.carrierFee, request.expiry],
@@ -42,7 +42,7 @@ test("a request with nothing but token and price is one that the market opens", 
   assert.notEqual(requestOf().nonce, request.nonce);
 });
 
-test("wishes that the market would refuse are refused here by name", async () => {
+test("rejects invalid options with the field's name", async () => {
   for (const [wishes, code] of [
     [{ quorum: 1 }, "INVALID_REQUEST_QUORUM"],
     [{ seats: 16 }, "INVALID_REQUEST_PLACES"],
@@ -54,7 +54,7 @@ test("wishes that the market would refuse are refused here by name", async () =>
   }
 });
 
-test("no panel that the request allows escrows more than its bound, and the dearest one escrows it", () => {
+test("no allowed panel exceeds the escrow bound, and the most expensive one reaches it", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 8 }),
@@ -79,7 +79,7 @@ test("no panel that the request allows escrows more than its bound, and the dear
   );
 });
 
-test("a package is encrypted under a fresh key each time, and opens only under its own", async () => {
+test("encrypts each package with a fresh key, and only that key decrypts it", async () => {
   const again = makePackage({ manifest: buildManifest(), files: new Map([["main.js", 'print("42")']]) });
   assert.notDeepEqual(again.packageKey, prepared.packageKey);
   assert.notEqual(again.encrypted.root, prepared.encrypted.root);
@@ -89,7 +89,7 @@ test("a package is encrypted under a fresh key each time, and opens only under i
   await assertCode(() => decryptPackage(fetched, again.packageKey), "PACKAGE_MISMATCH");
 });
 
-test("a preview runs the package itself with the given runner", async () => {
+test("a preview runs the package with the given runner", async () => {
   const usage = { fuel: 1, memoryBytes: 1, outputBytes: 1, elapsedMs: 1 };
   const seen: unknown[] = [];
   const result = await previewPackage(prepared.package, {
@@ -105,7 +105,7 @@ test("a preview runs the package itself with the given runner", async () => {
 const account = privateKeyToAccount(testHash(3));
 const silent = custom({ request: async () => assert.fail("nothing is asked of the node") });
 
-/** How wallets write the last byte: 27 or 28, 0 or 1, or as a bit of s (EIP-2098). */
+/** How wallets encode v: as 27 or 28, as 0 or 1, or packed into s (EIP-2098). */
 const spellings: readonly ((signature: Hex) => Hex)[] = [
   (signature) => signature,
   (signature) => `${signature.slice(0, 130)}${signature.endsWith("1b") ? "00" : "01"}` as Hex,
@@ -125,7 +125,7 @@ function clientOf(signTypedData?: (data: never) => Promise<Hex>): MarketClient {
   return { public: undefined as never, wallet, ...testDomain };
 }
 
-test("keys derived from the wallet are found again, and differ by job and market", async () => {
+test("derived keys are recoverable, and differ by job and market", async () => {
   const secret = await deriveRequesterSecret(clientOf());
   assert.deepEqual(await deriveRequesterSecret(clientOf()), secret);
   const keys = await deriveJobKeys(secret, 1n, testDomain);
@@ -143,7 +143,7 @@ test("keys derived from the wallet are found again, and differ by job and market
   assert.notEqual(`0x${Buffer.from(keys.packageKey).toString("hex")}`, keys.encryption.privateKey);
 });
 
-test("a wallet key gives one secret, however a program writes the end of its signatures", async () => {
+test("a wallet key gives the same secret for every encoding of its signature", async () => {
   const wallets = await Promise.all(
     spellings.map(async (spell) => {
       const client = clientOf(async (data) => spell(await account.signTypedData(data)));
@@ -158,13 +158,13 @@ test("a wallet key gives one secret, however a program writes the end of its sig
     assert.equal(other[0], usual[0]);
     assert.deepEqual([...other].sort(), [...usual].sort());
   }
-  // What earlier versions derived, byte for byte, is among them.
+  // They include exactly what earlier versions derived.
   const data = await signatureOf(clientOf());
   for (const spell of spellings) assert.ok(usual.includes(keccak256(spell(data))));
   assert.equal(usual[0], keccak256(data));
 });
 
-test("a wallet that signs differently each time is refused before keys depend on it", async () => {
+test("rejects a nondeterministic wallet before any key depends on it", async () => {
   let calls = 0;
   const client = clientOf(async () => testHash(++calls));
   await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");

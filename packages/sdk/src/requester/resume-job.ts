@@ -5,25 +5,22 @@ import type { RequesterContext } from "./context.ts";
 import { requireRecord } from "./find-again.ts";
 import type { JobRecord } from "./record.ts";
 
-/** Where a job stands for its requester after a restart. */
+/** A job's state for its requester after a restart. */
 export type ResumedJob = {
   /**
-   * `drafted`: the keys are stored, nothing was published (`continueRequest`). `published`: collect offers. `opening`: a
-   * transaction may be under way (`openJob` without selection goes on). `open`: watch. `settled`: fetch the result.
+   * - `drafted`: the keys are stored, but nothing is published. Call `continueRequest`.
+   * - `published`: collect offers.
+   * - `opening`: a transaction may be pending. Call `openJob` without a selection.
+   * - `open`: watch the job.
+   * - `settled`: fetch the result.
    */
   readonly stage: JobStage;
   readonly record: JobRecord;
-  /** What the contract has stored. */
+  /** The contract's state for the job. */
   readonly job: GetJobReturnType;
 };
 
-/**
- * Where a job stands, from key store and chain.
- *
- * @param context The requester's context.
- * @param jobId Job.
- * @param signal Stops before it begins.
- */
+/** Finds a job's stage from the key store and the chain. */
 export async function resumeJob(
   context: RequesterContext,
   jobId: Hex,

@@ -2,12 +2,10 @@ import { type MarketDomain, type SignedOffer, sealAad, sealTo } from "@quorate/c
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 
 /**
- * Seals the package key to every provider of a panel. Every one of them, spares and shadows included, can read the package
- * from then on.
+ * Encrypts the package key to every provider in a panel, and returns the offers with their key wraps. All of them can
+ * then read the package, including spares and shadows.
  *
- * @param params Job, secret package key, offers in the order of places, market.
- * @returns The offers with their key wraps.
- * @throws FatalError `ZERO_SHARED_SECRET` for an encryption key of low order.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order encryption key.
  */
 export function sealKeyWraps(params: {
   readonly jobId: Hex;

@@ -11,11 +11,8 @@ export type SelectOffersOptions = {
 };
 
 /**
- * Judges offers by the state of now, since balances and standings change while offers are collected, and picks seats, spares and shadows.
- *
- * @param context The requester's context.
- * @param jobId Job.
- * @param received From `collectOffers`.
+ * Picks seats, spares and shadows. It rechecks the offers first, because balances and track records change while offers
+ * are collected.
  */
 export async function selectPanel(
   context: RequesterContext,

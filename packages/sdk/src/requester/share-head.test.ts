@@ -17,7 +17,7 @@ class CountingNode {
   }
 }
 
-test("jobs that are followed together ask the node for its newest block once in a while", async (t) => {
+test("jobs that are followed together share requests for the latest block", async (t) => {
   let now = 1;
   t.mock.method(performance, "now", () => now);
   const node = new CountingNode();

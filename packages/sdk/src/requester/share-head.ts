@@ -1,11 +1,10 @@
 import type { BlockHeader, BlockSource } from "@quorate/chain";
 
 /**
- * A source that repeats its newest block for a moment. Every job is followed on its own, and a hundred of them would otherwise ask the
- * node the same question a hundred times.
+ * Caches a source's latest block briefly. Each job has its own follower, so a hundred jobs would otherwise send the
+ * same request a hundred times.
  *
- * @param source Source of blocks.
- * @param maxAgeMs How long an answer counts, from when it was asked for.
+ * @param maxAgeMs Measured from when the block was requested.
  */
 export function shareHead(source: BlockSource, maxAgeMs: number): BlockSource {
   let newest: { readonly askedAt: number; readonly header: BlockHeader } | undefined;
@@ -16,7 +15,7 @@ export function shareHead(source: BlockSource, maxAgeMs: number): BlockSource {
     if (askedAt > (newest?.askedAt ?? 0)) newest = { askedAt, header };
     return header;
   };
-  // The caller's source may be an instance of a class, whose methods a copy would lose.
+  // The source may be a class instance, and spreading it would lose its methods.
   return new Proxy({} as BlockSource, {
     get(_, name) {
       const member: unknown = Reflect.get(source, name);

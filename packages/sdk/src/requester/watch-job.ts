@@ -16,23 +16,20 @@ import { type HelpPlan, planHelp } from "./plan-help.ts";
 
 /** Options of {@link watchJob}. */
 export type WatchJobOptions = {
-  /** Ends the watch: the iteration returns. */
+  /** Ends the iteration. */
   readonly signal?: AbortSignal;
-  /** Overrides the requester's setting. */
+  /** Overrides the requester's keeper fallback. */
   readonly selfHelp?: SelfHelp;
 };
 
-/** Pause before help that failed is tried again, in blocks' time (seconds). */
+/** How long to wait before retrying a failed keeper action, in chain time. */
 const RETRY_HELP_S = 15;
 
 /**
- * A job's state from now on: one view at once, then one whenever something but the block changed. Needs nothing but the job
- * id, so it works after a restart and on another machine. Ends when the job is settled, or the signal aborts.
+ * Yields a job's current view, then a new one whenever anything but the block changes. It only needs the job ID, so it
+ * works after a restart and on another machine. It ends when the job is settled or the signal aborts.
  *
- * @param context The requester's context.
- * @param jobId Job.
- * @param options Signal, self-help.
- * @throws What the follower throws: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ * @throws The follower's errors: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
  */
 export async function* watchJob(
   context: RequesterContext,
@@ -64,7 +61,7 @@ export async function* watchJob(
     messages = next;
     pulse.fire();
   }).catch((error: unknown) => {
-    // Money depends on the chain alone: without relays the watch goes on.
+    // Funds only depend on the chain, so keep watching without relays.
     if (!signal.aborted) context.logger.warn("watch.relays-failed", { jobId, ...explain(error) });
   });
 
@@ -80,10 +77,10 @@ export async function* watchJob(
       const { facts, head } = now;
       since ??= head.timestamp;
       if (facts !== undefined) helper.consider(facts, head.timestamp, messages);
-      // Also what was taken back before this watch began; a node that is some blocks behind shows it in a moment.
+      // This also catches a reorg from before the watch began. A lagging endpoint will show the job shortly.
       else if (wasOpen || head.timestamp >= since + RETRY_HELP_S) helper.reopen(head.timestamp);
       wasOpen ||= facts !== undefined;
-      // The last view tells of the help that ended the job, too.
+      // The last view also lists the keeper action that ended the job.
       if (now.settlementIsFinal) await helper.stop();
       const view = jobViewOf({
         jobId,
@@ -110,13 +107,13 @@ async function consume<T>(items: AsyncIterable<T>, take: (item: T) => void): Pro
 }
 
 type Helper = {
-  /** Looks at the job, and begins to help in the background if it should. */
+  /** Starts a keeper action in the background, if one is due. */
   consider(facts: JobFacts, now: number, messages: typeof noMessages): void;
-  /** Sends the transaction again that had opened the job, in the background. */
+  /** Resends the transaction that opened the job, in the background. */
   reopen(now: number): void;
-  /** What was done so far. */
+  /** The actions so far. */
   done(): readonly HelpView[];
-  /** Waits for the end of what runs. */
+  /** Waits for the running action to end. */
   stop(): Promise<void>;
 };
 
@@ -142,7 +139,7 @@ function createHelper(
 
   const help = async (facts: JobFacts, now: number, messages: typeof noMessages): Promise<void> => {
     const openings = trueOpenings(messages, facts, domain).map(({ opening }) => opening);
-    // If everything that lies there were true, would there be something to do? Only then the chain is asked who may sign.
+    // Only ask the chain who may sign if there would be work to do with every message taken at face value.
     const claimed = [...messages.commitments.values()].flat();
     if (planHelp({ facts, now, mode, commitments: claimed, openings }) === undefined) return;
     const plan = planHelp({
@@ -173,7 +170,7 @@ function createHelper(
       logger.warn("help.failed", { jobId, action, ...explain(error) });
       done = [...done.slice(-20), { action, state: "failed", reason }];
     }
-    // Until the next blocks show the effect, the same facts would plan the same again.
+    // Until a new block shows the effect, the same facts would produce the same plan.
     notBefore = now + RETRY_HELP_S;
     onChange();
   };

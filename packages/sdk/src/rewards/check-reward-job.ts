@@ -16,12 +16,12 @@ export type CheckRewardJobParameters = {
 };
 
 /**
- * Checks, before a job is paid for, that a `RewardDistributor` would take its result: as the next root, or as the answer to the objection
- * that is open. A distributor without `maxVoters` takes panels of any size, so their size isn't checked.
+ * Checks, before a job is paid for, that a `RewardDistributor` would take its result: as the next root, or as the
+ * answer to the objection that is open. A distributor without `maxVoters` takes panels of any size, so their size isn't
+ * checked.
  *
- * @param client Client of the market where the job would run.
- * @param parameters Distributor and job.
- * @throws FatalError `REWARD_DISTRIBUTOR_MISSING`, `REWARD_JOB_REFUSED` with every reason; what a read of the chain throws.
+ * @throws FatalError `REWARD_DISTRIBUTOR_MISSING`, `REWARD_JOB_REFUSED` with every reason; what a read of the chain
+ *   throws.
  */
 export async function checkRewardJob(client: MarketClient, parameters: CheckRewardJobParameters): Promise<void> {
   const { distributor, request, selection } = parameters;

@@ -8,7 +8,7 @@ import { distributorAbi, readDistributorToken } from "./distributor.ts";
 export type PreviewRewardClaimParameters = {
   /** Address of the `RewardDistributor`. */
   readonly distributor: Address;
-  /** What `rewardOf` of `@quorate/programs` found in the list. */
+  /** The account's entry in the reward list. */
   readonly reward: {
     readonly account: Address;
     readonly amount: bigint;
@@ -38,12 +38,11 @@ export type RewardClaimPreview = {
 };
 
 /**
- * Tells what a `RewardDistributor` would pay for a claim, by simulating it. That can be less than the list says. Earlier deployments
- * pay a claim in full or not at all.
+ * Simulates a claim to find what a `RewardDistributor` would pay, which can be less than the list says. Earlier
+ * deployments pay a claim in full or not at all.
  *
- * @param client Client of any market on the distributor's chain.
- * @param parameters Distributor and reward.
- * @throws FatalError `REWARD_DISTRIBUTOR_MISSING`; what a read of the chain throws.
+ * @param client A client of any market on the distributor's chain.
+ * @throws FatalError `REWARD_DISTRIBUTOR_MISSING`; chain read errors.
  */
 export async function previewRewardClaim(
   client: MarketClient,

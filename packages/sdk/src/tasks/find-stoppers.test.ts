@@ -4,7 +4,7 @@ import { runPackage } from "@quorate/sandbox";
 import { scriptPackage } from "../testing/script-package.ts";
 import { findStoppers } from "./find-stoppers.ts";
 
-test("the tasks that end a whole job are found, and none that only fails or is another job's", async () => {
+test("finds poison tasks, but not tasks that merely fail or belong to another job", async () => {
   const source = `export default ({ args }) => {
     if (args[0] === "fail") quorate.exit(3);
     return args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : 1;

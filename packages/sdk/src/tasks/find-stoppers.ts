@@ -1,17 +1,19 @@
 import type { Package } from "@quorate/core";
 import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
 
-/** How a run on this computer ended; a report has a `detail`. */
+/** How a local run ended. A report has a `detail`. */
 type Ended = { readonly kind: string; readonly detail?: string };
 
 /**
- * Finds the tasks for which a job of `Requester.map` ended in `JOB_REPORTED`, by running it here in halves. Providers can't vote on a
- * task that their computers don't finish, such as endless recursion in C: where that ends differs between them.
+ * Finds the tasks that made a `Requester.map` job end in `JOB_REPORTED`, by bisecting it locally. Providers can't vote
+ * on a task that their machines don't finish, such as endless recursion in C, because it stops at a different point on
+ * each.
  *
- * @param work Program, data, all tasks, and those that are left out already.
- * @param first Number of the job's first task, from 0.
- * @param run Runs a package here.
- * @returns Why each can't be finished, by its number: for `leaveOut` of the next call. Empty if the cause is another one.
+ * @param work The program, the data, all tasks, and those that are already left out.
+ * @param first The index of the job's first task.
+ * @param run Runs a package locally.
+ * @returns The reason for each poison task by its index, for the next call's `leaveOut`. Empty if the cause is
+ *   something else.
  */
 export async function findStoppers(
   work: Parameters<typeof packageOfTasks>[0] & {

@@ -36,7 +36,8 @@ export function getJobLabel(label: string | undefined, number: number, count: nu
  * One result for each task of a job.
  *
  * @param archive Undefined if all tasks are left out.
- * @throws FatalError `RESULT_MALFORMED`, also for too many or too few results, which would shift into other tasks' places.
+ * @throws FatalError `RESULT_MALFORMED`, also for too many or too few results, which would shift into other tasks'
+ *   places.
  */
 export function readJobResults(archive: Uint8Array | undefined, tasks: JobTasks): readonly TaskResult[] {
   const results = archive === undefined ? [] : readTaskResults(archive);

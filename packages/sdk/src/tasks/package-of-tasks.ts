@@ -5,12 +5,7 @@ import type { MakePackageParameters } from "../requester/make-package.ts";
 /** A task of `Requester.map`, with files that only it needs. */
 export type MapTask = Task & { readonly files?: Readonly<Record<string, Uint8Array | string>> };
 
-/**
- * A package that runs its program once for each of some tasks.
- *
- * @param pkg Program and data.
- * @param tasks In their order.
- */
+/** Builds a package that runs a program once for each task, in order. */
 export function packageOfTasks(
   { manifest, files }: Pick<MakePackageParameters, "manifest" | "files">,
   tasks: readonly MapTask[],

@@ -1,22 +1,22 @@
 import { FatalError, safeFileNames } from "@quorate/core";
 import type { MapTask } from "./package-of-tasks.ts";
 
-/** What people know a task by: the cells of its line, or its file. */
+/** What identifies a task to the user: the cells of its row, or its file. */
 export type TaskRow = Readonly<Record<string, string>>;
 
-/** What a program is run for, one after the other. */
+/** The inputs of a batch. */
 export type Tasks = {
   readonly rows: readonly TaskRow[];
   readonly tasks: readonly MapTask[];
-  /** Arguments that all of them have. */
+  /** Arguments that all tasks share. */
   readonly args: readonly string[];
 };
 
 /**
- * Tasks for the lines of a table.
+ * Creates a task for each row of a table.
  *
- * @param rows From {@link rowsOfTable}.
- * @param args `{column}` stands for the cell. Without any, each task gets all cells as `column=value`.
+ * @param rows From {@link tableToRows}.
+ * @param args `{column}` is replaced by that cell. Without any placeholder, each task gets all cells as `column=value`.
  * @throws FatalError `USAGE_TASKS`
  */
 export function tasksOfRows(rows: readonly TaskRow[], args: readonly string[] = []): Tasks {
@@ -27,10 +27,9 @@ export function tasksOfRows(rows: readonly TaskRow[], args: readonly string[] = 
 }
 
 /**
- * Tasks for files: each finds its own beside it, and gets its name.
+ * Creates a task for each file. The task gets the file and its name.
  *
- * @param files Under the names that people know.
- * @param args `{file}` stands for the name in the package, which may differ.
+ * @param args `{file}` is replaced by the name in the package, which may differ from the original.
  * @throws FatalError `USAGE_TASKS`
  */
 export function tasksOfFiles(
@@ -67,11 +66,7 @@ function refuse(message: string): FatalError {
 
 const PLACE = /\{([\p{L}\p{N} _.%€()/-]+)\}/u;
 
-/**
- * The columns that arguments name as `{column}`.
- *
- * @param args As {@link tasksOfRows} takes them.
- */
+/** Lists the columns that arguments refer to as `{column}`. */
 export function columnsInArguments(args: readonly string[]): readonly string[] {
   return [
     ...new Set(
@@ -92,11 +87,10 @@ function fill(text: string, row: TaskRow): string {
 }
 
 /**
- * The lines of a table, as people know them.
+ * Converts a table to rows that are keyed by column name.
  *
- * @param name Of the table, for errors.
- * @param table Names of its columns, and its cells.
- * @throws FatalError `USAGE_TASKS` for a table without a line.
+ * @param name The table's name, for error messages.
+ * @throws FatalError `USAGE_TASKS` if it has no rows.
  */
 export function rowsOfTable(
   name: string,
@@ -108,7 +102,10 @@ export function rowsOfTable(
   );
 }
 
-/** Tables of results have one before a text that a spreadsheet would run. People put one before a list or percentage to keep it as it is. */
+/**
+ * Result tables put an apostrophe before text that a spreadsheet would evaluate. Users also add one to keep a list or
+ * percentage as text.
+ */
 function withoutApostrophe(cell: string): string {
   return /^'([=+\-@\t]|\d+([., ]\d+){2,}$|\d[\d., ]*%$)/.test(cell) ? cell.slice(1) : cell;
 }

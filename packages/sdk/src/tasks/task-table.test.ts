@@ -6,7 +6,7 @@ import { reasonIn } from "./trial.ts";
 
 const ok = (text: string) => ({ kind: "ok", output: utf8(text) }) as const;
 
-test("results stand beside what they are for; what failed can be tried again", () => {
+test("puts results next to their inputs, and lists failed tasks for a retry", () => {
   const rows = ["1", "2", "3", "4"].map((n) => ({ n }));
   const results = [ok("=1+1\n"), { kind: "failed", cause: "NonZeroExit", exitCode: 3 } as const, ok("a\nb"), undefined];
   const { table, failed, files } = taskTable(rows, results);
@@ -15,12 +15,12 @@ test("results stand beside what they are for; what failed can be tried again", (
   assert.deepEqual([...files], [["3.txt", utf8("a\nb")]]);
 });
 
-test("results that are objects are columns", () => {
+test("spreads object results into columns", () => {
   const { table } = taskTable([{ n: "1" }, { n: "2" }], [ok('{"mean":-1.5,"who":"A, B"}\n'), ok('{"mean":2}')]);
   assert.equal(table, 'n,mean,who\r\n1,-1.5,"A, B"\r\n2,2,\r\n');
 });
 
-test("a result replaces no cell of its line, and loses no digit", () => {
+test("a result never overwrites an input cell or loses digits", () => {
   const result = ok('{"n":25,"rate":0.7,"problem":"NaN 1","count":15511210043330985984000000,"mean":NaN}');
   const { lines, failed } = taskTable([{ n: "25", rate: "0.5" }], [result]);
   const count = "15511210043330985984000000";
@@ -28,7 +28,7 @@ test("a result replaces no cell of its line, and loses no digit", () => {
   assert.equal(failed, undefined);
 });
 
-test("why a task failed is said in words, in each language", () => {
+test("extracts the failure reason for each language", () => {
   const { lines } = taskTable([{}], [{ kind: "failed", cause: "FuelExhausted", exitCode: 0 }]);
   assert.deepEqual(lines, [{ problem: "it needs more time, or never ends" }]);
   for (const said of [

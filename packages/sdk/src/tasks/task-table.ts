@@ -3,29 +3,28 @@ import { writeForSpreadsheets } from "@quorate/tables";
 import { failureWords } from "../internal/failure-words.ts";
 import type { TaskRow } from "./read-tasks.ts";
 
-/** Longer texts are files beside the table, unless told. */
+/** By default, longer texts go into separate files. */
 const LONGEST_CELL = 1_000;
 
-/** Results of many tasks as people look at them. */
+/** A batch's results as a table. */
 export type TaskTable = {
   readonly columns: readonly string[];
-  /** A line for each task: its row, and its result or `problem`. */
+  /** One row per task: its input, and its result or `problem`. */
   readonly lines: readonly TaskRow[];
   /** The same as CSV. */
   readonly table: string;
-  /** CSV of the rows whose task failed, to try them again; undefined when none did. */
+  /** The rows of failed tasks as CSV, for a retry. Undefined if none failed. */
   readonly failed: string | undefined;
-  /** Results that don't fit into a cell, and files that the tasks wrote, each below its number; by file name. */
+  /** By file name: results that don't fit in a cell, and the files that each task wrote, under its number. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 };
 
 /**
- * Puts results beside what they were computed for. Where all of them are JSON objects, each member is a column.
+ * Puts each result next to its input. If all results are JSON objects, each member becomes a column.
  *
- * @param rows What people know the tasks by.
- * @param whole Results in their order; undefined for those that are missing.
- * @param reasons Why tasks failed, by their number, where that is known.
- * @param longestCell Characters; where it is given, texts of several lines are cells too.
+ * @param whole The results in task order, with undefined for missing ones.
+ * @param reasons Known failure reasons, by task index.
+ * @param longestCell The maximum length of a cell. If it's given, multiline texts become cells too.
  */
 export function taskTable(
   rows: readonly TaskRow[],
@@ -67,7 +66,7 @@ export function taskTable(
   };
 }
 
-/** Adds cells to lines. A column that would replace what stands there gets another name. */
+/** Adds cells to rows, renaming any column that would overwrite an existing one. */
 function beside(lines: readonly TaskRow[], added: readonly (TaskRow | undefined)[]): readonly TaskRow[] {
   const entries = lines.map((_, index) => Object.entries(added[index] ?? {}));
   const clashes = new Set(
@@ -92,14 +91,14 @@ function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Texts and numbers of JSON, and what Python writes among them for numbers that aren't finite. */
+/** JSON strings and numbers, plus what Python writes for non-finite numbers. */
 const VALUES = /"(?:[^"\\]|\\.)*"|-?(?:\d[\d.eE+-]*|Infinity)|NaN/g;
 
-/** The members of a JSON object, if all of them fit into cells. */
+/** Parses a JSON object, if all of its members fit in cells. */
 function objectIn(result: TaskResult | undefined): TaskRow | undefined {
   if (result?.kind !== "ok" || result.output[0] !== 0x7b) return undefined;
   try {
-    // As texts, long numbers keep every digit.
+    // Parse long numbers as strings, so that they keep every digit.
     const json = fromUtf8(result.output).replace(VALUES, (value) =>
       /^-?(\d{16}|[IN])/.test(value) ? `"${value}"` : value,
     );

@@ -4,7 +4,7 @@ import { runPackage } from "@quorate/sandbox";
 import { scriptPackage } from "../testing/script-package.ts";
 import { fitTasks, readTried, trialOf } from "./trial.ts";
 
-test("tasks that each need most of a job pass their trial, and get a job each", async () => {
+test("tasks that each need most of a job's limits pass the trial, and get one job each", async () => {
   const { manifest, files } = scriptPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
   const alone = await runPackage({ manifest, files });
   assert.ok(alone.kind === "ok");

@@ -12,24 +12,23 @@ import type { RunResult, Usage } from "@quorate/sandbox";
 import { filesOf } from "../internal/files-of.ts";
 import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
 
-/** Most tasks of one job unless told: each further one saves less, and a job that fails takes more along. */
+/** The default maximum of tasks per job. Each additional task saves less, and makes a failed job cost more. */
 export const MOST_PER_JOB = 100;
-/** How much dearer than those that were tried a task may be. */
+/** How much more expensive a task may be than the sampled ones. */
 const RESERVE = 4;
 
-/** A task that ran here. */
+/** A task that ran locally. */
 export type TriedTask = {
-  /** Among all tasks, from 0. */
+  /** Its index among all tasks. */
   readonly number: number;
   readonly result: TaskResult;
-  /** What the program said beside its result. */
+  /** The program's diagnostic output. */
   readonly said: string;
 };
 
 /**
- * Numbers of tasks that stand for all of them: the first, the last, and between them the one with the most data, or the middle one.
- *
- * @param tasks All tasks.
+ * Picks the indexes of representative tasks: the first, the last, and either the one with the most data or the middle
+ * one.
  */
 export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
   const sizes = tasks.slice(0, -1).map((task) => sizeOf(filesOf(task.files ?? {})));
@@ -39,10 +38,8 @@ export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
 }
 
 /**
- * A package to run some tasks here. Each gets the limits of a whole job, since one that needs them gets a job of its own.
- *
- * @param pkg Program and data.
- * @param tasks Those to try.
+ * Builds a package that runs sample tasks locally. Each gets a whole job's limits, since a task that needs them gets
+ * its own job.
  */
 export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[]): Package {
   const { fuel, wallTimeMs, outputBytes } = manifest.limits;
@@ -56,10 +53,9 @@ export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[])
 }
 
 /**
- * Reads what became of tasks that ran here together, as `trialOf` puts them.
+ * Reads the task results of a package from `buildTrialPackage`.
  *
- * @param result Of the run.
- * @param numbers Of these tasks, among all.
+ * @param numbers The sampled tasks' indexes among all tasks.
  */
 export function readTried(
   { output, diagnostics }: Pick<Extract<RunResult, { kind: "ok" }>, "output" | "diagnostics">,
@@ -76,12 +72,11 @@ export function readTried(
 }
 
 /**
- * How many tasks fit into one job, by those that ran here: all of a job share its limits and its package.
+ * Estimates from a local trial how many tasks fit in one job, where they share its limits and package.
  *
- * @param work Program, data, all tasks.
- * @param trial How many ran, and what they used in all, without the start of the program.
- * @param most Tasks that a job may have.
- * @returns Tasks of a job, and how long it takes a computer like this one.
+ * @param trial How many tasks ran, and their total usage, excluding program startup.
+ * @param most The maximum number of tasks per job.
+ * @returns The tasks per job, and how long a job takes on a machine like this one.
  */
 export function fitTasks(
   { manifest, files, tasks }: Package & { readonly tasks: readonly MapTask[] },
@@ -114,26 +109,21 @@ function sizeOf(files: ReadonlyMap<string, Uint8Array>): number {
 const WITHOUT_RESULT = ["JOB_INCONCLUSIVE", "JOB_REPORTED", "JOB_FAILED"];
 
 /**
- * Tells whether a job of `Requester.map` is over without results: left out of the next call, another one takes its place.
- *
- * @param error Of the job.
+ * Whether an error means that a `Requester.map` job was settled without results. Leave that job out of the next call to
+ * have it replaced.
  */
 export function isOver(error: unknown): boolean {
   return WITHOUT_RESULT.some((code) => isQuorateError(error, code));
 }
 
-/**
- * The line that says why a program failed: the last one that is no part of a list of calls.
- *
- * @param said What it said.
- */
+/** Finds the line of a program's diagnostics that says why it failed: the last one that isn't part of a stack trace. */
 export function reasonIn(said: string): string {
   const lines = said.split("\n").filter((line) => line.trim() !== "");
   const thrown = lines.find((line) => line.startsWith("Uncaught "));
   return thrown ?? lines.findLast((line) => !/^(\s|stack traceback:|note: )/.test(line)) ?? lines.at(-1) ?? "";
 }
 
-/** Failures that are looked at: many have the same cause. */
+/** How many failed tasks are rerun. Many share the same cause. */
 const MAX_EXPLAINED = 20;
 
 /**

@@ -3,10 +3,9 @@ import { argumentsOf, type Program } from "@quorate/programs";
 import { newestEngine } from "@quorate/sandbox";
 
 /**
- * A ready program with its example, as the command line packs it.
+ * Packages a ready program with its example, as the command line does.
  *
- * @param program Ready program.
- * @param changes Another table, or other settings.
+ * @param changes Overrides the table or the settings.
  */
 export async function examplePackage(program: Program, changes: Partial<Program["example"]> = {}): Promise<Package> {
   const { file, text, options } = { ...program.example, ...changes };

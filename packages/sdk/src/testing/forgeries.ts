@@ -2,12 +2,12 @@ import { encodePackage, type Package, type Request, type ShownPart, type ShownPa
 import type { Hex } from "viem";
 import type { Certificate, ShownPackage } from "../certificates/certificate.ts";
 
-/** A certificate that claims what is not so. */
+/** A certificate that makes a false claim. */
 export type Forgery = {
-  /** What is false about it. */
+  /** What was forged. */
   readonly name: string;
   readonly certificate: Certificate;
-  /** What a check has to say. */
+  /** The expected rejection. */
   readonly reason: RegExp;
 };
 
@@ -15,9 +15,9 @@ export type Forgery = {
 export type Genuine = {
   /** Shows everything. */
   readonly everything: Certificate;
-  /** Of the same job, without its data. */
+  /** The same job, without its data. */
   readonly program: Certificate;
-  /** Of another job, with everything. */
+  /** Another job, showing everything. */
   readonly another: Certificate;
   /** Program and data of the job. */
   readonly pkg: Package;
@@ -29,11 +29,7 @@ const NO_PART = /isn't part of it/;
 const NO_JOB = /has no such job/;
 const OTHER_MARKET = /isn't the one you trust/;
 
-/**
- * Ways to forge a certificate: another result, program, data, job, chain.
- *
- * @param genuine What a forger has.
- */
+/** Builds certificates with a forged result, program, data, job or chain. */
 export function forgeriesOf({ everything, program, another, pkg }: Genuine): readonly Forgery[] {
   const forge = (name: string, reason: RegExp, change: Partial<Certificate>, from = everything): Forgery => ({
     name,
@@ -47,7 +43,7 @@ export function forgeriesOf({ everything, program, another, pkg }: Genuine): rea
     package: { ...everything.package, ready: undefined, bytes: encodePackage(other) } as ShownPackage,
   });
   const { hashes, parts } = program.package as ShownParts;
-  // With the file of a program that is named by its hash: each forgery has to fail for its own reason.
+  // Inline a program that is referenced by hash, so that each forgery fails for its own reason.
   const shown = { hashes, parts: parts.map((part) => ({ ...part, bytes: files.get(part.name) ?? part.bytes })) };
   const [settings, file] = shown.parts as [ShownPart, ShownPart];
   const partly = (parts: readonly ShownPart[], hashes = shown.hashes): Partial<Certificate> => ({
@@ -93,7 +89,7 @@ export function forgeriesOf({ everything, program, another, pkg }: Genuine): rea
   ];
 }
 
-/** The same hex but for its last digit; in small letters, since another address has another checksum. */
+/** Changes the last hex digit. The result is lowercase, because a changed address has a different checksum. */
 function flip(hex: Hex): Hex {
   return `${hex.slice(0, -1).toLowerCase()}${hex.endsWith("0") ? "1" : "0"}` as Hex;
 }

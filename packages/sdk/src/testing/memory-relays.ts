@@ -12,17 +12,17 @@ import {
 } from "@quorate/wire";
 import type { Hex } from "viem";
 
-/** What a test does to the relays. */
+/** Faults that a test can inject. */
 export type RelayFaults = {
-  /** Messages that relays accept and never show. */
+  /** Messages that relays accept but never return. */
   withhold?: (envelope: Envelope) => boolean;
-  /** Blocks that relays accept and never give. */
+  /** Blocks that relays accept but never return. */
   loseBlock?: (cid: string) => boolean;
-  /** Nothing answers. */
+  /** No relay responds. */
   down?: boolean;
 };
 
-/** Relays in memory behind the port of the relay client, with faults that a test switches on. */
+/** An in-memory relay client with fault injection. */
 export function memoryRelays(
   domain: MarketDomain,
   faults: RelayFaults = {},

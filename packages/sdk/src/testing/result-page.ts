@@ -17,13 +17,7 @@ async function bundleScript(): Promise<string> {
   return outputFiles[0]?.text ?? "";
 }
 
-/**
- * Opens a page of somebody else's that shows a certificate by `<quorate-result>`.
- *
- * @param browser Chromium.
- * @param certificate Text of its file.
- * @param options What the page trusts.
- */
+/** Opens a third-party page that shows a certificate with `<quorate-result>`. */
 export async function openResultPage(
   browser: Browser,
   certificate: string,
@@ -37,7 +31,7 @@ export async function openResultPage(
     }),
   );
   await page.goto("http://localhost/");
-  // As many pages do: the element is there before its script.
+  // As on many pages, the element comes before its script.
   await page.evaluate((given) => {
     const element = Object.assign(document.createElement("quorate-result"), { options: given });
     element.setAttribute("src", "certificate.json");

@@ -2,41 +2,35 @@ import { type JobFacts, nameKey, Verdict } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "./policy.ts";
 
-/** What a provider did in jobs that count. */
+/** A provider's track record in the jobs that count. */
 export type ProviderHistory = {
   readonly provider: Address;
-  /** Counted jobs in which it had a place that was used: a seat, a promoted spare, a shadow that voted. */
+  /** Counted jobs in which it was active: as a seat, a promoted spare, or a shadow that voted. */
   readonly jobs: number;
   readonly aligned: number;
   readonly faults: number;
-  /** Late or declined. */
+  /** Jobs in which it was late or declined. */
   readonly missed: number;
-  /** Job ids that were counted, oldest first. */
+  /** The IDs of the counted jobs, oldest first. */
   readonly counted: readonly Hex[];
 };
 
-/** Histories by provider, in lower-case spelling. */
+/** Track records by lowercase provider address. */
 export type TrustedHistory = ReadonlyMap<string, ProviderHistory>;
 
 const EMPTY: Omit<ProviderHistory, "provider"> = { jobs: 0, aligned: 0, faults: 0, missed: 0, counted: [] };
 
-/**
- * What is known of a provider; zeros for a stranger.
- *
- * @param history Histories.
- * @param provider Its account.
- */
+/** Returns a provider's track record, which is all zeros for an unknown provider. */
 export function historyOf(history: TrustedHistory, provider: Address): ProviderHistory {
   return history.get(provider.toLowerCase()) ?? { provider, ...EMPTY };
 }
 
 /**
- * Histories from settled jobs. A job counts for a provider only when its requester is known, or enough of the provider's
- * co-panelists are on the allow list: whoever owns requester and panel can mint any number of alignments for itself.
+ * Builds track records from settled jobs. A job only counts for a provider if its requester is known, or enough of its
+ * co-panelists are on the allow list. Otherwise a Sybil requester and panel could fabricate any track record.
  *
- * @param jobs Facts of jobs in the order of the chain; open ones are ignored.
- * @param policy Whom the requester knows.
- * @param requester The requester's own account: its jobs always count.
+ * @param jobs In chain order. Open jobs are ignored.
+ * @param requester Your own account, whose jobs always count.
  */
 export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requester: Address): TrustedHistory {
   const knownRequesters = new Set(
@@ -67,14 +61,14 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
   return histories;
 }
 
-/** Known organizations, others than the provider's own, that computed the same job. */
+/** The known organizations that computed the same job, other than the provider's own. */
 function coPanelistsOf(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
   const own = known.get(provider.toLowerCase());
   const organizations = new Set<string>();
   job.terms.places.forEach((place, index) => {
     const verdict = job.settled?.results[index]?.verdict;
     const organization = known.get(place.provider.toLowerCase());
-    // Only a co-panelist that answered and was accepted vouches for the answer that the provider agreed with.
+    // Only a co-panelist whose answer was accepted vouches for the provider's.
     if (organization !== undefined && organization !== own && verdict === Verdict.Aligned)
       organizations.add(organization);
   });

@@ -4,34 +4,34 @@ import type { ProviderSigner } from "../internal/judge-signer.ts";
 import type { ProviderHistory } from "./history.ts";
 import type { TrustPolicy } from "./policy.ts";
 
-/** What is known about an offer beside its own fields. */
+/** The context for judging an offer. */
 export type OfferFacts = {
   readonly request: Request;
-  /** What the chain refuses about it at this moment. */
+  /** Why the market would reject it right now. */
   readonly faults: readonly (keyof typeof OfferFault)[];
   readonly onProbation: boolean;
-  /** What stands behind signer and track record; `openJob` looks again when this is absent. */
+  /** Evidence for its signer and track record. If it's absent, `openJob` gathers it. */
   readonly backing?: OfferBacking | undefined;
   readonly history: ProviderHistory;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly now: number;
 };
 
-/** What stands behind an offer beside the word of one node. Who is seated reads the package. */
+/** Evidence for an offer beyond a single RPC endpoint. It matters because a seated provider can read the package. */
 export type OfferBacking = {
   readonly signer: ProviderSigner;
-  /** Whether nodes that agree confirm the track record, where the policy asks for one. */
+  /** Whether a quorum of RPC endpoints confirms the track record, if the policy requires one. */
   readonly historySure: boolean;
 };
 
-/** Verdict of the trust policy over one offer, with every reason in plain words. */
+/** The trust policy's decision on one offer, with its reasons. */
 export type OfferJudgement = {
   readonly accepted: boolean;
-  /** Why; at least one. */
+  /** Never empty. */
   readonly reasons: readonly string[];
-  /** Bits of `Role` that the requester gives this provider, zero when refused. */
+  /** The `Role` bits that this provider may have. Zero if it's rejected. */
   readonly roles: number;
-  /** Organization that counts for "one place per organization". */
+  /** The organization for the one-place-per-organization rule. */
   readonly organization: string;
   readonly onAllowList: boolean;
 };
@@ -51,22 +51,15 @@ const faultReasons: Readonly<Record<keyof typeof OfferFault, string>> = {
   ZeroKey: "it has no encryption key",
 };
 
-/**
- * What a fault of an offer means, in plain words.
- *
- * @param fault Name of the fault.
- */
+/** Describes an offer fault, given its name. */
 export function offerFaultReason(fault: keyof typeof OfferFault): string {
   return faultReasons[fault];
 }
 
 /**
- * Judges one offer by the trust policy.
+ * Applies the trust policy to one decrypted offer.
  *
- * @param policy The requester's policy.
- * @param offer The offer, its seal open.
- * @param facts What chain and history say about it.
- * @returns Whether it may be seated, in which roles, and every reason.
+ * @returns Whether it's accepted, for which roles, and why.
  */
 export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: OfferFacts): OfferJudgement {
   const trusted = policy.allow.find(({ provider }) => isAddressEqual(provider, offer.provider));
@@ -78,7 +71,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   for (const fault of facts.faults) if (fault !== "OnProbation") against.push(faultReasons[fault]);
   if (offer.expiry <= facts.now && !facts.faults.includes("Expired")) against.push(faultReasons.Expired);
 
-  // What the market says about the signer is more exact.
+  // The market's fault for the signer is more specific.
   const doubt =
     facts.backing === undefined || facts.faults.length > 0 ? undefined : doubtAbout(policy, offer, facts.backing);
   if (doubt !== undefined) against.push(doubt);
@@ -116,12 +109,10 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
 }
 
 /**
- * Why an offer is not enough to show its signer the package. All other reasons are about money, and the chain holds them as well.
+ * Checks whether an offer's evidence is strong enough to share the package with its signer. All other checks are about
+ * money, and the contract enforces those too.
  *
- * @param policy The requester's policy.
- * @param offer The offer.
- * @param backing What stands behind it.
- * @returns Plain words; undefined when nothing speaks against it.
+ * @returns Why it isn't, or undefined if it is.
  */
 export function doubtAbout(
   policy: TrustPolicy,

@@ -2,28 +2,28 @@ import { FatalError, leastQuorum } from "@quorate/core";
 import type { TrustedHistory } from "./history.ts";
 import type { TrustPolicy } from "./policy.ts";
 
-/** How many places a job should have. */
+/** The recommended panel size for a job. */
 export type ReplicationPlan = {
   readonly seats: number;
   readonly quorum: number;
   readonly spares: number;
-  /** Estimated chance that the planned panel accepts an aligned answer, with its spares, 0 to 1. */
+  /** The estimated probability (0 to 1) that the panel, with its spares, accepts a correct answer. */
   readonly chance: number;
-  /** True when even the largest allowed panel stays below the target. */
+  /** Whether even the largest allowed panel misses the target. */
   readonly belowTarget: boolean;
 };
 
 /**
- * Plans seats, quorum and spares from known history: fewer seats for a proven panel, never below two. Raw counters on chain
- * are no input: anybody can mint them.
+ * Plans seats, quorum and spares from track records. A proven panel needs fewer seats, but never fewer than two. The
+ * raw on-chain counters aren't used, because anyone can inflate them.
  *
- * A provider's chance to answer, and to answer right, is estimated by Laplace's rule of succession from its counted jobs; a
- * stranger counts as one half. The panel is assumed to be the best providers known, filled up with strangers.
+ * Each provider's probability of answering, and of answering correctly, is estimated from its counted jobs with
+ * Laplace's rule of succession, so an unknown provider gets one half. The panel is assumed to be the best known
+ * providers, topped up with unknown ones.
  *
- * @param history Histories of the providers that could be seated, as `buildHistory` gives them.
- * @param policy Limits and target.
- * @returns The smallest panel that reaches the target, or the largest allowed one with `belowTarget`.
- * @throws FatalError `TRUST_POLICY_INVALID` when the limits leave no panel.
+ * @param history The candidates' track records, from `buildHistory`.
+ * @returns The smallest panel that reaches the target, or else the largest allowed one with `belowTarget`.
+ * @throws FatalError `TRUST_POLICY_INVALID` if the limits allow no panel.
  */
 export function planReplication(history: TrustedHistory, policy: Pick<TrustPolicy, "replication">): ReplicationPlan {
   const { target, mostSeats, mostSpares } = policy.replication;
@@ -55,13 +55,13 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
   return best as ReplicationPlan;
 }
 
-/** Chance that the first `seats` of the panel's answering members hold at least `quorum` aligned ones. */
+/** The probability that at least `quorum` of the first `seats` members to answer are correct. */
 function chanceOf(
   panel: readonly { readonly answers: number; readonly aligned: number }[],
   seats: number,
   quorum: number,
 ): number {
-  // State: how many seats are filled by members that answer, and how many of these are aligned.
+  // The state is how many seats are filled by members that answer, and how many of those are correct.
   let states = new Map<string, number>([["0,0", 1]]);
   for (const { answers, aligned } of panel) {
     const next = new Map<string, number>();

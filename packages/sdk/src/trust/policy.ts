@@ -9,69 +9,72 @@ const amount: z.ZodType<bigint, string | bigint> = z
 
 const name = z.string().min(1).max(120);
 
-/** A provider that the requester knows. */
+/** A provider on the allow list. */
 export type TrustedProvider = {
   readonly provider: Address;
-  /** Organization behind it; accounts of one organization share one place of a job. */
+  /** Accounts of one organization get only one place per job. */
   readonly organization?: string | undefined;
-  /** Keys that may sign for it beside its own; absent: whichever it authorized on chain. */
+  /** The keys that may sign for it, besides its own. Default: any that it authorized on chain. */
   readonly agents?: readonly Address[] | undefined;
-  /** Why, for the people who keep the file. */
+  /** A comment for whoever maintains the file. */
   readonly note?: string | undefined;
 };
 
-/** A provider that is never taken. */
+/** A provider that is never chosen. */
 export type DeniedProvider = {
   readonly provider: Address;
   /** Shown when its offer is refused. */
   readonly reason?: string | undefined;
 };
 
-/** What a provider that is not on the allow list must have shown. */
+/** The track record required of a provider that isn't on the allow list. */
 export type HistoryRule = {
-  /** Aligned answers in counted jobs. */
+  /** The minimum number of accepted answers in counted jobs. */
   readonly leastAligned: number;
-  /** Most faults in counted jobs. */
+  /** The maximum number of faults in counted jobs. */
   readonly mostFaults: number;
-  /** Most of its places in counted jobs that were late or declined, 0 to 1. */
+  /** The maximum fraction (0 to 1) of counted jobs in which it was late or declined. */
   readonly mostMissedShare: number;
-  /** Co-panelists of the requester's allow list that make a stranger's job count. */
+  /** How many co-panelists must be on the allow list for an unknown requester's job to count. */
   readonly leastKnownCoPanelists: number;
-  /** Further requesters whose jobs count; the requester's own always do. */
+  /** Other requesters whose jobs count. Your own always do. */
   readonly knownRequesters: readonly Address[];
 };
 
 /** How many organizations a job needs. */
 export type ReplicationRule = {
-  /** Chance of an accepted answer that is asked for, below 1. */
+  /** The required probability of an accepted answer. It must be below 1. */
   readonly target: number;
   readonly leastSeats: number;
   readonly mostSeats: number;
   readonly mostSpares: number;
 };
 
-/** Limits for jobs in one token, base units of it. */
+/** Limits for jobs in one token, in its base units. */
 export type TokenLimits = {
-  /** Least bond per place that makes an answer worth anything. */
+  /** The minimum bond per place. */
   readonly leastBond?: bigint | undefined;
-  /** Highest price per place. */
+  /** The maximum price per place. */
   readonly highestPrice?: bigint | undefined;
 };
 
-/** Whom a requester trusts with its data and with a vote. Kept in a file. */
+/** Which providers a requester trusts with its data and with a vote. It's stored as a JSON file. */
 export type TrustPolicy = {
   readonly version: 1;
-  /** Who may be seated: `allow-list` only those named, `history` also those whose history passes, `anyone` all but those denied. */
+  /**
+   * Who may be seated: only listed providers (`allow-list`), also those with a good enough track record (`history`), or
+   * everyone who isn't denied (`anyone`).
+   */
   readonly accept: "allow-list" | "history" | "anyone";
   readonly allow: readonly TrustedProvider[];
   readonly deny: readonly DeniedProvider[];
   readonly history: HistoryRule;
   readonly onePlacePerOrganization: boolean;
-  /** Least bond per place that makes an answer worth anything, base units of the job's token. */
+  /** The minimum bond per place, in base units of the job's token. */
   readonly leastBond?: bigint | undefined;
-  /** Highest price per place, base units of the job's token. */
+  /** The maximum price per place, in base units of the job's token. */
   readonly highestPrice?: bigint | undefined;
-  /** By the token's address, in lower case. A token that stands here has these limits alone, not the two above. */
+  /** Limits by lowercase token address. For a listed token, they replace both `leastBond` and `highestPrice`. */
   readonly tokens?: Readonly<Record<string, TokenLimits>> | undefined;
   readonly replication: ReplicationRule;
 };
@@ -91,7 +94,10 @@ const replicationSchema = z.strictObject({
   mostSpares: z.int().min(0).max(14).default(3),
 });
 
-/** Schema of a trust policy file. Every field but `version` has a default; the default trusts nobody who is not named. */
+/**
+ * The schema of a trust policy file. Every field but `version` has a default, and by default only listed providers are
+ * trusted.
+ */
 export const TrustPolicy: z.ZodType<TrustPolicy, unknown> = z
   .strictObject({
     version: z.literal(1),
@@ -125,10 +131,9 @@ export const TrustPolicy: z.ZodType<TrustPolicy, unknown> = z
   });
 
 /**
- * Reads a trust policy from parsed JSON.
+ * Validates parsed JSON as a trust policy.
  *
- * @param json Anything, for example the content of the file.
- * @throws FatalError `TRUST_POLICY_INVALID` naming every field that is wrong.
+ * @throws FatalError `TRUST_POLICY_INVALID`, which names the invalid fields.
  */
 export function parseTrustPolicy(json: unknown): TrustPolicy {
   const result = TrustPolicy.safeParse(json);

@@ -3,7 +3,7 @@ import { type Address, concat, type Hex, keccak256 } from "viem";
 import type { OfferJudgement } from "./judge-offer.ts";
 import type { TrustPolicy } from "./policy.ts";
 
-/** An offer with the policy's judgement. */
+/** An offer with the policy's decision. */
 export type JudgedOffer = {
   readonly offer: SignedOffer;
   readonly judgement: OfferJudgement;
@@ -16,31 +16,31 @@ export type ChosenOffer = {
   readonly reasons: readonly string[];
 };
 
-/** An offer that got none. */
+/** An offer that didn't get a place. */
 export type UnchosenOffer = {
   readonly offer: SignedOffer;
-  /** Plain words: refused by the policy, or passed over and for whom. */
+  /** Why the policy rejected it, or which offer was preferred. */
   readonly reasons: readonly string[];
 };
 
 /** The panel that the requester would open. */
 export type Selection = {
-  /** In the order of places: seats, spares, shadows. */
+  /** In place order: seats, spares, shadows. */
   readonly chosen: readonly ChosenOffer[];
-  /** Spares among them. */
+  /** How many of them are spares. */
   readonly spares: number;
   readonly refused: readonly UnchosenOffer[];
-  /** True when every seat is filled: the job can be opened. */
+  /** Whether every seat is filled, so that the job can be opened. */
   readonly complete: boolean;
-  /** What is missing, in plain words; empty when nothing is. */
+  /** Describes what is missing. Empty if nothing is. */
   readonly missing: readonly string[];
 };
 
 /**
- * Picks seats, spares and shadows. Deterministic: the same offers in any order give the same panel. Trusted offers are
- * ranked by whether they may be seated, by price, then by standing on the allow list, then by a hash of job and provider that nobody can steer cheaply.
+ * Picks seats, spares and shadows deterministically, regardless of the offers' order. Trusted offers are ranked by
+ * whether they may be seated, then by price, then by being on the allow list, and finally by a hash of the job and
+ * provider that is costly to manipulate.
  *
- * @param params Job, request, policy, judged offers.
  * @returns The panel, and a reason for every offer.
  */
 export function selectOffers(params: {
@@ -105,7 +105,7 @@ function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex, rank: (provid
   const tieA = tieOf(jobId, a.offer.provider);
   const tieB = tieOf(jobId, b.offer.provider);
   if (tieA !== tieB) return tieA < tieB ? -1 : 1;
-  // Two offers of one provider: the later one is what it wants now.
+  // If a provider made two offers, the later one replaces the first.
   if (a.offer.expiry !== b.offer.expiry) return b.offer.expiry - a.offer.expiry;
   return a.offer.signature < b.offer.signature ? -1 : Number(a.offer.signature > b.offer.signature);
 }
@@ -154,7 +154,7 @@ function assign(
   };
   const seats = take(Role.Seat, request.seats);
   const spares = take(Role.Spare, request.spares);
-  // An offer that only takes a seat may still be free while a seated one would also be a spare: let them change places.
+  // A seat-only offer may be left over while a seated one could be a spare. If so, swap them.
   while (spares.length < request.spares) {
     const newcomer = [...free].find((candidate) => accepts(candidate, Role.Seat));
     const index = seats.findLastIndex((candidate) => accepts(candidate, Role.Spare));
@@ -165,7 +165,7 @@ function assign(
     spares.push(mover);
     free.delete(newcomer);
   }
-  // A shadow is the way back for a provider that may not be seated: those come first, whatever others would do it for.
+  // Shadowing is how a provider that can't be seated earns its way back, so those come first, whatever the price.
   const wayBack = [...free].filter((candidate) => accepts(candidate, Role.Shadow) && !accepts(candidate, Role.Seat));
   const shadows = wayBack.slice(0, request.shadows);
   for (const candidate of shadows) free.delete(candidate);

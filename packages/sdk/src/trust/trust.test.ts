@@ -28,14 +28,14 @@ function factsOf(changes: Partial<OfferFacts> = {}): OfferFacts {
   };
 }
 
-test("the default policy trusts nobody who is not named", () => {
+test("the default policy trusts only listed providers", () => {
   const judgement = judgeOffer(policyOf(), buildSignedOffer({ provider: provider(0) }), factsOf());
   assert.equal(judgement.accepted, false);
   assert.deepEqual(judgement.reasons, ["the provider is not on the allow list"]);
   assert.equal(judgement.roles, 0);
 });
 
-test("a named provider is accepted in every role that the job has, whatever the spelling of its address", () => {
+test("accepts a listed provider in every role, regardless of address case", () => {
   const address = "0xABCDEF0000000000000000000000000000001000";
   const policy = policyOf({ allow: [{ provider: address, organization: "Acme" }] });
   const offer = buildSignedOffer({ provider: address.toLowerCase() as `0x${string}`, roles: ALL });
@@ -45,7 +45,7 @@ test("a named provider is accepted in every role that the job has, whatever the 
   assert.equal(judgement.organization, "Acme");
 });
 
-test("the deny list beats the allow list, and its reason is told", () => {
+test("the deny list overrides the allow list, and its reason is reported", () => {
   const policy = policyOf({
     allow: [{ provider: provider(0) }],
     deny: [{ provider: provider(0), reason: "sold our data" }],
@@ -55,7 +55,7 @@ test("the deny list beats the allow list, and its reason is told", () => {
   assert.deepEqual(judgement.reasons, ["the provider is on the deny list: sold our data"]);
 });
 
-test("every fault that the chain names refuses the offer in words, but probation", () => {
+test("every on-chain fault except probation rejects the offer with a reason", () => {
   const policy = policyOf({ accept: "anyone" });
   for (const fault of Object.keys(OfferFault) as (keyof typeof OfferFault)[]) {
     const judgement = judgeOffer(policy, buildSignedOffer({ roles: ALL }), factsOf({ faults: [fault] }));
@@ -64,7 +64,7 @@ test("every fault that the chain names refuses the offer in words, but probation
   }
 });
 
-test("on probation a provider is a shadow only, unless the request accepts it", () => {
+test("a provider on probation can only be a shadow, unless the request allows more", () => {
   const policy = policyOf({ accept: "anyone" });
   const facts = factsOf({ onProbation: true, faults: ["OnProbation"] });
   assert.equal(judgeOffer(policy, buildSignedOffer({ roles: ALL }), facts).roles, Role.Shadow);
@@ -76,7 +76,7 @@ test("on probation a provider is a shadow only, unless the request accepts it", 
   assert.equal(welcome.roles, Role.Seat);
 });
 
-test("price, bond and expiry have limits", () => {
+test("enforces limits on price, bond and expiry", () => {
   const policy = policyOf({ accept: "anyone", highestPrice: "899999", leastBond: "500001" });
   const judgement = judgeOffer(policy, buildSignedOffer({ price: 900_000n, expiry: 5 }), factsOf());
   assert.equal(judgement.accepted, false);
@@ -84,7 +84,7 @@ test("price, bond and expiry have limits", () => {
   assert.match(judgement.reasons.join("; "), /expired.*900000 is above.*500000 is below/);
 });
 
-test("a stranger passes by history only with enough alignments, no fault, and few misses", () => {
+test("an unlisted provider needs enough accepted answers, no faults and few misses", () => {
   const policy = policyOf({ accept: "history", history: { leastAligned: 3, mostFaults: 0, mostMissedShare: 0.25 } });
   const judge = (history: Partial<ProviderHistory>): boolean =>
     judgeOffer(policy, buildSignedOffer(), factsOf({ history: { ...noHistory(provider(0)), ...history } })).accepted;
@@ -95,7 +95,7 @@ test("a stranger passes by history only with enough alignments, no fault, and fe
   assert.equal(judge({}), false);
 });
 
-test("a policy file that is wrong is refused with every field named", async () => {
+test("rejects an invalid policy file, and names every bad field", async () => {
   const error = await assertCode(
     () => parseTrustPolicy({ version: 2, allow: [{ provider: "0x12" }], replication: { leastSeats: 1 }, typo: true }),
     "TRUST_POLICY_INVALID",
@@ -157,7 +157,7 @@ test("seats go to the cheapest trusted offers, spares and shadows to the next, a
   assert.ok(selection.chosen.every(({ reasons }) => reasons.length === 1));
 });
 
-test("one organization gets one place, and its other offers are told why", () => {
+test("an organization gets one place, and its other offers get a reason", () => {
   const offers = [1, 2, 3, 4].map((index) =>
     judged(index, {
       organization: ["", "Ember Grid", "ember  grid "][index] ?? `org ${index}`,
@@ -191,7 +191,7 @@ test("an organization's shadow on probation does not push its seat out", () => {
   assert.ok(selection.chosen.some(({ offer }) => offer.price === 9n));
 });
 
-test("a shadow's place goes to the provider that may not be seated before a cheaper one that may", () => {
+test("a shadow's place goes to a provider that can't be seated before a cheaper one that can", () => {
   const offers = [
     ...[1, 2, 3, 4].map((index) => judged(index, { offer: { price: BigInt(index) } })),
     judged(5, { roles: Role.Shadow, offer: { price: 5n } }),
@@ -209,7 +209,7 @@ test("a shadow's place goes to the provider that may not be seated before a chea
   );
 });
 
-test("an offer that takes seats only frees a seated one to be the spare", () => {
+test("a seat-only offer frees a seated one to be the spare", () => {
   const offers = [
     judged(1, { offer: { price: 1n }, roles: Role.Seat }),
     judged(2, { offer: { price: 2n }, roles: Role.Seat | Role.Spare }),
@@ -228,13 +228,13 @@ test("an offer that takes seats only frees a seated one to be the spare", () => 
   );
 });
 
-test("too few offers are no panel, and what is missing is told", () => {
+test("too few offers make an incomplete panel that says what is missing", () => {
   const selection = select([judged(1), judged(2)], { spares: 1 });
   assert.equal(selection.complete, false);
   assert.match(selection.missing.join("; "), /2 of 3 providers.*0 of 1 spare/);
 });
 
-test("the panel does not depend on the order of offers, never seats a provider twice, and keeps to accepted roles", () => {
+test("selection ignores offer order, never seats a provider twice, and respects accepted roles", () => {
   const arbitraryOffer = fc.record({
     index: fc.nat(9),
     price: fc.bigInt(1n, 5n),
@@ -277,7 +277,7 @@ test("the panel does not depend on the order of offers, never seats a provider t
 
 test("no panel that fills as many places has cheaper seats", () => {
   const arbitraryOffer = fc.record({ price: fc.bigInt(1n, 9n), roles: fc.integer({ min: 1, max: 3 }) });
-  /** Least price of the seats, whoever gets the spares. */
+  /** The lowest total price for the seats, whoever the spares are. */
   const cheapest = (offers: readonly JudgedOffer[], seats: number, spares: number): bigint | undefined => {
     const [first, ...others] = offers;
     if (first === undefined) return seats + spares === 0 ? 0n : undefined;
@@ -333,14 +333,14 @@ function settledJob(id: number, requester: number, verdicts: readonly Verdict[])
   };
 }
 
-test("jobs of unknown requesters with unknown co-panelists count for nothing: nobody can mint alignments", () => {
+test("jobs with an unknown requester and unknown co-panelists don't count, so Sybils gain nothing", () => {
   const aligned = [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned];
   const puppets = Array.from({ length: 50 }, (_, id) => settledJob(id, 0xbad, aligned));
   const history = buildHistory(puppets, policyOf(), testAddress(0xa11ce));
   assert.equal(historyOf(history, provider(0)).jobs, 0);
 });
 
-test("own jobs count, and strangers' jobs with two known organizations that aligned", () => {
+test("counts your own jobs, and other jobs where two known organizations agreed", () => {
   const policy = policyOf({
     allow: [
       { provider: provider(1), organization: "one" },
@@ -392,7 +392,7 @@ test("a proven panel needs two seats, never fewer", () => {
   assert.equal(planReplication(proven(6, 10_000), policy).seats, 2);
 });
 
-test("strangers need more seats than proven providers, and say when even that is not enough", () => {
+test("unknown providers need more seats than proven ones, and the plan says if that's not enough", () => {
   const policy = policyOf({ replication: { target: 0.95, mostSeats: 5 } });
   const few = planReplication(proven(8, 30), policy);
   const none = planReplication(new Map(), policy);
@@ -407,7 +407,7 @@ test("providers that often miss need spares", () => {
   assert.ok(planReplication(proven(6, 1_000, 400), policy).spares > 0);
 });
 
-test("a plan is always a panel that the market opens, and better history never plans more seats", () => {
+test("every plan is a valid panel, and a better history never needs more seats", () => {
   fc.assert(
     fc.property(fc.nat(10), fc.nat(200), fc.double({ min: 0.5, max: 0.999, noNaN: true }), (count, jobs, target) => {
       const policy = policyOf({ replication: { target } });
@@ -423,7 +423,7 @@ test("a plan is always a panel that the market opens, and better history never p
   );
 });
 
-test("limits of one token hold for that token alone", () => {
+test("a token's limits only apply to that token", () => {
   const [six, eighteen, other] = [`0x${"Ab".repeat(20)}`, `0x${"cd".repeat(20)}`, `0x${"ef".repeat(20)}`] as const;
   const tokens = {
     [`0x${"AB".repeat(20)}`]: { highestPrice: "5000000" },

@@ -21,7 +21,9 @@ import {
 } from "./state.ts";
 import type { BatchOptions, BatchParameters } from "./types.ts";
 
-/** Loads, takes over or starts a batch. This is the only place where its total is set, and it rises only with `confirm`. */
+/**
+ * Loads, takes over or starts a batch. This is the only place where its total is set, and it rises only with `confirm`.
+ */
 export async function agreeOnBatch(
   client: JobClient,
   identity: Pick<Batch, "key" | "fingerprint">,
@@ -48,7 +50,8 @@ export async function agreeOnBatch(
   const failed = batch.isFinished ? findFailed(batch) : [];
   const jobs = unrequested.length + failed.length;
   const committed = getCommitted(batch);
-  // The price may have been raised since. A batch that was killed after a payment first has to end within its total, though.
+  // The price may have been raised since. A batch that was killed after a payment first has to end within its total,
+  // though.
   const isShort = (batch.isFinished || committed === 0n) && jobs > 0 && getMaxCost(jobs) > batch.maxTotal;
   if (!isNew && !(parameters.retry === true && (failed.length > 0 || isShort))) return batch;
 

@@ -23,12 +23,12 @@ const GATHER_MS = 6_000;
 const MIN_TIME_LEFT = 300;
 /** Panels that are tried for one job: a provider's balance may cover the bond of each job, but not of all. */
 const MAX_PANELS = 3;
-/** After these, nothing is under way for the job, and other offers or a new request may do. */
+/** These errors leave nothing pending for the job, so other offers or a new request may work. */
 const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS", "REQUEST_EXPIRED"];
 
 /** A job for {@link BatchOpener.run}. */
 export type JobToOpen = {
-  /** From an earlier call. It goes on, and is paid for once. */
+  /** From an earlier call. That job is resumed, and paid for only once. */
   readonly jobId: Hex | undefined;
   /** Publishes a new request, and saves its id. */
   readonly request: () => Promise<Hex>;
@@ -48,15 +48,18 @@ type Options = {
   readonly offersTimeoutMs?: number | undefined;
 };
 
-/** Opens the jobs of one batch: spreads them over the providers, and pays for those that are ready together in one transaction. */
+/**
+ * Opens the jobs of one batch: spreads them over the providers, and pays for those that are ready together in one
+ * transaction.
+ */
 export class BatchOpener {
   readonly #context: RequesterContext;
   readonly #requester: OfferSteps;
   readonly #options: Options;
-  /** Providers make a requester few offers at a time, so jobs that all ask at once might each get too few. */
+  /** Providers limit concurrent offers per requester, so jobs that all ask at once might each get too few. */
   readonly #asking = [new Mutex(), new Mutex()];
   readonly #opening = new Mutex();
-  /** Jobs under way, by provider. */
+  /** The number of running jobs per provider. */
   readonly #busy = new Map<string, number>();
   readonly #offered = new Gathering<OfferedJob>((group) => this.#openGroup(group), GATHER_MS);
 
@@ -69,7 +72,7 @@ export class BatchOpener {
     this.#options = options;
   }
 
-  /** Brings a job from wherever it stands to being open. Its providers count as busy until `follow` ends. */
+  /** Takes a job from any stage to being open. Its providers count as busy until `follow` ends. */
   async run<T>(job: JobToOpen, follow: (jobId: Hex) => Promise<T>): Promise<T> {
     const taken: string[] = [];
     try {
@@ -92,7 +95,8 @@ export class BatchOpener {
     const record = resumed?.stage === "drafted" ? undefined : resumed?.record;
     const timeLeft =
       record === undefined ? 0 : record.request.expiry - (await getBlockHead(this.#context.client)).timestamp;
-    // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the market takes it.
+    // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the
+    // market takes it.
     if (record?.selection !== undefined && (timeLeft > 0 || resumed?.stage === "opening")) {
       const opened = await open(record.jobId).catch(unlessRefused);
       if (opened !== undefined) return opened;
@@ -139,7 +143,7 @@ export class BatchOpener {
   async #openGroup(group: readonly OfferedJob[]): Promise<void> {
     const selected: SelectedJob[] = [];
     for (const { jobId, select } of group) {
-      // A job hears of its own failure when it asks for its panel. The others go on.
+      // A job gets its own error when it asks for its panel. The others continue.
       const selection = await select().catch(() => undefined);
       if (selection !== undefined) selected.push({ jobId, selection });
     }

@@ -77,7 +77,7 @@ test("neither a failing program nor a second panel gets another panel", () => {
   assert.deepEqual(plan(batch, [0, 1, 2], 10_000n), [[], {}]);
 });
 
-test("what a liar agreed on is checked, and run again if this machine can't", () => {
+test("checks a result that a dishonest provider agreed on, or reruns the job if it can't", () => {
   const other = settle("result", 300n, { check: "skipped", isCollected: true });
   const batch = createBatch([settle("wrong", 300n, { check: "done" })], [other]);
   assert.equal(findNextCheck(batch)?.number, 1);

@@ -6,7 +6,7 @@ import { getSecondPanelPreferences, needsSecondPanel, planSecondPanel } from "..
 import type { AttemptOutcome } from "../types.ts";
 import { type Batch, getCommitted, getCurrent, getDishonest, getOutcome, isEmptyJob } from "./state.ts";
 
-/** What to do for one job number. Without `request`, its current attempt goes on. */
+/** What to do for one job number. Without `request`, its current attempt continues. */
 export type Step = {
   readonly number: number;
   readonly request?: { readonly options: JobOptions; readonly repairs?: AttemptOutcome };
@@ -16,8 +16,8 @@ export type Step = {
 export type Obstacle = "budget" | "providers";
 
 /**
- * Plans a round for the given job numbers. All of its requests together fit within the total, even if each costs its maximum.
- * First panels come before second ones, so a repair never takes the money of a job that hasn't run yet.
+ * Plans a round for the given job numbers. All of its requests together fit within the total, even if each costs its
+ * maximum. First panels come before second ones, so a repair never takes the money of a job that hasn't run yet.
  */
 export function planRound(
   batch: Batch,

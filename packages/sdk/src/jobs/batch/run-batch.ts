@@ -10,11 +10,13 @@ import { DEFAULT_SAMPLE_RATE } from "./sample.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
 
 /**
- * Runs a program once for each of many tasks. It splits them into jobs, checks a random sample on this machine, and gives a job
- * without a right result to a second panel, all within the total that `confirm` was shown. One job that fails leaves the others
- * alone, and is listed in `problems`. After a crash or an abort, the same call continues, and pays for no job twice.
+ * Runs a program once for each of many tasks. It splits them into jobs, checks a random sample on this machine, and
+ * gives a job without a right result to a second panel, all within the total that `confirm` was shown. One job that
+ * fails leaves the others alone, and is listed in `problems`. After a crash or an abort, the same call continues, and
+ * pays for no job twice.
  *
- * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `RUN_DECLINED`, `RUN_DAMAGED`; RetryableError `RUN_LOCKED`.
+ * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `RUN_DECLINED`, `RUN_DAMAGED`; RetryableError
+ *   `RUN_LOCKED`.
  */
 export async function runBatch(
   client: JobClient,

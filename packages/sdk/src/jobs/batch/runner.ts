@@ -49,8 +49,8 @@ const OBSTACLES: Readonly<Record<Obstacle, string>> = {
 type Parameters = BatchParameters & { readonly sampleRate: number };
 
 /**
- * One call of `runBatch`. Each round runs the jobs that the budget allows, then checks a sample, so that the next round's panels
- * go without the liars. A job is saved before it's paid for, so every step can be repeated after a crash.
+ * One call of `runBatch`. Each round runs the jobs that the budget allows, then checks a sample, so that the next round
+ * can exclude dishonest providers. A job is saved before it's paid for, so every step can be repeated after a crash.
  */
 export class BatchRunner {
   readonly #client: JobClient;
@@ -68,7 +68,7 @@ export class BatchRunner {
   #stalled: ReturnType<typeof setTimeout> | undefined;
 
   constructor(client: JobClient, batch: Batch, parameters: Parameters, options: BatchOptions) {
-    // Side by side, local runs could hit a time limit that they keep alone.
+    // In parallel, local runs could hit a time limit that each would meet on its own.
     const running = new Mutex();
     this.#client = {
       ...client,
@@ -148,7 +148,7 @@ export class BatchRunner {
     this.#watchForStall();
   }
 
-  /** Requests, opens and follows a job, from wherever it stands. */
+  /** Requests, opens and follows a job, starting at any stage. */
   async #settle({ number, request: planned }: Step): Promise<void> {
     const batch = this.#batch;
     const { requester } = this.#client;
@@ -291,7 +291,10 @@ export class BatchRunner {
     }
   }
 
-  /** A job that providers couldn't finish runs here. If single tasks are the cause, it's requested again without them. */
+  /**
+   * Runs a job locally if providers couldn't finish it. If poison tasks are the cause, it's requested again without
+   * them.
+   */
   async #leaveOutStoppers(): Promise<void> {
     const batch = this.#batch;
     const { signal } = this.#options;

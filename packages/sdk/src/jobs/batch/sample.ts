@@ -6,8 +6,9 @@ import { type Attempt, type Batch, getCurrent, getDishonest, isSuspect } from ".
 export const DEFAULT_SAMPLE_RATE = 0.1;
 
 /**
- * Draws which newly accepted jobs are checked: the given share, rounded up, and more until every provider is in one. It's drawn
- * after they're settled, and each round has its own draw, so no provider can know beforehand that a job is safe to lie in.
+ * Draws which newly accepted jobs are checked: the given share, rounded up, and more until every provider is in one.
+ * It's drawn after they're settled, and each round has its own draw, so no provider can know beforehand that a job is
+ * safe to lie in.
  */
 export function drawSample(batch: Batch, rate: number): void {
   const attempts = batch.parts.flat().filter(({ end }) => end?.outcome === "result");
@@ -29,7 +30,7 @@ export function drawSample(batch: Batch, rate: number): void {
   for (const attempt of skipped.slice(attempts.length - Math.ceil(attempts.length * rate))) attempt.check = "due";
 }
 
-/** The next job to run locally: one that was drawn or disputed, or whose result a known liar agreed on. */
+/** The next job to run locally: one that was sampled or disputed, or whose result a dishonest provider agreed on. */
 export function findNextCheck(batch: Batch): { readonly number: number; readonly attempt: Attempt } | undefined {
   const dishonest = getDishonest(batch);
   for (const number of batch.parts.keys()) {

@@ -131,7 +131,9 @@ export function isSuspect({ agreed = [] }: Attempt, dishonest: readonly Address[
   return agreed.some((provider) => hasAddress(dishonest, provider));
 }
 
-/** How an attempt ended. What a liar agreed on counts as wrong if this machine can't confirm it. */
+/**
+ * How an attempt ended. A result that a dishonest provider agreed on counts as wrong unless this machine confirms it.
+ */
 export function getOutcome(attempt: Attempt, dishonest: readonly Address[]): AttemptOutcome | undefined {
   const { end, check } = attempt;
   const isAccepted = end?.outcome === "result" || end?.outcome === "failed";

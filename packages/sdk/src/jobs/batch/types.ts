@@ -15,13 +15,19 @@ export type BatchParameters = Pick<
   readonly sampleRate?: number | undefined;
   /** An idempotency key. Default: the same program, data and tasks share a batch, so they're paid for once. */
   readonly id?: string | undefined;
-  /** Identifies the program, data and tasks, if you have your own way to tell that they're unchanged. Default: their hash. */
+  /**
+   * Identifies the program, data and tasks, if you have your own way to tell that they're unchanged. Default: their
+   * hash.
+   */
   readonly fingerprint?: string | undefined;
-  /** If the last call ended with jobs that gave no results, requests them again under a new total, which `confirm` is asked about. */
+  /**
+   * If the last call ended with jobs that gave no results, requests them again under a new total, which `confirm` is
+   * asked about.
+   */
   readonly retry?: boolean | undefined;
   /**
-   * Takes over a batch that the run store doesn't have, such as one that `requester.map` began. It gets no second panel, because
-   * no total was agreed for one.
+   * Takes over a batch that the run store doesn't have, such as one that `requester.map` began. It gets no second
+   * panel, because no total was agreed for one.
    */
   readonly earlier?:
     | (Pick<BatchProgress, "jobs"> & Partial<Pick<BatchProgress, "costs" | "leftOut" | "lost">>)
@@ -39,7 +45,7 @@ export type BatchProposal = {
   readonly maxTotal: bigint;
 };
 
-/** Where a batch stands. Jobs and tasks are numbered from 0, and amounts are in base units, without gas. */
+/** The progress of a batch. Jobs and tasks are numbered from 0, and amounts are in base units, without gas. */
 export type BatchProgress = {
   readonly jobCount: number;
   /** The job that has, or may still give, the results of each number. */
@@ -87,14 +93,17 @@ export type BatchOptions = Pick<RunOptions, "signal" | "offersTimeoutMs" | "deli
   readonly confirm?: ((proposal: BatchProposal) => boolean | Promise<boolean>) | undefined;
   /** Called after every saved step, and awaited. It has each job before that job is paid for. */
   readonly onProgress?: ((progress: BatchProgress) => void | Promise<void>) | undefined;
-  /** Keeps each job's results as they arrive, before any check. Without it, a later call fetches them from the relays again. */
+  /**
+   * Keeps each job's results as they arrive, before any check. Without it, a later call fetches them from the relays
+   * again.
+   */
   readonly cache?:
     | {
         get(number: number): Promise<readonly TaskResult[] | undefined>;
         put(number: number, results: readonly TaskResult[]): Promise<void>;
       }
     | undefined;
-  /** Jobs under way at a time. Default 8. */
+  /** The maximum number of jobs running at once. Default 8. */
   readonly concurrency?: number | undefined;
 };
 
