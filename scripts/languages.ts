@@ -22,6 +22,7 @@ function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
     [
       "**/*.{ts,tsx}",
       "../../programs/src/descriptions/*.ts",
+      "../../programs/src/summaries.ts",
       "../../receipt-check/src/verdict.ts",
       "../../sdk/src/certificates/wording.ts",
     ],

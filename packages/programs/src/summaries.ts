@@ -1,139 +1,206 @@
+// The web app's build translates this file, so each sentence is written whole.
 import { programOfHash } from "./catalogue.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
 export type ResultSummary = {
   /** The outcome, in a sentence or two. */
   readonly headline: string;
-  readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] };
+  /** The headline in two parts, for large and small print. Never show the answer without its note. */
+  readonly lead?: { readonly answer: string; readonly note: string };
+  readonly table?: {
+    readonly columns: readonly string[];
+    /** Numbers are as the program wrote them. */
+    readonly rows: readonly (readonly string[])[];
+    /** One for each column. The name is the same in every language. */
+    readonly fields: readonly { readonly name: string; readonly isNumber: boolean }[];
+  };
+  /** Names of the table's fields that make a bar chart, if one makes sense. */
+  readonly chart?: { readonly x: string; readonly y: string };
+};
+
+type SummaryOptions = {
+  /** For lists of names. Default `en-US`. */
+  readonly locale?: string;
+  /** Formats a decimal number in a sentence. By default it stays as the program wrote it. */
+  readonly formatNumber?: (decimal: string) => string;
 };
 
 type Fields = Readonly<Record<string, unknown>>;
+type Table = NonNullable<ResultSummary["table"]>;
+type Format = {
+  readonly number: (value: unknown) => string;
+  readonly names: (values: readonly unknown[]) => string;
+  readonly count: (value: unknown, one: string, many?: string) => string;
+};
 
 /** More names than this are only counted in a sentence. */
 const MAX_NAMES = 10;
 
+/** Columns that hold labels, even where these look like numbers. */
+const TEXT_FIELDS = /^(place|rank|round|name|event|project|hash|bidder|meter|period|group|entry|found)$/;
+
 /**
- * Summarizes the result of a ready program. Numbers stay as the program wrote them.
+ * Summarizes the result of a ready program.
  *
  * @param sha256 Of a program that `identifyProgram` found to be `ready`. A hash alone doesn't say that the file ran unchanged.
  * @returns Undefined for other programs, and for bytes that don't have the shape of this program's result.
  */
-export function summarizeResult(sha256: string, result: Uint8Array): ResultSummary | undefined {
+export function summarizeResult(
+  sha256: string,
+  result: Uint8Array,
+  options: SummaryOptions = {},
+): ResultSummary | undefined {
   const name = programOfHash(sha256)?.name;
   if (name === undefined) return undefined;
-  if (name === "reward-root" && result.length === 64) return summarizeRoot(result);
+  const format = createFormat(options);
+  if (name === "reward-root" && result.length === 64) return summarizeRoot(result, format);
   try {
-    return summaries[name]?.(JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(result)));
+    return summaries[name]?.(JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(result)), format);
   } catch {
     // Providers that collude can return anything.
     return undefined;
   }
 }
 
-const summaries: Readonly<Record<string, (result: Fields) => ResultSummary>> = {
-  draw: ({ winners, names, seedFrom }) => {
+const summaries: Readonly<Record<string, (result: Fields, format: Format) => ResultSummary>> = {
+  draw: ({ winners, names: total, seedFrom }, { names, count }) => {
     const won = list(winners).map(({ name }) => name);
+    const who = won.length > MAX_NAMES ? count(won.length, "name") : names(won);
+    const source = text(seedFrom).replace(/, signature \w+$/, "");
     return {
-      headline: `${join(won, "names")} won, out of ${count(names, "name")}. Stated source of the seed: ${text(seedFrom).replace(/, signature \w+$/, "")}`,
+      headline: `${who} won, out of ${count(total, "name")}. Stated source of the seed: ${source}`,
+      lead: {
+        answer: `${who} ${won.length === 1 ? "wins" : "win"}.`,
+        note: `Drawn from ${count(total, "name")}. Stated source of the seed: ${source}`,
+      },
       table: table(winners, { place: "Place", name: "Name", tickets: "Tickets" }),
     };
   },
-  stv: ({ elected, ballots, rounds }) => ({
-    headline: `${join(list(elected), "candidates")} ${list(elected).length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`,
-    table:
-      list(elected).length > MAX_NAMES
-        ? { columns: ["Elected"], rows: list(elected).map((name) => [text(name)]) }
-        : table(rounds, { round: "Round", event: "Outcome" }),
-  }),
-  "quadratic-funding": ({ pool, notGiven, projects }) => ({
-    headline: `A pool of ${text(pool)} for ${count(list(projects).length, "project")}.${/[1-9]/.test(text(notGiven)) ? ` ${text(notGiven)} of it isn't paid out.` : ""}`,
-    table: table(projects, { project: "Project", donors: "Donors", given: "Donated", matched: "From the pool" }),
-  }),
-  "retro-funding": ({ total, projects }) => ({
-    headline: `A total of ${text(total)} for ${count(list(projects).length, "project")}.`,
-    table: table(projects, { project: "Project", votes: "Votes", median: "Median", gets: "Gets" }),
-  }),
-  "reward-root": ({ account, amount, root, proof }) => ({
-    headline: `${text(account)} has earned ${text(amount)} base units under the Merkle root ${text(root)}.`,
-    table: { columns: ["Merkle proof"], rows: list(proof).map((hash) => [text(hash)]) },
-  }),
-  tender: ({ bids }) => {
-    const best = list(bids).filter(({ rank }) => rank === 1);
-    const bidders = best.map(({ bidder }) => bidder);
-    const criteria = Object.keys(best[0]?.for as Fields);
+  stv: ({ elected, ballots, rounds }, { names, count }) => {
+    const all = list(elected);
+    const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
     return {
-      headline: `${join(bidders, "bidders")} ${best.length === 1 ? "ranks first" : "tie for first place"}, with ${text(best[0]?.points)} points.`,
-      table: {
-        columns: ["Rank", "Bidder", "Points", ...criteria],
-        rows: list(bids).map((bid) =>
-          [bid.rank, bid.bidder, bid.points, ...criteria.map((name) => (bid.for as Fields)[name])].map(text),
-        ),
-      },
+      headline: `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`,
+      table:
+        all.length > MAX_NAMES
+          ? table(
+              all.map((name) => ({ name })),
+              { name: "Elected" },
+            )
+          : table(rounds, { round: "Round", event: "Outcome" }),
     };
   },
-  settlement: ({ used, total, meters }) => ({
-    headline: `${count(list(meters).length, "meter")} used ${text(used)}, for a total of ${text(total)}.`,
-    table: table(meters, { meter: "Meter", first: "First reading", last: "Last reading", used: "Used", pays: "Pays" }),
+  "quadratic-funding": ({ pool, notGiven, projects }, { number, count }) => {
+    const { length } = list(projects);
+    return {
+      headline: /[1-9]/.test(text(notGiven))
+        ? `A pool of ${number(pool)} for ${count(length, "project")}. ${number(notGiven)} of it isn't paid out.`
+        : `A pool of ${number(pool)} for ${count(length, "project")}.`,
+      table: table(projects, { project: "Project", donors: "Donors", given: "Donated", matched: "From the pool" }),
+      chart: { x: "project", y: "matched" },
+    };
+  },
+  "retro-funding": ({ total, projects }, { number, count }) => ({
+    headline: `A total of ${number(total)} for ${count(list(projects).length, "project")}.`,
+    table: table(projects, { project: "Project", votes: "Votes", median: "Median", gets: "Gets" }),
+    chart: { x: "project", y: "gets" },
   }),
-  "price-index": ({ method, items, periods }) => {
+  "reward-root": ({ account, amount, root, proof }, { number }) => ({
+    headline: `${text(account)} has earned ${number(amount)} base units under the Merkle root ${text(root)}.`,
+    table: table(
+      list(proof).map((hash) => ({ hash })),
+      { hash: "Merkle proof" },
+    ),
+  }),
+  tender: ({ bids }, { number, names, count }) => {
+    const best = list(bids).filter(({ rank }) => rank === 1);
+    const who = best.length > MAX_NAMES ? count(best.length, "bidder") : names(best.map(({ bidder }) => bidder));
+    const points = number(best[0]?.points);
+    // The prefix keeps a criterion named "points" apart from the sum.
+    const prefixed = (values: unknown, pick: (name: string, value: unknown) => unknown): Fields =>
+      Object.fromEntries(Object.entries(values as Fields).map(([name, value]) => [`for.${name}`, pick(name, value)]));
+    return {
+      headline: `${who} ${best.length === 1 ? "ranks first" : "tie for first place"}, with ${points} points.`,
+      table: table(
+        list(bids).map((bid) => ({ ...bid, ...prefixed(bid.for, (_, value) => value) })),
+        { rank: "Rank", bidder: "Bidder", points: "Points", ...prefixed(best[0]?.for, (name) => name) },
+      ),
+      chart: { x: "bidder", y: "points" },
+    };
+  },
+  settlement: ({ used, total, meters }, { number, count }) => ({
+    headline: `${count(list(meters).length, "meter")} used ${number(used)}, for a total of ${number(total)}.`,
+    table: table(meters, { meter: "Meter", first: "First reading", last: "Last reading", used: "Used", pays: "Pays" }),
+    chart: { x: "meter", y: "pays" },
+  }),
+  "price-index": ({ method, items, periods }, { number, count }) => {
     const [first, last] = [list(periods)[0], list(periods).at(-1)];
     return {
-      headline: `The index is ${text(last?.index)} in ${text(last?.period)}, with ${text(first?.period)} as 100 (${count(items, "item")}, method ${text(method)}).`,
+      headline: `The index is ${number(last?.index)} in ${text(last?.period)}, with ${text(first?.period)} as 100 (${count(items, "item")}, method ${text(method)}).`,
       table: table(periods, { period: "Period", index: "Index" }),
+      chart: { x: "period", y: "index" },
     };
   },
-  totals: ({ lines, total, groups }) => ({
-    headline: `${count(lines, "line")} in ${count(list(groups).length, "group")}${total === undefined ? "" : `, with a total of ${text(total)}`}.`,
+  totals: ({ lines, total, groups }, { number, count }) => ({
+    headline:
+      total === undefined
+        ? `${count(lines, "line")} in ${count(list(groups).length, "group")}.`
+        : `${count(lines, "line")} in ${count(list(groups).length, "group")}, with a total of ${number(total)}.`,
     table: table(groups, { group: "Group", lines: "Lines", total: "Total" }),
+    chart: { x: "group", y: total === undefined ? "lines" : "total" },
   }),
-  compare: ({ inBoth, onlyInFirst, onlyInSecond, entries }) => ({
-    headline: `${text(inBoth)} on both lists, ${text(onlyInFirst)} only on the first, and ${text(onlyInSecond)} only on the second.`,
+  compare: ({ inBoth, onlyInFirst, onlyInSecond, entries }, { number }) => ({
+    headline: `${number(inBoth)} on both lists, ${number(onlyInFirst)} only on the first, and ${number(onlyInSecond)} only on the second.`,
     table: table(entries, { entry: "Entry", found: "Found", timesInFirst: "In first", timesInSecond: "In second" }),
   }),
-  statistics: (result) => ({
-    headline: `${count(result.count, "number")}, with an average of ${text(result.average)} and a median of ${text(result.median)}.`,
-    table: {
-      columns: ["Statistic", "Value"],
-      rows: Object.entries({
+  statistics: (result, { number, count }) => ({
+    headline: `${count(result.count, "number")}, with an average of ${number(result.average)} and a median of ${number(result.median)}.`,
+    table: table(
+      Object.entries({
         sum: "Sum",
         lowest: "Lowest",
         lowerQuartile: "Lower quartile",
         upperQuartile: "Upper quartile",
         highest: "Highest",
         standardDeviation: "Standard deviation",
-      }).flatMap(([field, title]) => (field in result ? [[title, text(result[field])]] : [])),
-    },
+      }).flatMap(([field, name]) => (field in result ? [{ name, value: result[field] }] : [])),
+      { name: "Statistic", value: "Value" },
+    ),
   }),
-  chart: ({ chart }) => ({
+  chart: ({ chart }, { count }) => ({
     headline: `A chart with ${count(list(chart).length, "bar")}.`,
     table: table(chart, { name: "Name", amount: "Amount" }),
+    chart: { x: "name", y: "amount" },
   }),
 };
 
 /** The root and the total are two ABI words. */
-function summarizeRoot(result: Uint8Array): ResultSummary {
+function summarizeRoot(result: Uint8Array, { number }: Format): ResultSummary {
   const hex = Array.from(result, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  const [root, total] = [`0x${hex.slice(0, 64)}`, BigInt(`0x${hex.slice(64)}`)];
+  return { headline: `The Merkle root is ${root}, for a total of ${number(String(total))} base units.` };
+}
+
+function createFormat({ locale = "en-US", formatNumber = String }: SummaryOptions): Format {
+  const number = (value: unknown): string => formatNumber(text(value));
   return {
-    headline: `The Merkle root is 0x${hex.slice(0, 64)}, for a total of ${BigInt(`0x${hex.slice(64)}`)} base units.`,
+    number,
+    names(values) {
+      if (values.length === 0) throw new TypeError("Expected a name.");
+      return new Intl.ListFormat(locale).format(values.map(text));
+    },
+    count: (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`,
   };
 }
 
 /** Columns that no row has are left out. */
-function table(items: unknown, titles: Readonly<Record<string, string>>): NonNullable<ResultSummary["table"]> {
-  const columns = Object.entries(titles).filter(([field]) => list(items).some((item) => field in item));
+function table(items: unknown, titles: Fields): Table {
+  const names = Object.keys(titles).filter((name) => list(items).some((item) => name in item));
   return {
-    columns: columns.map(([, title]) => title),
-    rows: list(items).map((item) => columns.map(([field]) => text(item[field]))),
+    columns: names.map((name) => text(titles[name])),
+    rows: list(items).map((item) => names.map((name) => text(item[name]))),
+    fields: names.map((name) => ({ name, isNumber: !TEXT_FIELDS.test(name) })),
   };
-}
-
-function join(names: readonly unknown[], plural: string): string {
-  if (names.length === 0) throw new TypeError("Expected a name.");
-  return names.length > MAX_NAMES ? `${names.length} ${plural}` : new Intl.ListFormat("en-US").format(names.map(text));
-}
-
-function count(number: unknown, noun: string): string {
-  return `${text(number)} ${noun}${number === 1 ? "" : "s"}`;
 }
 
 function text(value: unknown): string {

@@ -34,6 +34,9 @@ for (const program of programs) {
     if (typeof headline === "string") assert.equal(summary?.headline, headline);
     else assert.match(summary?.headline ?? "", headline);
     assert.equal(summary?.table?.rows[0]?.join("|"), row);
+    if (summary?.chart === undefined) return;
+    const isNumber = (field: string) => summary.table?.fields.find(({ name }) => name === field)?.isNumber;
+    assert.deepEqual([isNumber(summary.chart.x), isNumber(summary.chart.y)], [false, true]);
   });
 }
 
@@ -52,7 +55,15 @@ test("names every bidder of a tie, and money that isn't paid out", async () => {
 test("summarizes the other shapes that settings and columns give", async () => {
   assert.deepEqual(await summarize("totals", "group\nAda\nAda\n"), {
     headline: "2 lines in 1 group.",
-    table: { columns: ["Group", "Lines"], rows: [["Ada", "2"]] },
+    table: {
+      columns: ["Group", "Lines"],
+      rows: [["Ada", "2"]],
+      fields: [
+        { name: "group", isNumber: false },
+        { name: "lines", isNumber: true },
+      ],
+    },
+    chart: { x: "group", y: "lines" },
   });
   const account = `0x${"1".repeat(40)}`;
   const proof = await summarize("reward-root", `account,amount\n${account},7\n`, `for=${account}`);
@@ -64,4 +75,20 @@ test("gives no summary for another program, or for a result of the wrong shape",
   for (const { sha256 } of programs)
     for (const text of ["", "null", "{}", "[]", '{"winners":[{"name":{}}],"chart":[null]}'])
       assert.equal(summarizeResult(sha256, utf8(text)), undefined, text);
+});
+
+test("formats names and numbers for the reader, and leaves names that look like numbers alone", () => {
+  const options = { locale: "en-GB", formatNumber: (decimal: string) => decimal.replace(".", ",") };
+  const summarizeJson = (name: string, result: object): ResultSummary | undefined =>
+    summarizeResult(findProgram(name)?.sha256 ?? "", utf8(JSON.stringify(result)), options);
+  const winners = ["Ada", "Fola", "Chloe"].map((name, index) => ({ place: index + 1, of: 7 - index, name }));
+  const draw = summarizeJson("draw", { names: 7, seedFrom: "a die", winners });
+  assert.deepEqual(draw?.lead, {
+    answer: "Ada, Fola and Chloe win.",
+    note: "Drawn from 7 names. Stated source of the seed: a die",
+  });
+  assert.equal(draw?.chart, undefined);
+  const tender = summarizeJson("tender", { bids: [{ rank: 1, bidder: "1.5", points: "9.50", for: { points: "4" } }] });
+  assert.equal(tender?.headline, "1.5 ranks first, with 9,50 points.");
+  assert.deepEqual(tender?.table?.rows, [["1", "1.5", "9.50", "4"]]);
 });
