@@ -44,6 +44,7 @@ export function App(): ReactNode {
     <I18nProvider locale={locale}>
       <QueryClientProvider client={queries}>
         <ErrorBoundary>
+          <Theme />
           <Start />
         </ErrorBoundary>
       </QueryClientProvider>
@@ -51,8 +52,12 @@ export function App(): ReactNode {
   );
 }
 
-function Start(): ReactNode {
+/** Apart from `Start`, whose every render makes a new session and so restarts a running job's watch. */
+function Theme(): undefined {
   useTheme();
+}
+
+function Start(): ReactNode {
   const { networks, error } = useNetworks();
   if (networks === undefined) {
     return (
