@@ -40,7 +40,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     visit,
   }) => {
     const { page, press, clicks, sees } = await arrive(visit, look);
-    const total = page.getByRole("region", { name: /^Result: / }).getByText("2409.25");
+    const total = page.getByRole("region", { name: /^Result: / }).getByText("2,409.25");
     await press("link", "Use my own spreadsheet");
     const [chooser] = await Promise.all([page.waitForEvent("filechooser"), press("button", "Choose a file")]);
     await chooser.setFiles({ name: "Zähler im Mai.xlsx", mimeType: "application/octet-stream", buffer: READINGS });

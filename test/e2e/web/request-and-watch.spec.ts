@@ -66,10 +66,9 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   }
   await page.waitForFunction(() => document.title === "✓ Done: Risk and return of five stocks");
   await page.getByRole("button", { name: "Details" }).click();
-  const money = page.getByRole("img", { name: /^Payment: / });
-  await expect(money).toBeVisible();
-  expect((await money.getAttribute("aria-label")) ?? "").toMatch(/80\.00\stUSD paid to Dune Data/);
-  await expect(page.getByRole("img", { name: /^Bonds: 450\.00\stUSD returned/ })).toBeVisible();
+  const payments = page.getByRole("region", { name: "Payments to providers" }).getByRole("row");
+  await expect(payments.filter({ hasText: "Dune Data" }).getByRole("cell").last()).toHaveText("80.00 tUSD");
+  await expect(payments.filter({ hasText: "Returned" })).toHaveCount(3);
   // Somebody without keys sees the same job, and cannot open the result.
   const stranger = await visit();
   await stranger.open(`#/jobs/${jobId}`);
@@ -108,7 +107,7 @@ test("a page that sees the paid job before the job's events says that the paymen
   // The page reads the job's status after each block it hears of, so a late block can bring the status ahead of the events. A
   // reload always does.
   await page.reload();
-  await expect(page.getByText("running", { exact: true })).toBeVisible();
+  await expect(page.getByText("Running", { exact: true })).toBeVisible();
   await expect(page.getByText("Your payment went through")).toBeVisible();
   await expect(page.getByRole("button", { name: /^(Pay|Check again)/ })).toHaveCount(0);
   release();

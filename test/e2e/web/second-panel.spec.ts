@@ -40,10 +40,16 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await expect(page.getByText("Too few of the providers you chose can take part.")).toBeVisible();
   await expect(dissenters).toHaveText([/Dune Data/, /Ember Grid/]);
   await expect(result).toHaveCount(0);
-  await expect(page.getByText("Show this result to others")).toHaveCount(0);
+  await expect(page.getByRole("button", { name: "Share" })).toHaveCount(0);
+  const firstRound = [
+    /Dune Data.*Differs from your own run/,
+    /Ember Grid.*Differs from your own run/,
+    /Aurora.*Outvoted/,
+  ];
+  await expect(page.getByRole("list", { name: "Providers", exact: true }).getByRole("listitem")).toHaveText(firstRound);
   await assertPlain(page, "a wrong result");
   await page.getByRole("button", { name: "Block Dune Data" }).click();
-  await expect(dissenters.first()).toContainText("blocked");
+  await expect(dissenters.first()).toContainText("Blocked");
   const candidates = page.getByRole("list", { name: "Providers for a second round" });
   for (const name of ["Borealis Labs", "Cirrus Cloud"]) {
     await candidates.getByText(name).click();
@@ -77,12 +83,16 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await expect(result.getByRole("row").filter({ hasText: "MSFT" })).toContainText("34.396");
   await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
   await expect(page.getByRole("heading", { name: "Why there's a second round" })).toBeVisible();
+  await expect(page.getByRole("list", { name: "Providers of the first round" }).getByRole("listitem")).toHaveText(
+    firstRound,
+  );
+  await expect(page.getByRole("region", { name: "Agreement" })).toContainText("Borealis Labs");
   // 80 + 90 for the colluders, 110 + 120 for the second panel, and two settlement fees.
   await expect(page.getByText("You paid 415.00 tUSD")).toBeVisible();
   await savePicture(page, "second-round-result");
-  await page.getByText("Show this result to others").click();
-  await page.getByRole("button", { name: "Make a link" }).click();
-  await expect(page.getByRole("button", { name: /^Download (it as a file|the certificate)$/ })).toBeVisible();
+  await page.getByRole("button", { name: "Share" }).click();
+  await expect(page.getByRole("button", { name: "Download the file" })).toBeVisible();
+  await page.getByRole("button", { name: "Close" }).click();
 
   await visitor.open("#/jobs");
   const rows = page.getByRole("region", { name: "Your jobs" }).last().getByRole("row");

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { realDraw } from "../../integration/sdk/unfair-jobs.ts";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
+import { assertAccessible, checkPage, savePicture, sizes } from "./support/looks.ts";
 import { readCode } from "./support/read-code.ts";
 import { seedRequester } from "./support/seed.ts";
 
@@ -16,10 +17,11 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   const settledJob = await requester.settleJob();
   const owner = await visit({ user: await requester.user() });
   await owner.open(`#/jobs/${settledJob}`);
-  await owner.page.getByRole("button", { name: "Show this result to others" }).click();
-  await owner.page.getByRole("button", { name: "Make a link" }).click();
+  await owner.page.getByRole("button", { name: "Share" }).click();
+  await expect(owner.page.getByRole("radio", { name: /^Only the result/ })).toBeChecked();
   const link = await owner.page.getByRole("link", { name: "Open the certificate" }).getAttribute("href");
   assert.ok(link);
+  await owner.page.getByRole("button", { name: "Show a QR code" }).click();
   const code = await readCode(owner.page.getByRole("img", { name: "QR code of the link" }));
   expect(code).toBe(new URL(link, market.url).href);
 
@@ -31,11 +33,14 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   ).toBeVisible();
   await expect(stranger.page.getByRole("button", { name: "Run it again here" })).toHaveCount(0);
 
+  await stranger.open(link.slice(0, -40));
+  await expect(stranger.page.getByText("This link can't be read. It was probably cut off.")).toBeVisible();
+
   // Program and data are too long for a link.
   await owner.page.getByText("Everything", { exact: true }).click();
-  await owner.page.getByRole("button", { name: "Make a link" }).click();
+  await expect(owner.page.getByText("It's too long for a link.")).toBeVisible();
   const saving = owner.page.waitForEvent("download");
-  await owner.page.getByRole("button", { name: "Download the certificate" }).click();
+  await owner.page.getByRole("button", { name: "Download the file" }).click();
   const file = await (await saving).path();
   await stranger.page.getByRole("link", { name: "Check something else" }).click();
   await chooseFile(stranger.page, file);
@@ -52,30 +57,87 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   ).toBeVisible();
 });
 
-test("a ready program is proposed, and a whole draw with its title fits into a QR code", async ({ visit, market }) => {
-  const requester = await seedRequester(market);
-  const settledJob = await requester.settleJob(realDraw());
-  const owner = await visit({ user: await requester.user() });
-  await owner.open(`#/jobs/${settledJob}`);
-  await owner.page.getByRole("button", { name: "Show this result to others" }).click();
-  await expect(owner.page.getByRole("radio", { name: /^The program too/ })).toBeChecked();
-  await owner.page.getByLabel("Title (optional)").fill("<b>Spring</b> raffle");
-  let link = "";
-  for (const shows of ["The program too", "Everything"]) {
-    await owner.page.getByText(shows, { exact: true }).click();
-    await owner.page.getByRole("button", { name: "Make a link" }).click();
-    link = await readCode(owner.page.getByRole("img", { name: "QR code of the link" }));
-  }
+const WINNERS = /^\w+, \w+ and \w+ win\.$/;
+const DRAW_ARGS = ["seats=3", `seed=${"7".repeat(64)}`, "from=a die"];
 
+test("a draw leads with who agreed and who won, is shared in two clicks, and prints as a document", async ({
+  visit,
+  market,
+}) => {
+  const requester = await seedRequester(market);
+  const settledJob = await requester.settleJob(realDraw({ args: DRAW_ARGS }), "Who wins the three tickets?");
+  const { page, open } = await visit({ user: await requester.user() });
+  await open(`#/jobs/${settledJob}`);
+  const agreement = page.getByRole("region", { name: "Agreement" });
+  await expect(agreement).toContainText(/^3 of 3 providers agreed.*Dune Data.*Ember Grid.*Aurora Compute/);
+  const winners = String(await agreement.getByText(WINNERS).textContent());
+  await expect(page.getByRole("region", { name: "Result: winners" }).getByRole("columnheader")).toHaveText([
+    "Place",
+    "Name",
+  ]);
+  await expect(page.getByRole("tab", { name: "Chart" })).toHaveCount(0);
+  for (const size of Object.values(sizes)) {
+    await page.setViewportSize(size);
+    await expect(agreement).toBeInViewport({ ratio: 1 });
+  }
+  await checkPage(page, "job-draw");
+
+  await agreement.getByRole("button", { name: "Share" }).click();
+  await expect(page.getByRole("radio", { name: /^Result and program/ })).toBeChecked();
+  await page.getByRole("button", { name: "Copy the link" }).click();
+  await expect(page.getByRole("button", { name: /^Copied/ })).toBeVisible();
   const stranger = await visit();
+  await stranger.open(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
+  await expect(stranger.page.getByText(ACCEPTED)).toContainText("the data is hidden");
+  await expect(stranger.page.getByText(winners)).toBeVisible();
+  await assertAccessible(page, "the share dialog");
+
+  // Even with its list and a title, a draw fits into a QR code.
+  await page.getByLabel("Title (optional)").fill("x".repeat(101));
+  await expect(page.getByText(/title has to be one line/)).toBeVisible();
+  await page.getByLabel("Title (optional)").fill("<b>Spring</b> raffle");
+  await page.getByText("Everything", { exact: true }).click();
+  await page.getByRole("button", { name: "Show a QR code" }).click();
+  const link = await readCode(page.getByRole("img", { name: "QR code of the link" }));
   await stranger.open(new URL(link).hash);
   const verdict = stranger.page.getByRole("region", { name: "Verdict" });
   await expect(verdict.getByText(ACCEPTED)).toContainText(
     /Fair draw 1\.\d, but .*typed the seed.*none of the providers/,
   );
-  await expect(verdict).not.toContainText("raffle");
   await expect(stranger.page.getByText("Title from the sender, not checked: <b>Spring</b> raffle")).toBeVisible();
-  const providers = stranger.page.getByRole("list", { name: "Providers" });
-  await expect(providers.getByText("Not on your list")).toHaveCount(3);
-  await expect(providers.getByRole("img")).toHaveCount(0);
+  await expect(verdict).not.toContainText("raffle");
+  const signers = stranger.page.getByRole("list", { name: "Signed by" });
+  await expect(signers.getByText("Not on your list")).toHaveCount(3);
+  await expect(signers.getByRole("img")).toHaveCount(0);
+  await checkPage(stranger.page, "certificate-draw");
+
+  // The dark theme is still on, and paper is white.
+  await stranger.page.emulateMedia({ media: "print" });
+  const paper = stranger.page.getByRole("article");
+  await expect(paper).toHaveCSS("background-color", "rgb(255, 255, 255)");
+  await expect(stranger.page.getByRole("button")).toHaveCount(0);
+  await expect(verdict).toBeVisible();
+  await expect(paper.getByRole("list", { name: "What it doesn't prove" })).toContainText("that the data is true");
+  expect(await readCode(paper.getByRole("img", { name: "QR code of the link" }))).toBe(link);
+  await savePicture(stranger.page, "certificate-print");
+});
+
+test("a script that imitates a draw isn't presented as one", async ({ visit, market }) => {
+  const requester = await seedRequester(market);
+  const winners = ["Gus", "Ben", "Dev"].map((name, index) => ({ place: index + 1, name }));
+  const script = `print(JSON.stringify(${JSON.stringify({ names: 7, seedFrom: "a die", winners })}));`;
+  const settledJob = await requester.settleJob(realDraw({ args: DRAW_ARGS }, { "draw.js": script }));
+  const { page, open } = await visit({ user: await requester.user() });
+  const expectPlainTable = async (): Promise<void> => {
+    const table = page.getByRole("region", { name: "Result: winners" });
+    await expect(table.getByRole("columnheader")).toHaveText(["place", "name"]);
+    await expect(page.getByText(WINNERS)).toHaveCount(0);
+  };
+  await open(`#/jobs/${settledJob}`);
+  await expectPlainTable();
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByText("Result and program").click();
+  await page.getByRole("link", { name: "Open the certificate" }).click();
+  await expect(page.getByText(ACCEPTED)).toContainText("the program is custom code");
+  await expectPlainTable();
 });

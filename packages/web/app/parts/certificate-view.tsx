@@ -1,4 +1,4 @@
-import { type Package, ReportCode } from "@quorate/core";
+import { ReportCode, Verdict } from "@quorate/core";
 import {
   type Certificate,
   type CertificateProvider,
@@ -9,19 +9,21 @@ import {
 } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { useQuery } from "@tanstack/react-query";
-import { Play } from "lucide-react";
+import { Printer } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
 import { isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
-import { formatBytes } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
+import { addressOf } from "../lib/share.ts";
 import { routes } from "../routes.ts";
-import { Badge, Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../ui/index.ts";
+import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
 import styles from "./certificate-view.module.css";
-import { DownloadButton, ResultView } from "./result-view.tsx";
-import { verdictWord } from "./verdicts.ts";
+import { summarize } from "./result.ts";
+import { Answer, DownloadButton, ResultView } from "./result-view.tsx";
+import { LinkCode, MAX_QR_LENGTH } from "./shared-link.tsx";
+import { verdictWords } from "./verdicts.ts";
 
 const RewardCard = lazy(() => import("./reward-card.tsx"));
 
@@ -30,13 +32,13 @@ const wording = { ...certificateWording, locale };
 /** Checks a certificate against the chain. `checkCertificate` makes the whole verdict: this page adds no claim of its own. */
 export function CertificateView({ text }: { readonly text: string }): ReactNode {
   const { networks, network: selected } = useSession();
-  const given = useMemo(() => readIfItCan(text), [text]);
-  const network = networkOf(given, networks.all) ?? selected;
+  const given = useMemo(() => tryParse(text), [text]);
+  const network = findNetwork(given, networks.all) ?? selected;
   const { chainId, market, rpc, name } = network;
   const trust = useTrustPolicy(networkKey(network));
   const knownProviders = trust.policy.allow.map(({ provider }) => provider);
   const [runs, setRuns] = useState(0);
-  // Texts may be long: each has a number of its own in the cache.
+  // The text may be too long for a cache key.
   const id = useId();
   const query = useQuery<CheckedCertificate>({
     queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs],
@@ -53,18 +55,30 @@ export function CertificateView({ text }: { readonly text: string }): ReactNode 
   if (query.error !== null) return <ErrorNote error={query.error} onRetry={() => void query.refetch()} />;
   if (query.data === undefined) return <Wait>Comparing it with the chain of {name}</Wait>;
   const checked = query.data;
+  const { verdict, sentence, certificate } = checked;
+  const [, part] = /^\S*#\/certificate\/(\S*)$/.exec(text.trim()) ?? [];
+  if (certificate === undefined && part !== undefined) {
+    return (
+      <Note tone="warn">
+        <p>This link can't be read. It was probably cut off. Ask the sender for the whole link, or for the file.</p>
+        <Disclosure title="Details">{sentence}</Disclosure>
+      </Note>
+    );
+  }
+  if (verdict !== "accepted") return <VerdictNote checked={checked} onRetry={() => void query.refetch()} />;
   return (
-    <>
-      <Verdict checked={checked} onRetry={() => void query.refetch()} />
-      {checked.verdict === "accepted" ? (
-        <Contents checked={checked} isRunning={query.isFetching} onRunAgain={() => setRuns(runs + 1)} />
-      ) : undefined}
-    </>
+    <CertificateDocument
+      checked={checked}
+      networkName={name}
+      link={part !== undefined && part.length <= MAX_QR_LENGTH ? addressOf(routes.certificate(part)) : undefined}
+      isRunning={query.isFetching}
+      onRunAgain={() => setRuns(runs + 1)}
+    />
   );
 }
 
-/** The certificate; its text where it is none, for the check to say why. */
-function readIfItCan(text: string): Certificate | string {
+/** Returns text that doesn't parse as it is, so that the check can say why. */
+function tryParse(text: string): Certificate | string {
   try {
     return parseCertificate(text);
   } catch {
@@ -72,8 +86,8 @@ function readIfItCan(text: string): Certificate | string {
   }
 }
 
-/** The network that a certificate is of, among those of this browser. */
-function networkOf(given: Certificate | string, all: readonly NetworkConfig[]): NetworkConfig | undefined {
+/** Finds a certificate's network among those of this browser. */
+function findNetwork(given: Certificate | string, all: readonly NetworkConfig[]): NetworkConfig | undefined {
   if (typeof given === "string") return undefined;
   const same = all.filter((network) => network.chainId === given.chainId);
   return same.find((network) => isAddressEqual(network.market, given.market)) ?? same[0];
@@ -89,14 +103,13 @@ function runHere(signal: AbortSignal): PackageRunner {
   };
 }
 
-function Verdict({
-  checked,
+function VerdictNote({
+  checked: { verdict, sentence, caveats, explanation },
   onRetry,
 }: {
   readonly checked: CheckedCertificate;
-  readonly onRetry: () => void;
+  readonly onRetry?: () => void;
 }): ReactNode {
-  const { verdict, sentence, caveats, explanation } = checked;
   const isGood = verdict === "accepted" && caveats.length === 0;
   return (
     <section aria-label="Verdict">
@@ -105,12 +118,8 @@ function Verdict({
           <strong>{sentence}</strong>
         </p>
         {verdict === "refused" ? <p>Don't rely on anything that it says.</p> : undefined}
-        {explanation.map((words) => (
-          <p key={words} className="small">
-            {words}
-          </p>
-        ))}
-        {verdict === "unknown" ? (
+        {verdict === "unanchored" ? <p className="small">{explanation.join(" ")}</p> : undefined}
+        {verdict === "unknown" && onRetry ? (
           <Button isSmall onPress={onRetry}>
             Check again
           </Button>
@@ -120,113 +129,165 @@ function Verdict({
   );
 }
 
-/** What an accepted certificate holds. */
-function Contents({
+/** An accepted certificate, for screen and paper. */
+function CertificateDocument({
   checked,
+  networkName,
+  link,
   isRunning,
   onRunAgain,
 }: {
   readonly checked: CheckedCertificate;
+  readonly networkName: string;
+  /** Printed as a QR code. */
+  readonly link: string | undefined;
   readonly isRunning: boolean;
   readonly onRunAgain: () => void;
 }): ReactNode {
-  const { certificate, title, facts, program, package: shown, shows, steps, settlement, jobId } = checked;
+  const { certificate, title, facts, program, package: shown, shows, steps, caveats, settlement, jobId } = checked;
+  const summary = useMemo(() => certificate && summarize(program, certificate.result), [program, certificate]);
   if (certificate === undefined || jobId === undefined) return undefined;
   const isWhole = shown !== undefined && shows === "everything";
   const again = steps.find(({ id }) => id === "again");
+  const passed = steps
+    .filter(({ state, words }) => state === "passed" && !caveats.some((caveat) => caveat.words === words))
+    .map(({ words }) => words);
+  const { providers = [], settledAt } = settlement ?? {};
+  const signers = providers.filter(({ verdict }) => verdict === Verdict.Aligned);
   return (
     <>
-      <Card title="The result">
-        <div className="stack">
+      <article className={styles.document}>
+        <header className="row-apart">
+          <div>
+            <p className={styles.issuer}>Quorate · {networkName}</p>
+            <h2>Certificate of a result</h2>
+          </div>
+          <Button isSmall onPress={() => window.print()}>
+            <Printer size={16} aria-hidden />
+            Print
+          </Button>
+        </header>
+        <VerdictNote checked={checked} />
+        <Section title="Result">
           {title === undefined ? undefined : (
-            <p className={styles.wrap}>
-              <span className="soft">{title.label}:</span> <q>{title.text}</q>
+            <p>
+              <span className="soft small">{title.label}:</span> <q>{title.text}</q>
             </p>
           )}
-          <ResultView bytes={certificate.result} name="result" />
-        </div>
-      </Card>
+          {summary && <Answer summary={summary} />}
+          <ResultView bytes={certificate.result} name="result" summary={summary} />
+        </Section>
+        <Section title="How it was computed">
+          <Facts
+            rows={[
+              ...(settledAt === undefined ? [] : [["Date", <Moment key="date" at={settledAt} />] as const]),
+              ...facts.map(({ label, text }) => [label, text] as const),
+              [
+                "Job",
+                <a key="job" href={routes.job(jobId)}>
+                  {jobId}
+                </a>,
+              ],
+            ]}
+          />
+          {shown === undefined ? undefined : (
+            <div className={styles.screenOnly}>
+              <div className="row">
+                {isWhole ? (
+                  <Button kind="primary" isSmall isDisabled={isRunning} onPress={onRunAgain}>
+                    Run it again here
+                  </Button>
+                ) : undefined}
+                {[...shown.files].map(([name, bytes]) => (
+                  <DownloadButton key={name} bytes={bytes} name={name} />
+                ))}
+              </div>
+              {isRunning ? (
+                <Wait>Running {shown.manifest.program}</Wait>
+              ) : again === undefined ? undefined : (
+                <Note tone={again.state === "passed" ? "good" : "warn"}>
+                  {again.state === "passed" ? "Same result here." : again.words}
+                </Note>
+              )}
+              {program !== undefined && "file" in program && !program.file.endsWith(".wasm") ? (
+                <Disclosure title={`Read ${program.file}`}>
+                  <ResultView bytes={shown.files.get(program.file) ?? new Uint8Array()} name={program.file} />
+                </Disclosure>
+              ) : undefined}
+            </div>
+          )}
+        </Section>
+        <Providers title="Signed by" providers={signers} />
+        <Providers title="Also on this job" providers={providers.filter((each) => !signers.includes(each))} />
+        <Statements title="What was checked" items={passed} />
+        <Statements
+          title="What it doesn't prove"
+          items={checked.explanation.filter((each) => !passed.includes(each))}
+        />
+        <footer className={styles.paperOnly}>
+          <p>A printout proves nothing by itself. Check the certificate's link or file in the app.</p>
+          {link && <LinkCode text={link} label="QR code of the link" />}
+        </footer>
+      </article>
       {isWhole && program?.kind === "ready" && program.name === "reward-root" ? (
-        <Suspense fallback={undefined}>
+        <Suspense>
           <RewardCard shown={shown} />
         </Suspense>
       ) : undefined}
-      <Card title="How it was computed">
-        <div className="stack">
-          <dl className={styles.facts}>
-            {facts.map(({ id, label, text }) => (
-              <div key={id}>
-                <dt className="soft small">{label}</dt>
-                <dd className={styles.wrap}>{text}</dd>
-              </div>
-            ))}
-          </dl>
-          {isWhole ? (
-            <div className="row">
-              <Button kind="primary" isDisabled={isRunning} onPress={onRunAgain}>
-                <Play size={16} aria-hidden />
-                Run it again here
-              </Button>
-              {isRunning ? <Wait>Running {shown.manifest.program}</Wait> : undefined}
-            </div>
-          ) : undefined}
-          {again === undefined || isRunning ? undefined : (
-            <Note tone={again.state === "passed" ? "good" : "warn"}>
-              <p>{again.state === "passed" ? "Same result here." : again.words}</p>
-            </Note>
-          )}
-          {shown === undefined ? undefined : (
-            <Files shown={shown} source={program !== undefined && "file" in program ? program.file : undefined} />
-          )}
-        </div>
-      </Card>
-      {settlement?.providers === undefined ? undefined : (
-        <Card title="Who computed it">
-          <ul className="stack-tight" aria-label="Providers">
-            {settlement.providers.map((provider) => (
-              <Provider key={provider.provider} {...provider} />
-            ))}
-          </ul>
-        </Card>
-      )}
-      <p className="soft small">
-        <a href={routes.job(jobId)}>See this job on the market</a> <Hash value={jobId} label="job id" />
-      </p>
     </>
   );
 }
 
-/** By its address, since anyone can take any name. */
-function Provider({ provider, verdict, isKnown }: CertificateProvider): ReactNode {
-  const { name, proof } = useNames()(provider);
+function Section({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
   return (
-    <li className={styles.wrap}>
-      <a href={routes.provider(provider)}>
-        <code>{provider}</code>
-      </a>{" "}
-      {verdictWord(verdict).note}{" "}
-      {isKnown ? <Badge tone="good">Trusted by you</Badge> : <Badge>Not on your list</Badge>}
-      {proof === "signed" || proof === "claimed" ? (
-        <p className="soft small">They call themselves “{name}”.</p>
-      ) : undefined}
-    </li>
+    <section className={styles.section}>
+      <h3>{title}</h3>
+      {children}
+    </section>
   );
 }
 
-function Files({ shown, source }: { readonly shown: Package; readonly source: string | undefined }): ReactNode {
+function Statements({ title, items }: { readonly title: string; readonly items: readonly string[] }): ReactNode {
   return (
-    <>
-      {[...shown.files].map(([name, bytes]) => (
-        <div key={name} className="row">
-          <DownloadButton bytes={bytes} name={name} />
-          <span className="soft small numeric">{formatBytes(bytes.length)}</span>
-        </div>
-      ))}
-      {source === undefined || source.endsWith(".wasm") ? undefined : (
-        <Disclosure title={`Read ${source}`}>
-          <ResultView bytes={shown.files.get(source) ?? new Uint8Array()} name={source} />
-        </Disclosure>
-      )}
-    </>
+    <Section title={title}>
+      <ul className={styles.statements} aria-label={title}>
+        {items.map((words) => (
+          <li key={words}>{words}</li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+/** Each with its whole address, since anyone can take any name. */
+function Providers({
+  title,
+  providers,
+}: {
+  readonly title: string;
+  readonly providers: readonly CertificateProvider[];
+}): ReactNode {
+  const getName = useNames();
+  if (providers.length === 0) return;
+  return (
+    <Section title={title}>
+      <ul className={styles.signers} aria-label={title}>
+        {providers.map(({ provider, verdict, isKnown }) => {
+          const { name, proof } = getName(provider);
+          return (
+            <li key={provider}>
+              <a href={routes.provider(provider)}>
+                <code>{provider}</code>
+              </a>
+              <p className="row">
+                {proof === "signed" || proof === "claimed" ? <span>Calls itself “{name}”</span> : undefined}
+                {verdict === Verdict.Aligned ? undefined : <span>{verdictWords[verdict].text}</span>}
+                {isKnown ? <Badge tone="good">Trusted by you</Badge> : <Badge>Not on your list</Badge>}
+              </p>
+            </li>
+          );
+        })}
+      </ul>
+    </Section>
   );
 }

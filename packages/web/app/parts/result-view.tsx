@@ -1,5 +1,5 @@
-import { readProgramResult, utf8 } from "@quorate/core";
-import { TYPED_SEED } from "@quorate/programs";
+import { readProgramResult, utf8, visibleText } from "@quorate/core";
+import type { ResultSummary } from "@quorate/programs";
 import { Download } from "lucide-react";
 import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";
@@ -10,17 +10,15 @@ import {
   cellText,
   classifyResult,
   csvOf,
-  type Drawable,
-  drawableOf,
+  type DisplayTable,
+  describeDisplay,
   endingOf,
   factsOf,
   fieldWords,
+  guessDisplay,
   type Headings,
-  headingOf,
-  isNumeric,
   MOST_CHARACTERS,
   MOST_ROWS,
-  placesOf,
   type ResultTable,
   rowOf,
   type ShownResult,
@@ -29,15 +27,28 @@ import styles from "./result-view.module.css";
 
 type ResultProps = {
   readonly bytes: Uint8Array;
-  /** Of the file that it is downloaded as, without ending. */
+  /** File name for downloads, without an extension. */
   readonly name: string;
   readonly headings?: Headings | undefined;
+  /** From `summarize`. The caller shows its sentence. */
+  readonly summary?: ResultSummary | undefined;
 };
 
-/** A result with the files that the program wrote, each as what it is. */
-export function ResultView({ bytes, name, headings }: ResultProps): ReactNode {
+/** A ready program's result in a sentence. */
+export function Answer({ summary: { lead, headline } }: { readonly summary: ResultSummary }): ReactNode {
+  return (
+    <div className={styles.answer}>
+      <p>{visibleText(lead?.answer ?? headline)}</p>
+      {lead && <p className="soft small">{visibleText(lead.note)}</p>}
+    </div>
+  );
+}
+
+/** A result and the files that the program wrote. */
+export function ResultView(props: ResultProps): ReactNode {
+  const { bytes, name } = props;
   const { output, files } = useMemo(() => readProgramResult(bytes), [bytes]);
-  if (files.size === 0) return <Content bytes={bytes} headings={headings} name={name} />;
+  if (files.size === 0) return <Content {...props} />;
   return (
     <div className="stack">
       {output.length === 0 ? undefined : <Content bytes={output} name={name} />}
@@ -50,14 +61,25 @@ export function ResultView({ bytes, name, headings }: ResultProps): ReactNode {
   );
 }
 
-/** Bytes as what they are: table, chart, text, image. Never as a page: whatever a program wrote stays text. */
-function Content({ bytes, name, headings, file }: ResultProps & { readonly file?: string }): ReactNode {
+/** Shows bytes as a table, chart, text or image, and never as HTML. */
+function Content({ bytes, name, headings, summary, file }: ResultProps & { readonly file?: string }): ReactNode {
   const shown = useMemo(() => classifyResult(bytes), [bytes]);
-  const table =
-    ("table" in shown ? shown.table : undefined) ?? (shown.kind === "json" ? rowOf(shown.value) : undefined);
+  const found = "table" in shown ? shown.table : undefined;
+  const display = useMemo(
+    () => (summary === undefined ? found && guessDisplay(found) : describeDisplay(summary, headings)),
+    [summary, found, headings],
+  );
+  const table = found ?? (shown.kind === "json" ? rowOf(shown.value) : undefined);
   return (
     <div className="stack">
-      <Shown bytes={bytes} headings={headings} shown={shown} />
+      {display !== undefined && "text" in shown ? (
+        <Tabular display={display} title={found?.title} text={shown.text} />
+      ) : summary === undefined ? (
+        <Shown bytes={bytes} shown={shown} />
+      ) : undefined}
+      {summary === undefined && found !== undefined && found.beside.length > 0 ? (
+        <Values values={found.beside} />
+      ) : undefined}
       <div className="row">
         {table !== undefined ? (
           <SheetButtons
@@ -75,7 +97,7 @@ function Content({ bytes, name, headings, file }: ResultProps & { readonly file?
   );
 }
 
-function Shown({ bytes, shown, headings }: Omit<ResultProps, "name"> & { readonly shown: ShownResult }): ReactNode {
+function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: ShownResult }): ReactNode {
   switch (shown.kind) {
     case "empty":
       return (
@@ -85,14 +107,11 @@ function Shown({ bytes, shown, headings }: Omit<ResultProps, "name"> & { readonl
       );
     case "image":
       return <ImageView bytes={bytes} type={shown.type} />;
-    case "json":
-      return shown.table === undefined ? (
-        <JsonView shown={shown} />
-      ) : (
-        <Tabular headings={headings} table={shown.table} text={shown.text} />
-      );
+    case "json": {
+      const values = factsOf(shown.value);
+      return values === undefined ? <TextView text={shown.text} /> : <Values values={values} />;
+    }
     case "csv":
-      return <Tabular table={shown.table} text={shown.text} />;
     case "text":
       return <TextView text={shown.text} />;
     case "binary":
@@ -106,13 +125,11 @@ function Shown({ bytes, shown, headings }: Omit<ResultProps, "name"> & { readonl
   }
 }
 
-function JsonView({ shown }: { readonly shown: Extract<ShownResult, { kind: "json" }> }): ReactNode {
-  const facts = factsOf(shown.value);
-  if (facts === undefined) return <TextView text={shown.text} />;
-  return <Facts rows={facts.map(([field, value]) => [fieldWords(field), cellText(value)] as const)} />;
+function Values({ values }: { readonly values: ResultTable["beside"] }): ReactNode {
+  return <Facts rows={values.map(([field, value]) => [fieldWords(field), cellText(value)] as const)} />;
 }
 
-/** For those who go on in a spreadsheet. */
+/** Downloads a table as a workbook, CSV or JSON. */
 export function SheetButtons({
   table,
   name,
@@ -129,7 +146,7 @@ export function SheetButtons({
       <Button
         isSmall
         onPress={() => {
-          // The writer comes with the first press.
+          // The workbook writer loads on demand.
           void import("./workbook.ts").then(({ workbookOf }) =>
             saveBytes(`${name}.xlsx`, workbookOf(cellsOf(table, headings))),
           );
@@ -150,126 +167,77 @@ export function SheetButtons({
   );
 }
 
-/** Hashes and the like stand below, for those who want them. */
-const LONGEST_FACT = 48;
-
-type TableRow = { readonly row: ResultTable["rows"][number]; readonly key: string };
-
 function Tabular({
-  table,
+  display,
+  title,
   text,
-  headings,
-}: Pick<ResultProps, "headings"> & { readonly table: ResultTable; readonly text: string }): ReactNode {
-  const drawable = useMemo(() => drawableOf(table), [table]);
-  const places = useMemo(() => table.columns.map((column) => placesOf(table, column)), [table]);
-  const isCut = table.rows.length > MOST_ROWS;
-  // The total of a column has the column's decimals.
-  const beside = table.beside.map(
-    ([field, value]) => [fieldWords(field), cellText(value, places[table.columns.indexOf(field)])] as const,
-  );
-  // That a seed was typed must not hide under "More values".
-  const isLong = ([, text]: (typeof beside)[number]): boolean =>
-    text.length > LONGEST_FACT && !text.startsWith(TYPED_SEED);
-  const [short, long] = [beside.filter((fact) => !isLong(fact)), beside.filter(isLong)];
-  const rows = useMemo(
-    () => table.rows.slice(0, MOST_ROWS).map((row, index): TableRow => ({ row, key: String(index) })),
-    [table],
+}: {
+  readonly display: DisplayTable;
+  /** The result's own name for its rows. */
+  readonly title: string | undefined;
+  readonly text: string;
+}): ReactNode {
+  const { columns, rows, formatCell, chart } = display;
+  const table = (
+    <div className="stack-tight">
+      <Table
+        isWide
+        label={title === undefined ? "Result" : `Result: ${fieldWords(title)}`}
+        rows={[...rows.slice(0, MOST_ROWS).keys()]}
+        keyOf={String}
+        columns={columns.map((column) => ({
+          ...column,
+          cell: (index: number) => formatCell(rows[index]?.[column.field], column.field),
+        }))}
+      />
+      {rows.length > MOST_ROWS ? (
+        <p className="soft small">
+          The first {MOST_ROWS} of {count(rows.length, "row")}. Download it to see everything.
+        </p>
+      ) : undefined}
+    </div>
   );
   return (
-    <div className="stack">
-      <Tabs
-        label="Ways to look at the result"
-        tabs={[
-          {
-            id: "table",
-            title: "Table",
-            content: (
-              <div className="stack-tight">
-                <Table
-                  isWide
-                  label={table.title === undefined ? "Result" : `Result: ${fieldWords(table.title)}`}
-                  rows={rows}
-                  keyOf={({ key }) => key}
-                  columns={table.columns.map((column, n) => ({
-                    title: headingOf(headings, column) ?? fieldWords(column),
-                    isNumber: table.rows.every((row) => isNumeric(row[column])),
-                    cell: ({ row }: TableRow) => cellText(row[column], places[n]),
-                  }))}
-                />
-                {isCut ? (
-                  <p className="soft small">
-                    The first {MOST_ROWS} of {count(table.rows.length, "row")}. Download it to see everything.
-                  </p>
-                ) : undefined}
-              </div>
-            ),
-          },
-          ...(drawable === undefined
-            ? []
-            : [
-                {
-                  id: "chart",
-                  title: "Chart",
-                  content: <Bars table={table} drawable={drawable} headings={headings} />,
-                },
-              ]),
-          { id: "text", title: "Text", content: <TextView text={text} /> },
-        ]}
-        // A program that draws is asked for its drawing.
-        first={table.title === "chart" && drawable !== undefined ? "chart" : "table"}
-      />
-      {short.length === 0 ? undefined : <Facts rows={short} />}
-      {long.length === 0 ? undefined : (
-        <Disclosure title="More values">
-          <Facts rows={long} />
-        </Disclosure>
-      )}
-    </div>
+    <Tabs
+      label="Ways to look at the result"
+      tabs={[
+        { id: "table", title: "Table", content: table },
+        ...(chart ? [{ id: "chart", title: "Chart", content: <Bars {...display} {...chart} /> }] : []),
+        { id: "text", title: "Text", content: <TextView text={text} /> },
+      ]}
+      first={title === "chart" && chart ? "chart" : "table"}
+    />
   );
 }
 
-function Bars({
-  table,
-  drawable,
-  headings,
-}: Pick<ResultProps, "headings"> & { readonly table: ResultTable; readonly drawable: Drawable }): ReactNode {
-  const [column, setColumn] = useState(drawable.numbers.at(-1) ?? "");
-  const { label } = drawable;
-  const titleOf = (name: string): string => headingOf(headings, name) ?? fieldWords(name);
-  const title = titleOf(column);
-  const draw = useCallback(
-    (plot: Plot) => {
-      const rows = table.rows.map((row, index) => ({
-        name: label === undefined ? String(index + 1) : String(row[label]),
-        value: Number(row[column]),
-      }));
-      return {
-        height: 320,
-        marginLeft: 56,
-        marginBottom: 40,
-        x: { label: null, domain: rows.map(({ name }) => name) },
-        y: { label: title, grid: true },
-        marks: [
-          plot.barY(rows, { x: "name", y: "value", fill: "var(--chart-1)", rx: 3 }),
-          plot.ruleY([0], { stroke: "var(--line-strong)" }),
-        ],
-      };
-    },
-    [table, label, column, title],
+function Bars({ columns, rows, formatCell, x, y }: DisplayTable & NonNullable<DisplayTable["chart"]>): ReactNode {
+  const [chosen, choose] = useState<string>();
+  const options = columns
+    .filter(({ field }) => y.includes(field))
+    .map(({ field, title }) => ({ id: field, label: title }));
+  const { id: field = "", label: title = "" } = options.find(({ id }) => id === chosen) ?? options.at(-1) ?? {};
+  const bars = useMemo(
+    () => rows.map((row, index) => ({ name: String(x === undefined ? index + 1 : row[x]), value: row[field] })),
+    [rows, x, field],
   );
-  const summary = `${title}: ${table.rows
-    .map((row, index) => `${label === undefined ? index + 1 : cellText(row[label])} ${cellText(row[column])}`)
-    .join(", ")}`;
+  const draw = useCallback(
+    (plot: Plot) => ({
+      height: 320,
+      marginLeft: 56,
+      marginBottom: 40,
+      x: { type: "band" as const, label: null, domain: bars.map(({ name }) => name) },
+      y: { label: title, grid: true },
+      marks: [
+        plot.barY(bars, { x: "name", y: ({ value }) => Number(value), fill: "var(--chart-1)", rx: 3 }),
+        plot.ruleY([0], { stroke: "var(--line-strong)" }),
+      ],
+    }),
+    [bars, title],
+  );
+  const summary = `${title}: ${bars.map(({ name, value }) => `${name} ${formatCell(value, field)}`).join(", ")}`;
   return (
     <div className="stack">
-      {drawable.numbers.length === 1 ? undefined : (
-        <Select
-          label="Column"
-          value={column}
-          onChange={setColumn}
-          options={drawable.numbers.map((id) => ({ id, label: titleOf(id) }))}
-        />
-      )}
+      {options.length > 1 ? <Select label="Column" value={field} onChange={choose} options={options} /> : undefined}
       <Chart summary={summary} draw={draw} />
     </div>
   );

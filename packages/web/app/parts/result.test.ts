@@ -1,16 +1,20 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { findProgram } from "@quorate/programs";
+import type { IdentifiedProgram } from "@quorate/sdk";
 import { unzipSync } from "fflate";
 import {
   cellsOf,
   cellText,
   classifyResult,
   csvOf,
-  drawableOf,
+  describeDisplay,
   endingOf,
   factsOf,
   fieldWords,
+  guessDisplay,
   rowOf,
+  summarize,
   tableOf,
 } from "./result.ts";
 import { workbookOf } from "./workbook.ts";
@@ -69,10 +73,10 @@ describe("rows", () => {
       { name: "b", value: 2, mixed: "x" },
     ]);
     assert.ok(table !== undefined);
-    assert.deepEqual(drawableOf(table), { label: "name", numbers: ["value"] });
+    assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["value"] });
     const single = tableOf([{ name: "a", value: 1 }]);
     assert.ok(single !== undefined);
-    assert.equal(drawableOf(single), undefined);
+    assert.equal(guessDisplay(single).chart, undefined);
   });
 });
 
@@ -87,7 +91,7 @@ it("what a program wrote stays text in spreadsheets, and exact amounts are numbe
     { name: "@SUM(A1)", paid: "3", note: 'a "b"' },
   ]);
   assert.ok(table !== undefined);
-  assert.deepEqual(drawableOf(table), { label: "name", numbers: ["paid"] });
+  assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["paid"] });
   const rows = cellsOf(table);
   assert.equal(csvOf(rows), `\ufeffname,paid,note\r\n'=1+1,-12.50,\r\n'@SUM(A1),3,"a ""b"""\r\n`);
   assert.equal(csvOf(rows, ","), `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`);
@@ -127,4 +131,45 @@ it("years have no separator, and tiny numbers aren't 0", () => {
     [2012, 12_345.678, 0.000_000_012_3].map((value) => cellText(value)),
     ["2012", "12,345.678", "0.0000000123"],
   );
+});
+
+describe("a ready program's result", () => {
+  const identify = (name: string, kind = "ready") => ({ kind, sha256: findProgram(name)?.sha256 }) as IdentifiedProgram;
+  const winners = ["Ada", "Fola"].map((name, index) => ({ place: index + 1, number: 3, of: 7 - index, name }));
+  const drawn = utf8(JSON.stringify({ names: 7, seedFrom: "a die", winners }));
+
+  it("has a sentence and readable columns, and a draw has no chart", () => {
+    const summary = summarize(identify("draw"), drawn) ?? assert.fail();
+    assert.equal(summary.lead?.answer, "Ada and Fola win.");
+    const { columns, chart } = describeDisplay(summary) ?? assert.fail();
+    assert.deepEqual([columns.map(({ title }) => title), chart], [["Place", "Name"], undefined]);
+  });
+
+  it("isn't presented as one unless the program was identified", () => {
+    for (const kind of ["custom", "unidentified", "hidden"])
+      assert.equal(summarize(identify("draw", kind), drawn), undefined, kind);
+    assert.equal(summarize(undefined, drawn), undefined);
+  });
+
+  it("formats amounts but not names, under the user's own headings", () => {
+    const groups = [
+      { group: "2026", lines: 1, total: "2409.25" },
+      { group: "2027", lines: 2, total: "7" },
+    ];
+    const summary = summarize(identify("totals"), utf8(JSON.stringify({ lines: 3, total: "2416.25", groups })));
+    assert.equal(summary?.headline, "3 lines in 2 groups, with a total of 2,416.25.");
+    const { columns, rows, formatCell, chart } = describeDisplay(summary, { group: "Year" }) ?? assert.fail();
+    assert.deepEqual(
+      [
+        columns.map(({ title }) => title),
+        ...rows.map((row) => columns.map(({ field }) => formatCell(row[field], field))),
+      ],
+      [
+        ["Year", "Lines", "Total"],
+        ["2026", "1", "2,409.25"],
+        ["2027", "2", "7.00"],
+      ],
+    );
+    assert.deepEqual(chart, { x: "group", y: ["total"] });
+  });
 });

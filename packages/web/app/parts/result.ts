@@ -1,5 +1,7 @@
+import { type ResultSummary, summarizeResult } from "@quorate/programs";
+import type { IdentifiedProgram } from "@quorate/sdk";
 import { CsvSplitter, writeForSpreadsheets } from "@quorate/tables";
-import { DECIMAL_MARK } from "../lib/format.ts";
+import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 
 /** A value of JSON. */
@@ -144,32 +146,64 @@ function isRecord(value: Json): value is { readonly [name: string]: Json } {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** What can be drawn of a table. */
-export type Drawable = {
-  /** Column with the name of each row; undefined where rows are numbered. */
-  readonly label: string | undefined;
-  /** Columns of numbers. */
-  readonly numbers: readonly string[];
+/** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
+export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): ResultSummary | undefined {
+  if (program?.kind !== "ready") return undefined;
+  return summarizeResult(program.sha256, bytes, { locale, formatNumber: formatDecimal });
+}
+
+/** A table as it's displayed. */
+export type DisplayTable = {
+  readonly columns: readonly { readonly field: string; readonly title: string; readonly isNumber: boolean }[];
+  readonly rows: ResultTable["rows"];
+  readonly formatCell: (value: Json | undefined, field: string) => string;
+  /** Bars are named by `x`, or else numbered. The reader picks one of `y`. */
+  readonly chart: { readonly x: string | undefined; readonly y: readonly string[] } | undefined;
 };
 
-/** More bars than this cannot be read. */
-const MOST_BARS = 60;
+/** More bars than this can't be read. */
+const MAX_BARS = 60;
 
-/**
- * What a chart can show of a table.
- *
- * @param table - Rows.
- * @returns Undefined when there are no numbers, one row, or too many.
- */
-export function drawableOf({ columns, rows }: ResultTable): Drawable | undefined {
-  if (rows.length < 2 || rows.length > MOST_BARS) return undefined;
-  const numbers = columns.filter((column) => rows.every((row) => isNumeric(row[column])));
-  const label = columns.find((column) => {
-    const names = new Set(rows.map((row) => row[column]));
-    return names.size === rows.length && rows.every((row) => typeof row[column] === "string");
-  });
-  const drawn = numbers.filter((column) => column !== label);
-  return drawn.length === 0 ? undefined : { label, numbers: drawn };
+/** Lays out a custom program's table by what its cells look like. */
+export function guessDisplay(table: Pick<ResultTable, "columns" | "rows">): DisplayTable {
+  const { columns, rows } = table;
+  const numbers = columns.filter((field) => rows.every((row) => isNumeric(row[field])));
+  const x = columns.find(
+    (field) =>
+      new Set(rows.map((row) => row[field])).size === rows.length &&
+      rows.every((row) => typeof row[field] === "string"),
+  );
+  const y = numbers.filter((field) => field !== x);
+  const places = new Map(columns.map((field) => [field, countPlaces(rows, field)]));
+  return {
+    columns: columns.map((field) => ({ field, title: fieldWords(field), isNumber: numbers.includes(field) })),
+    rows,
+    formatCell: (value, field) => cellText(value, places.get(field)),
+    chart: y.length > 0 && canChart(rows) ? { x, y } : undefined,
+  };
+}
+
+/** Lays out a ready program's table as the program describes it. */
+export function describeDisplay({ table, chart }: ResultSummary, headings?: Headings): DisplayTable | undefined {
+  if (table === undefined || table.rows.length === 0) return undefined;
+  const { fields } = table;
+  const rows = table.rows.map((cells) => Object.fromEntries(fields.map(({ name }, n) => [name, cells[n] ?? ""])));
+  const places = new Map(fields.filter(({ isNumber }) => isNumber).map(({ name }) => [name, countPlaces(rows, name)]));
+  return {
+    columns: fields.map(({ name, isNumber }, n) => ({
+      field: name,
+      title: getHeading(headings, name) ?? table.columns[n] ?? name,
+      isNumber,
+    })),
+    rows,
+    formatCell: (value, field) =>
+      places.has(field) && isNumeric(value) ? formatDecimal(String(value), places.get(field)) : String(value),
+    chart: chart !== undefined && canChart(rows) ? { x: chart.x, y: [chart.y] } : undefined,
+  };
+}
+
+function canChart({ length }: ResultTable["rows"]): boolean {
+  return length >= 2 && length <= MAX_BARS;
 }
 
 /** Programs write exact amounts as text. Digits with a zero in front are a code, such as a ZIP code. */
@@ -216,7 +250,7 @@ export function cellsOf(
   const textOf = (value: Json | undefined): string =>
     value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : String(value);
   return [
-    columns.map((column) => headingOf(headings, column) ?? column),
+    columns.map((column) => getHeading(headings, column) ?? column),
     ...rows.map((row) => columns.map((column) => textOf(row[column]))),
   ];
 }
@@ -291,12 +325,12 @@ export function endingOf(shown: ShownResult): string {
 }
 
 /** A column's other name, if it has one. */
-export function headingOf(headings: Headings | undefined, column: string): string | undefined {
+function getHeading(headings: Headings | undefined, column: string): string | undefined {
   return headings !== undefined && Object.hasOwn(headings, column) ? headings[column] : undefined;
 }
 
 /** Two for a column that looks like money, or else none. */
-export function placesOf({ rows }: ResultTable, column: string): number {
+function countPlaces(rows: ResultTable["rows"], column: string): number {
   const places = rows.map((row) => (isNumeric(row[column]) ? (String(row[column]).split(".")[1]?.length ?? 0) : 3));
   return places.includes(2) && places.every((each) => each <= 2) ? 2 : 0;
 }

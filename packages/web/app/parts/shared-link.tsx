@@ -5,13 +5,16 @@ import styles from "./shared-link.module.css";
 
 const QrCode = lazy(() => import("./qr-code.tsx"));
 
-/** A QR code, whose drawing loads when one is shown. */
+/** Phones can't read a denser code from a screen or from paper. */
+export const MAX_QR_LENGTH = 1_850;
+
+/** A QR code. Its encoder loads on demand. */
 export function LinkCode({
   text,
   label,
 }: {
   readonly text: string;
-  /** Where it leads, for those who can't see it. */
+  /** Alternative text. */
   readonly label: string;
 }): ReactNode {
   return (
@@ -21,7 +24,7 @@ export function LinkCode({
   );
 }
 
-/** Copies a text, in words: it is what has to be done next. */
+/** A labeled copy button, for when copying is the next step. */
 export function CopyTextButton({
   text,
   label,
@@ -30,7 +33,7 @@ export function CopyTextButton({
 }: {
   readonly text: string;
   readonly label: string;
-  /** Said once it is copied. */
+  /** Label after copying. */
   readonly done: string;
   readonly kind?: ButtonKind;
 }): ReactNode {
@@ -47,7 +50,7 @@ export function CopyTextButton({
   );
 }
 
-/** A link to hand to somebody, short, with the whole of it to copy. */
+/** A link to send to somebody, with a copy button. */
 export function SharedLink({
   fragment,
   label,
@@ -59,9 +62,9 @@ export function SharedLink({
   readonly fragment: string;
   readonly label: string;
   readonly copyLabel: string;
-  /** Says where the QR code leads, for who can't see it; none is offered without it. For short links only. */
+  /** Offers a QR code with this alternative text. For short links only. */
   readonly codeLabel?: string;
-  /** Other ways to hand it over. */
+  /** Other ways to share it. */
   readonly children?: ReactNode;
 }): ReactNode {
   const address = addressOf(fragment);

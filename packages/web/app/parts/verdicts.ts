@@ -1,29 +1,19 @@
 import { Verdict } from "@quorate/core";
 import type { Tone } from "../ui/index.ts";
 
-/** A few words with their tone. */
+/** A short label with its tone. */
 export type Word = { readonly text: string; readonly tone: Tone | "neutral" };
-/** A verdict: a word, and what it means. */
-export type VerdictWord = Word & { readonly note: string };
 
-const verdicts: Readonly<Record<Verdict, VerdictWord>> = {
-  [Verdict.None]: { text: "no part", tone: "neutral", note: "took no part" },
-  [Verdict.Aligned]: { text: "agreed", tone: "good", note: "gave the accepted answer" },
-  [Verdict.Reported]: { text: "reported", tone: "warn", note: "said it couldn't compute" },
-  [Verdict.Overruled]: { text: "overruled", tone: "warn", note: "computed, but the others agreed it couldn't be done" },
-  [Verdict.Undecided]: { text: "undecided", tone: "warn", note: "computed, but too few agreed" },
-  [Verdict.Dissent]: { text: "dissented", tone: "warn", note: "gave a different answer" },
-  [Verdict.Fault]: { text: "wrong", tone: "bad", note: "most others gave a different answer" },
-  [Verdict.Declined]: { text: "declined", tone: "neutral", note: "said no in time" },
-  [Verdict.Late]: { text: "late", tone: "bad", note: "didn't answer in time" },
-  [Verdict.Standby]: { text: "stood by", tone: "neutral", note: "wasn't needed" },
+/** What the settlement says of a provider. The chain knows who was outvoted, not who was right. */
+export const verdictWords: Readonly<Record<Verdict, Word>> = {
+  [Verdict.None]: { text: "Took no part", tone: "neutral" },
+  [Verdict.Aligned]: { text: "Agreed", tone: "good" },
+  [Verdict.Reported]: { text: "Couldn't run it", tone: "warn" },
+  [Verdict.Overruled]: { text: "Ran it, but the others couldn't", tone: "warn" },
+  [Verdict.Undecided]: { text: "Answered, but too few agreed", tone: "warn" },
+  [Verdict.Dissent]: { text: "Gave a different answer", tone: "warn" },
+  [Verdict.Fault]: { text: "Gave a different answer", tone: "bad" },
+  [Verdict.Declined]: { text: "Declined the job", tone: "warn" },
+  [Verdict.Late]: { text: "Didn't answer in time", tone: "bad" },
+  [Verdict.Standby]: { text: "Spare, not needed", tone: "neutral" },
 };
-
-/**
- * How a place came out.
- *
- * @param verdict - From the settlement.
- */
-export function verdictWord(verdict: Verdict): VerdictWord {
-  return verdicts[verdict];
-}

@@ -47,13 +47,13 @@ export function marketClient({ network, rpc, client }: WebMarket, market: Addres
   return { public: client, wallet, chainId, market };
 }
 
-/** A funded requester who trusts the three cheapest providers, and derives job keys from their wallet. */
+/** A funded requester who trusts the three cheapest providers by default, and derives job keys from their wallet. */
 export type SeededRequester = {
   readonly sdk: Requester;
   /** Publishes a request for the app's stock example. */
   publishJob(): Promise<Hex>;
   /** Publishes such a request, or one for another package, pays, and waits until the job is settled. */
-  settleJob(prepared?: PreparedPackage): Promise<Hex>;
+  settleJob(prepared?: PreparedPackage, label?: string): Promise<Hex>;
   /** Publishes such a request, selects a panel, and stops just before the payment is sent. */
   interruptPayment(): Promise<Hex>;
   /** The requester as a user of the app, with their jobs so far. */
@@ -61,21 +61,24 @@ export type SeededRequester = {
 };
 
 /** Seeds a requester without jobs. */
-export async function seedRequester(market: WebMarket): Promise<SeededRequester> {
+export async function seedRequester(
+  market: WebMarket,
+  allow: WebMarket["providers"] = market.providers.slice(0, 3),
+): Promise<SeededRequester> {
   const { network, relays, token } = market;
   const privateKey = generatePrivateKey();
   await market.fund(privateKeyToAccount(privateKey).address, 5_000);
   const client = marketClient(market, network.market, privateKey);
   const [secret] = await deriveRequesterSecrets(client);
   assert.ok(secret);
-  const trust = { version: 1, allow: market.providers.slice(0, 3) };
+  const trust = { version: 1, allow };
   const trustPolicy = parseTrustPolicy(trust);
   const keyStore = memoryKeyStore();
   const settings = { client, relays, keyStore, trustPolicy, secret, confirmations: 1 };
   const sdk = createRequester(settings);
-  const publishJob = async (prepared = stockExample()): Promise<Hex> => {
+  const publishJob = async (prepared = stockExample(), label = "Risk and return of five stocks"): Promise<Hex> => {
     const wishes = { token, priceCeiling: dollars(150), seats: 3, spares: 0 };
-    return (await sdk.requestJob({ prepared, wishes, label: "Risk and return of five stocks" })).jobId;
+    return (await sdk.requestJob({ prepared, wishes, label })).jobId;
   };
   const selectPanel = async (jobId: Hex): Promise<Selection> => {
     const offers = [];
@@ -98,8 +101,8 @@ export async function seedRequester(market: WebMarket): Promise<SeededRequester>
       assert.ok((await keyStore.get(jobId))?.selection);
       return jobId;
     },
-    async settleJob(prepared) {
-      const jobId = await publishJob(prepared);
+    async settleJob(prepared, label) {
+      const jobId = await publishJob(prepared, label);
       await sdk.openJob(jobId, await selectPanel(jobId));
       for await (const _ of sdk.watchJob(jobId, { signal: AbortSignal.timeout(TIMEOUT_MS) }));
       assert.equal((await sdk.resume(jobId)).stage, "settled");

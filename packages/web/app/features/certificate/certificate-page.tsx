@@ -4,13 +4,14 @@ import { CertificateView } from "../../parts/certificate-view.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Page } from "../../ui/index.ts";
 
-/** A result that somebody shows by a link, checked against the chain. */
+/** Checks the certificate in a link. */
 export default function CertificatePage(): ReactNode {
   const { certificate: part = "" } = useParams<{ certificate?: string }>();
   return (
     <Page
-      title="A result to check"
-      lead="Someone says several providers agreed on this result. Your browser checks it against the chain. You don't need a wallet."
+      width="narrow"
+      title="Check a certificate"
+      lead="Your browser checks it against the chain. You don't need a wallet."
     >
       <CertificateView key={part} text={routes.certificate(part)} />
       <div className="row">

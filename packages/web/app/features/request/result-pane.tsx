@@ -1,11 +1,11 @@
 import { cautionsOf, runtimeOf } from "@quorate/runtimes";
-import { hitLimit } from "@quorate/sdk";
+import { hitLimit, identifyProgram } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { formatBytes } from "../../lib/format.ts";
 import { locale } from "../../lib/locale.ts";
-import type { Headings } from "../../parts/result.ts";
+import { type Headings, summarize } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
 import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
@@ -96,6 +96,7 @@ export function ResultPane({
               ) : (
                 <Tried
                   headings={headings}
+                  parts={parts}
                   run={state.run}
                   isTrial={isTrial}
                   outputLimit={parts.manifest.limits.outputBytes}
@@ -121,13 +122,19 @@ function Tried({
   isTrial,
   outputLimit,
   headings,
+  parts,
 }: {
   readonly headings: Headings;
+  readonly parts: Parts;
   readonly run: TriedRun;
   readonly isTrial: boolean;
   readonly outputLimit: number;
 }): ReactNode {
   const { tone, title, text } = describePreview(ended);
+  const summary = useMemo(
+    () => (ended.kind === "ok" ? summarize(identifyProgram(parts), ended.output) : undefined),
+    [ended, parts],
+  );
   const said = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   const output =
     said === "" ? undefined : (
@@ -146,7 +153,8 @@ function Tried({
               </p>
             </Note>
           ) : undefined}
-          <ResultView bytes={ended.output} name="result" headings={headings} />
+          {summary && <p>{summary.headline}</p>}
+          <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
         </>
       ) : (
         <>

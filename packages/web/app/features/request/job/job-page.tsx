@@ -1,4 +1,4 @@
-import { getJobOutcome } from "@quorate/sdk/jobs";
+import { type AttemptOutcome, getJobOutcome } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";
@@ -14,10 +14,9 @@ import { FirstRound } from "./first-round.tsx";
 import { OffersView } from "./offers-view.tsx";
 import { OpeningView } from "./opening-view.tsx";
 import type { JobStage } from "./stage.ts";
-import { type KnownJob, useJobView } from "./use-job.ts";
+import { useJobView } from "./use-job.ts";
 import { getEnd, type PageRun, useRun } from "./use-run.ts";
 import { WatchView } from "./watch-view.tsx";
-import { endWord } from "./words.ts";
 
 /** One job, by its stage. */
 export default function JobPage(): ReactNode {
@@ -43,10 +42,11 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
   const page = useRun(jobId);
   const { stage, record, error } = page.current;
   const title = record?.label ?? `Job ${shortHex(jobId)}`;
-  const word = runWord(page) ?? stageWord(page.current);
+  const word = getBadge(page);
   const news = useNews(title, getNews(page));
   return (
     <Page
+      width={stage === "published" ? "wide" : "narrow"}
       title={title}
       tab={news.tab}
       lead={leads[stage]}
@@ -58,8 +58,8 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
       }
     >
       {error === undefined || error === null ? undefined : <ErrorNote error={error} />}
-      {page.current === page.first || stage === "reading" ? undefined : <FirstRound page={page} />}
       <Stage page={page} />
+      {stage === "opening" ? <FirstRound page={page} /> : undefined}
     </Page>
   );
 }
@@ -74,29 +74,28 @@ function getNews({ current, consent, output, error, plan }: PageRun): Parameters
   return consent === undefined && (error ?? plan) !== undefined ? "failed" : "running";
 }
 
-/** Where the requester knows more than the chain. */
-function runWord(page: PageRun): Word | undefined {
-  if (page.current.stage !== "settled" || page.current.record === undefined) return undefined;
-  const outcome = getEnd(page)?.outcome;
-  if (outcome === undefined) return { text: "checking", tone: "info" };
-  return outcome === "wrong" ? { text: "differs from your run", tone: "bad" } : undefined;
-}
+const stageWords: Readonly<Partial<Record<JobStage, Word>>> = {
+  drafted: { text: "Not sent", tone: "warn" },
+  published: { text: "Asking providers", tone: "info" },
+  opening: { text: "Paying", tone: "info" },
+  open: { text: "Running", tone: "info" },
+};
 
-function stageWord({ stage, job }: KnownJob): Word | undefined {
-  switch (stage) {
-    case "drafted":
-      return { text: "not sent", tone: "warn" };
-    case "published":
-      return { text: "asking providers", tone: "info" };
-    case "opening":
-      return { text: "paying", tone: "info" };
-    case "open":
-      return { text: "running", tone: "info" };
-    case "settled":
-      return job?.facts.settled === undefined ? { text: "done", tone: "neutral" } : endWord(job.facts.settled);
-    default:
-      return undefined;
-  }
+const outcomeWords: Readonly<Record<AttemptOutcome, Word>> = {
+  result: { text: "Done", tone: "good" },
+  failed: { text: "Program failed", tone: "bad" },
+  reported: { text: "Not computed", tone: "bad" },
+  inconclusive: { text: "No agreement", tone: "warn" },
+  wrong: { text: "Differs from your run", tone: "bad" },
+};
+
+function getBadge(page: PageRun): Word | undefined {
+  const { stage, record, job } = page.current;
+  if (stage === "open" && page.current !== page.first) return { text: "Second round running", tone: "info" };
+  if (stage !== "settled") return stageWords[stage];
+  // The requester knows more than the chain once the result is compared with their own run.
+  const outcome = record === undefined ? job?.facts.settled && getJobOutcome(job.facts.settled) : getEnd(page)?.outcome;
+  return outcome === undefined ? { text: "Checking", tone: "info" } : outcomeWords[outcome];
 }
 
 function Stage({ page }: { readonly page: PageRun }): ReactNode {

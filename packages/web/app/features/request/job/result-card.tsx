@@ -1,66 +1,93 @@
 import { safeFileNames } from "@quorate/core";
-import type { JobRecord } from "@quorate/sdk";
-import { lazy, type ReactNode, Suspense } from "react";
+import type { IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
+import { Share2 } from "lucide-react";
+import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName } from "../../../connection/index.ts";
-import { ResultView } from "../../../parts/result-view.tsx";
-import { Button, Card, Disclosure, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
+import { summarize } from "../../../parts/result.ts";
+import { Answer, ResultView } from "../../../parts/result-view.tsx";
+import { Button, Card, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
 import { emptyDraft, headingsOf } from "../draft.ts";
+import { Agreement } from "./agreement.tsx";
 import { Dissenters } from "./round-outcome.tsx";
 import { getEnd, type PageRun } from "./use-run.ts";
 
-const ShowToOthers = lazy(async () => ({ default: (await import("../../../parts/show-to-others.tsx")).ShowToOthers }));
+const ShareDialog = lazy(() => import("./share-dialog.tsx"));
 
 /** The run's result. It shows only what the SDK has checked against the chain and the local run. */
-export function ResultCard({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
+export function ResultCard({
+  record,
+  page,
+  view,
+  program,
+}: {
+  readonly record: JobRecord;
+  readonly page: PageRun;
+  readonly view: JobView;
+  /** Undefined while it's being identified. */
+  readonly program: IdentifiedProgram | undefined;
+}): ReactNode {
   const { output, error, draft = emptyDraft, canSend, resume } = page;
+  const [isSharing, setSharing] = useState(false);
+  const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
+  const headings = useMemo(() => headingsOf(draft), [draft]);
+  if (output === undefined || program === undefined) {
+    return (
+      <Card title="Result">
+        {error === undefined ? (
+          <Wait>{getWaitWords(page)}</Wait>
+        ) : (
+          <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again">
+            {canSend ? (
+              <Button isSmall onPress={() => resume({ redelivery: true })}>
+                Ask the providers to send it again
+              </Button>
+            ) : undefined}
+          </ErrorNote>
+        )}
+      </Card>
+    );
+  }
   return (
-    <Card title="Result">
-      {output !== undefined ? (
-        <div className="stack">
-          <ResultView bytes={output.bytes} name={fileName(record)} headings={headingsOf(draft)} />
+    <>
+      <Agreement view={view}>
+        {summary && <Answer summary={summary} />}
+        {output.confirmed ? undefined : (
+          <Note tone="warn">
+            <p>Only one node says that the providers agreed on it. To be sure, add a second node in the settings.</p>
+          </Note>
+        )}
+        <div className="row">
+          <Button kind="primary" onPress={() => setSharing(true)}>
+            <Share2 size={16} aria-hidden />
+            Share
+          </Button>
           {output.verified ? (
-            <Note tone="good">
-              <p>
-                {output.recomputed
-                  ? "No provider delivered the result, so this browser computed it. It matches what they agreed on."
-                  : "It matches your own run in this browser."}
-              </p>
-            </Note>
+            <p className="soft small">
+              {output.recomputed
+                ? "No provider delivered the result, so this browser computed it. It matches what they agreed on."
+                : "It matches your own run in this browser."}
+            </p>
           ) : undefined}
-          {output.confirmed ? undefined : (
-            <Note tone="warn">
-              <p>Only one node says that the providers agreed on it. To be sure, add a second node in the settings.</p>
-            </Note>
-          )}
-          <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
-          <Suspense>
-            <ShowToOthers jobId={output.jobId} />
-          </Suspense>
-          <Disclosure title="How you know it's the right one">
-            {output.recomputed ? (
-              <p>
-                Its hash matches the one the chain accepted: <Hash value={output.resultHash} label="result hash" />
-              </p>
-            ) : (
-              <p>
-                <AddressName address={output.from} /> delivered it. This browser decrypted it, and its hash matches the
-                one the chain accepted: <Hash value={output.resultHash} label="result hash" />
-              </p>
-            )}
-          </Disclosure>
         </div>
-      ) : error === undefined ? (
-        <Wait>{getWaitWords(page)}</Wait>
-      ) : (
-        <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again">
-          {canSend ? (
-            <Button isSmall onPress={() => resume({ redelivery: true })}>
-              Ask the providers to send it again
-            </Button>
-          ) : undefined}
-        </ErrorNote>
+      </Agreement>
+      {isSharing ? (
+        <Suspense>
+          <ShareDialog
+            jobId={output.jobId}
+            isReadyProgram={program.kind === "ready"}
+            onClose={() => setSharing(false)}
+          />
+        </Suspense>
+      ) : undefined}
+      <ResultView bytes={output.bytes} name={getFileName(record)} headings={headings} summary={summary} />
+      {output.recomputed ? undefined : (
+        <p className="soft small">
+          <AddressName address={output.from} /> delivered it, and its hash matches the one on the chain:{" "}
+          <Hash value={output.resultHash} label="result hash" />
+        </p>
       )}
-    </Card>
+      <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
+    </>
   );
 }
 
@@ -69,8 +96,7 @@ function getWaitWords({ event, consent }: PageRun): string {
   return consent?.redelivery ? "Asking the providers to send it again" : "Fetching the result and decrypting it here";
 }
 
-/** As its owner named the job. */
-function fileName({ label, jobId }: JobRecord): string {
+function getFileName({ label, jobId }: JobRecord): string {
   const [name = ""] = label === undefined ? [] : safeFileNames([label.replace(/\.\w+$/, "").replaceAll(": ", " ")]);
   return name === "" ? `result-${jobId.slice(2, 10)}` : name;
 }

@@ -50,7 +50,7 @@ export function Dissenters({
           <li key={provider} className="row">
             <AddressName address={provider} />
             {trust.policy.deny.some((entry) => isAddressEqual(entry.provider, provider)) ? (
-              <Badge tone="bad">blocked</Badge>
+              <Badge tone="bad">Blocked</Badge>
             ) : (
               <Button
                 isSmall

@@ -1,46 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Role, Verdict } from "@quorate/core";
-import type { JobView, SeatView } from "@quorate/sdk";
 import { formatAmount } from "../../../lib/format.ts";
-import { moneyOf } from "./money.ts";
 import { describeDiagnosis } from "./offers/diagnosis.ts";
-import { reasonInUnits, roleWords, sentence } from "./words.ts";
+import { reasonInUnits, sentence } from "./words.ts";
 
 const unit = { symbol: "tUSD", decimals: 6 };
 const format = (amount: bigint): string => formatAmount(amount, unit);
-
-it("money of a settled job sums up to escrow and bonds", () => {
-  const account = (digit: number) => `0x${String(digit).repeat(40)}` as const;
-  const place = (number: number, verdict: Verdict, paid: bigint): SeatView =>
-    ({
-      place: number,
-      provider: account(number + 1),
-      price: 10n,
-      role: "seat",
-      state: "opened",
-      outcome: 1,
-      verdict,
-      paid,
-    }) as SeatView;
-  const view = {
-    terms: { bond: 7n, carrierFee: 2n, requester: account(9), places: [{}, {}, {}] },
-    panel: [place(0, Verdict.Aligned, 10n), place(1, Verdict.Aligned, 10n), place(2, Verdict.Fault, 0n)],
-    money: { escrow: 32n, refunded: 10n },
-  } as unknown as JobView;
-  const { escrow, bonds } = moneyOf(view, account(8));
-  assert.equal(
-    escrow.reduce((sum, { amount }) => sum + amount, 0n),
-    32n,
-  );
-  assert.deepEqual(
-    bonds.map(({ kind, amount }) => [kind, amount]),
-    [
-      ["returned", 14n],
-      ["quarantined", 7n],
-    ],
-  );
-});
 
 it("reasons of the policy have units", () => {
   assert.equal(
@@ -52,7 +17,6 @@ it("reasons of the policy have units", () => {
     "its answer was accepted in 3 jobs that count",
   );
   assert.equal(sentence("it has expired"), "It has expired.");
-  assert.equal(roleWords(Role.Seat | Role.Shadow), "seat, non-voting");
 });
 
 describe("why nobody offers", () => {

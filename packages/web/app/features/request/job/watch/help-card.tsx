@@ -1,16 +1,17 @@
 import { JobStatus } from "@quorate/core";
 import { type JobView, settleJob } from "@quorate/sdk";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { useSession } from "../../../../connection/index.ts";
+import { useTask } from "../../../../lib/use-task.ts";
 import { Badge, Button, Card, Checkbox, ErrorNote, Hash, Wait } from "../../../../ui/index.ts";
 import type { KnownJob } from "../use-job.ts";
 
 const helpWords = {
-  "carry-commitments": "brought answers to the chain",
-  promote: "let a spare provider take over",
-  "carry-openings": "brought answers to the chain",
-  settle: "finished the job",
-  open: "sent your payment again",
+  "carry-commitments": "Bring answers to the chain",
+  promote: "Let a spare provider take over",
+  "carry-openings": "Bring answers to the chain",
+  settle: "Finish the job",
+  open: "Send your payment again",
 } as const;
 
 /** What anybody may do if others are late. */
@@ -26,26 +27,16 @@ export function HelpCard({
   readonly onSelfHelp: (on: boolean) => void;
 }): ReactNode {
   const { jobs, account } = useSession();
-  const [isSettling, setSettling] = useState(false);
-  const [failure, setFailure] = useState<unknown>();
   const { terms, jobId, help } = view;
+  const { isBusy, error, run } = useTask();
   const isSettleable = view.status === JobStatus.Settleable;
   const canSend = account !== undefined && jobs.wallet !== undefined;
   const settle = async (): Promise<void> => {
-    if (terms === undefined) return;
-    setSettling(true);
-    setFailure(undefined);
-    try {
-      await settleJob(jobs, { jobId, terms });
-    } catch (thrown) {
-      setFailure(thrown);
-    } finally {
-      setSettling(false);
-    }
+    if (terms !== undefined) await settleJob(jobs, { jobId, terms });
   };
   if (known.record === undefined && !isSettleable) return;
   return (
-    <Card title="If others are late">
+    <Card isPlain title="If others are late">
       <div className="stack">
         <p className="soft">
           Providers bring their answers to the chain, since they're paid for it. If they're late, anybody can.
@@ -62,12 +53,9 @@ export function HelpCard({
               // biome-ignore lint/suspicious/noArrayIndexKey: the list only grows at its end
               <li key={index} className="row">
                 <Badge tone={item.state === "sent" ? "good" : "warn"}>
-                  {item.state === "sent" ? "sent" : "failed"}
+                  {item.state === "sent" ? "Sent" : "Failed"}
                 </Badge>
-                <span>
-                  This page {item.state === "sent" ? "" : "tried what others are late with: "}
-                  {helpWords[item.action]}.
-                </span>
+                <span>{helpWords[item.action]}</span>
                 {item.hash === undefined ? (
                   <span className="soft small">{item.reason}</span>
                 ) : (
@@ -79,14 +67,14 @@ export function HelpCard({
         )}
         {isSettleable ? (
           <div className="row">
-            <Button isDisabled={!canSend || isSettling} onPress={() => void settle()}>
+            <Button isDisabled={!canSend || isBusy} onPress={() => void run(settle)}>
               Finish it now
             </Button>
-            {isSettling ? <Wait>Waiting for your wallet and the chain</Wait> : undefined}
+            {isBusy ? <Wait>Waiting for your wallet and the chain</Wait> : undefined}
             {canSend ? undefined : <span className="soft small">Connect a wallet to finish it. You earn the fee.</span>}
           </div>
         ) : undefined}
-        {failure === undefined ? undefined : <ErrorNote error={failure} />}
+        {error === undefined ? undefined : <ErrorNote error={error} />}
       </div>
     </Card>
   );

@@ -6,7 +6,7 @@ import { formatDuration, shortHex } from "../../../../lib/format.ts";
 import { Term } from "../../../../parts/term.tsx";
 import { Card, Facts, Hash, Moment } from "../../../../ui/index.ts";
 
-/** What the requester laid down. */
+/** The terms that the requester set. */
 export function TermsCard({
   view,
   facts,
@@ -17,7 +17,7 @@ export function TermsCard({
   const { terms, openedAt } = view;
   if (terms === undefined) return;
   return (
-    <Card title="Terms">
+    <Card isPlain title="Terms">
       <Facts
         rows={[
           ["Job id", <Hash key="id" value={view.jobId} label="job id" />],
@@ -65,6 +65,9 @@ export function TermsCard({
             </Term>,
             formatDuration(terms.revealWindow),
           ],
+          ...(facts?.settled === undefined
+            ? []
+            : [["Settled by", <AddressName key="carrier" address={facts.settled.carrier} />] as const]),
           ...(terms.callback === ZERO_ADDRESS
             ? []
             : [["Contract to notify", <AddressName key="callback" address={terms.callback} />] as const]),

@@ -1,0 +1,113 @@
+import {
+  type Certificate,
+  type CertificateShows,
+  certificateLinkPart,
+  encodeCertificate,
+  parseCertificateTitle,
+} from "@quorate/sdk";
+import { useQuery } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import type { Hex } from "viem";
+import { useRequester } from "../../../connection/index.ts";
+import { explain } from "../../../lib/explain.ts";
+import { saveText } from "../../../lib/save.ts";
+import { MAX_QR_LENGTH, SharedLink } from "../../../parts/shared-link.tsx";
+import { routes } from "../../../routes.ts";
+import { Button, Choices, Dialog, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
+
+const choices = [
+  {
+    id: "result",
+    title: "Only the result",
+    note: "Program and data stay private. Readers are warned that any program could have printed it.",
+  },
+  { id: "program", title: "Result and program", note: "Includes the settings. Your data files stay private." },
+  { id: "everything", title: "Everything", note: "Includes your data files, so readers can run it again." },
+] as const;
+
+/** Mail programs and messengers cut off links above 8,000 characters. This leaves room for a title. */
+const MAX_LINK_LENGTH = 7_400;
+
+/** Builds a certificate as a link and a file. Nothing is published until the user sends one. */
+export default function ShareDialog({
+  jobId,
+  isReadyProgram,
+  onClose,
+}: {
+  readonly jobId: Hex;
+  readonly isReadyProgram: boolean;
+  readonly onClose: () => void;
+}): ReactNode {
+  const requester = useRequester();
+  // A ready program is no secret, and without it a check can't tell its result from a made-up one.
+  const [shows, setShows] = useState<CertificateShows>(isReadyProgram ? "program" : "result");
+  const [title, setTitle] = useState("");
+  const { data, error, refetch } = useQuery({
+    queryKey: ["certify", jobId, shows],
+    retry: false,
+    gcTime: 0,
+    staleTime: Number.POSITIVE_INFINITY,
+    async queryFn({ signal }) {
+      const untitled = await requester.certify(jobId, { shows, signal });
+      // Measured once, since compressing large data on each keystroke would freeze the page.
+      return { untitled, fitsLink: certificateLinkPart(untitled).length <= MAX_LINK_LENGTH };
+    },
+  });
+  return (
+    <Dialog title="Share this result" isOpen onClose={onClose}>
+      <p className="soft">
+        Anyone with the link can read the result, see your account's address and check who agreed. You can't take it
+        back.
+      </p>
+      <Choices label="What the link shows" value={shows} onChange={setShows} options={choices} />
+      <TextField label="Title (optional)" value={title} onChange={setTitle} />
+      {error !== null ? (
+        <ErrorNote error={error} onRetry={() => void refetch()} />
+      ) : data === undefined ? (
+        <Wait>Making the certificate</Wait>
+      ) : (
+        <CertificateLink key={title} jobId={jobId} {...data} title={title.trim()} />
+      )}
+    </Dialog>
+  );
+}
+
+function CertificateLink({
+  jobId,
+  untitled,
+  fitsLink,
+  title,
+}: {
+  readonly jobId: Hex;
+  readonly untitled: Certificate;
+  readonly fitsLink: boolean;
+  readonly title: string;
+}): ReactNode {
+  let certificate = untitled;
+  try {
+    if (title !== "") certificate = { ...untitled, title: parseCertificateTitle(title) };
+  } catch (error) {
+    return <Note tone="warn">{explain(error).message}</Note>;
+  }
+  const download = (
+    <Button onPress={() => saveText(`certificate-${jobId.slice(2, 10)}.json`, encodeCertificate(certificate))}>
+      Download the file
+    </Button>
+  );
+  const part = fitsLink ? certificateLinkPart(certificate) : undefined;
+  return part === undefined ? (
+    <Note>
+      <p>It's too long for a link. Send the file.</p>
+      {download}
+    </Note>
+  ) : (
+    <SharedLink
+      fragment={routes.certificate(part)}
+      label="Open the certificate"
+      copyLabel="Copy the link"
+      {...(part.length <= MAX_QR_LENGTH && { codeLabel: "QR code of the link" })}
+    >
+      {download}
+    </SharedLink>
+  );
+}
