@@ -45,12 +45,7 @@ const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> 
   chart: { most: "Maximum bars" },
 };
 
-/**
- * The label of a setting's field.
- *
- * @param program - Its name.
- * @param setting - As the program calls it.
- */
+/** The label of a setting's field. */
 export function settingTitle(program: string, setting: string): string {
   return settingTitles[program]?.[setting] ?? setting.replace(/^./, (letter) => letter.toUpperCase());
 }
@@ -58,8 +53,6 @@ export function settingTitle(program: string, setting: string): string {
 /**
  * Which field still has to be filled in, by its label. The programs' own messages are for the command line.
  *
- * @param program - A ready program.
- * @param settings - What was typed.
  * @param isBlt - Whether the ballots are a BLT file, which has the number of seats in it.
  */
 export function missingSetting(

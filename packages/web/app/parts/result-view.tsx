@@ -6,22 +6,22 @@ import { count } from "../lib/format.ts";
 import { saveBytes } from "../lib/save.ts";
 import { Button, Chart, Disclosure, Facts, Note, type Plot, Select, Table, Tabs } from "../ui/index.ts";
 import {
-  cellsOf,
-  cellText,
   classifyResult,
-  csvOf,
   type DisplayTable,
   describeDisplay,
-  endingOf,
-  factsOf,
-  fieldWords,
+  findValues,
+  formatValue,
+  getExtension,
   guessDisplay,
   type Headings,
-  MOST_CHARACTERS,
-  MOST_ROWS,
+  humanizeField,
+  MAX_CHARACTERS,
+  MAX_ROWS,
   type ResultTable,
-  rowOf,
   type ShownResult,
+  toCells,
+  toCsv,
+  toSingleRow,
 } from "./result.ts";
 import styles from "./result-view.module.css";
 
@@ -69,7 +69,7 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
     () => (summary === undefined ? found && guessDisplay(found) : describeDisplay(summary, headings)),
     [summary, found, headings],
   );
-  const table = found ?? (shown.kind === "json" ? rowOf(shown.value) : undefined);
+  const table = found ?? (shown.kind === "json" ? toSingleRow(shown.value) : undefined);
   return (
     <div className="stack">
       {display !== undefined && "text" in shown ? (
@@ -90,7 +90,7 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
           />
         ) : undefined}
         {table === undefined || file !== undefined ? (
-          <DownloadButton bytes={bytes} name={file ?? `${name}.${endingOf(shown)}`} />
+          <DownloadButton bytes={bytes} name={file ?? `${name}.${getExtension(shown)}`} />
         ) : undefined}
       </div>
     </div>
@@ -108,7 +108,7 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
     case "image":
       return <ImageView bytes={bytes} type={shown.type} />;
     case "json": {
-      const values = factsOf(shown.value);
+      const values = findValues(shown.value);
       return values === undefined ? <TextView text={shown.text} /> : <Values values={values} />;
     }
     case "csv":
@@ -126,7 +126,7 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
 }
 
 function Values({ values }: { readonly values: ResultTable["beside"] }): ReactNode {
-  return <Facts rows={values.map(([field, value]) => [fieldWords(field), cellText(value)] as const)} />;
+  return <Facts rows={values.map(([field, value]) => [humanizeField(field), formatValue(value)] as const)} />;
 }
 
 /** Downloads a table as a workbook, CSV or JSON. */
@@ -147,15 +147,15 @@ export function SheetButtons({
         isSmall
         onPress={() => {
           // The workbook writer loads on demand.
-          void import("./workbook.ts").then(({ workbookOf }) =>
-            saveBytes(`${name}.xlsx`, workbookOf(cellsOf(table, headings))),
+          void import("./workbook.ts").then(({ writeWorkbook }) =>
+            saveBytes(`${name}.xlsx`, writeWorkbook(toCells(table, headings))),
           );
         }}
       >
         <Download size={16} aria-hidden />
         Excel
       </Button>
-      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(csvOf(cellsOf(table, headings))))}>
+      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(toCsv(toCells(table, headings))))}>
         <Download size={16} aria-hidden />
         CSV
       </Button>
@@ -182,17 +182,17 @@ function Tabular({
     <div className="stack-tight">
       <Table
         isWide
-        label={title === undefined ? "Result" : `Result: ${fieldWords(title)}`}
-        rows={[...rows.slice(0, MOST_ROWS).keys()]}
+        label={title === undefined ? "Result" : `Result: ${humanizeField(title)}`}
+        rows={[...rows.slice(0, MAX_ROWS).keys()]}
         keyOf={String}
         columns={columns.map((column) => ({
           ...column,
           cell: (index: number) => formatCell(rows[index]?.[column.field], column.field),
         }))}
       />
-      {rows.length > MOST_ROWS ? (
+      {rows.length > MAX_ROWS ? (
         <p className="soft small">
-          The first {MOST_ROWS} of {count(rows.length, "row")}. Download it to see everything.
+          The first {MAX_ROWS} of {count(rows.length, "row")}. Download it to see everything.
         </p>
       ) : undefined}
     </div>
@@ -244,16 +244,16 @@ function Bars({ columns, rows, formatCell, x, y }: DisplayTable & NonNullable<Di
 }
 
 function TextView({ text }: { readonly text: string }): ReactNode {
-  const isCut = text.length > MOST_CHARACTERS;
+  const isCut = text.length > MAX_CHARACTERS;
   return (
     <div className="stack-tight">
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard */}
       <section className={styles.text} aria-label="Result as text" tabIndex={0}>
-        <pre>{isCut ? text.slice(0, MOST_CHARACTERS) : text}</pre>
+        <pre>{isCut ? text.slice(0, MAX_CHARACTERS) : text}</pre>
       </section>
       {isCut ? (
         <p className="soft small">
-          The first {count(MOST_CHARACTERS, "character")} of {count(text.length, "character")}. Download it to see
+          The first {count(MAX_CHARACTERS, "character")} of {count(text.length, "character")}. Download it to see
           everything.
         </p>
       ) : undefined}

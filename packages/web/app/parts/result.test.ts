@@ -4,39 +4,39 @@ import { findProgram } from "@quorate/programs";
 import type { IdentifiedProgram } from "@quorate/sdk";
 import { unzipSync } from "fflate";
 import {
-  cellsOf,
-  cellText,
   classifyResult,
-  csvOf,
   describeDisplay,
-  endingOf,
-  factsOf,
-  fieldWords,
+  findTable,
+  findValues,
+  formatValue,
+  getExtension,
   guessDisplay,
-  rowOf,
+  humanizeField,
   summarize,
-  tableOf,
+  toCells,
+  toCsv,
+  toSingleRow,
 } from "./result.ts";
-import { workbookOf } from "./workbook.ts";
+import { writeWorkbook } from "./workbook.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-describe("a result is shown as what its bytes are", () => {
-  it("an image by its first bytes, never by its name, and never SVG", () => {
+describe("classifyResult", () => {
+  it("recognizes an image by its first bytes, never by its name, and never SVG", () => {
     const png = Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0);
     assert.deepEqual(classifyResult(png), { kind: "image", type: "image/png" });
     assert.equal(classifyResult(utf8("<svg xmlns='http://www.w3.org/2000/svg'><script/></svg>")).kind, "text");
     assert.equal(classifyResult(utf8("BMW and others")).kind, "text");
   });
 
-  it("a table also with 20,000 rows", () => {
+  it("finds a table with 20,000 rows", () => {
     const groups = Array.from({ length: 20_000 }, (_, n) => ({ group: `person ${n}`, lines: 1, total: `${n}.5` }));
     const shown = classifyResult(utf8(JSON.stringify({ groups }, null, 2)));
     assert.equal(shown.kind === "json" && shown.table?.rows.length, 20_000);
-    assert.equal(factsOf(Object.fromEntries(groups.map(({ group, total }) => [group, total]))), undefined);
+    assert.equal(findValues(Object.fromEntries(groups.map(({ group, total }) => [group, total]))), undefined);
   });
 
-  it("JSON, text, bytes, nothing", () => {
+  it("tells JSON, text, binary and empty results apart", () => {
     assert.equal(classifyResult(utf8('{"a":1}')).kind, "json");
     assert.equal(classifyResult(utf8("{not json")).kind, "text");
     assert.equal(classifyResult(utf8("42\n")).kind, "text");
@@ -45,75 +45,75 @@ describe("a result is shown as what its bytes are", () => {
     assert.equal(classifyResult(new Uint8Array()).kind, "empty");
   });
 
-  it("and is saved under an ending that fits", () => {
-    assert.equal(endingOf(classifyResult(utf8("[1]"))), "json");
-    assert.equal(endingOf({ kind: "image", type: "image/jpeg" }), "jpg");
-    assert.equal(endingOf({ kind: "binary" }), "bin");
+  it("leads to a matching file extension", () => {
+    assert.equal(getExtension(classifyResult(utf8("[1]"))), "json");
+    assert.equal(getExtension({ kind: "image", type: "image/jpeg" }), "jpg");
+    assert.equal(getExtension({ kind: "binary" }), "bin");
   });
 });
 
 describe("rows", () => {
   it("are found at the top and inside one object", () => {
-    assert.deepEqual(tableOf([{ a: 1 }, { a: 2, b: "x" }])?.columns, ["a", "b"]);
-    const inside = tableOf({ of: "MSFT", stocks: [{ symbol: "A", value: 1 }] });
+    assert.deepEqual(findTable([{ a: 1 }, { a: 2, b: "x" }])?.columns, ["a", "b"]);
+    const inside = findTable({ of: "MSFT", stocks: [{ symbol: "A", value: 1 }] });
     assert.equal(inside?.title, "stocks");
     assert.deepEqual(inside?.beside, [["of", "MSFT"]]);
   });
 
-  it("are not made of what is no table", () => {
-    assert.equal(tableOf([1, 2]), undefined);
-    assert.equal(tableOf([]), undefined);
-    assert.equal(tableOf({ a: [{ x: 1 }], b: [{ y: 1 }] }), undefined);
-    assert.equal(tableOf("text"), undefined);
+  it("aren't found in other values", () => {
+    assert.equal(findTable([1, 2]), undefined);
+    assert.equal(findTable([]), undefined);
+    assert.equal(findTable({ a: [{ x: 1 }], b: [{ y: 1 }] }), undefined);
+    assert.equal(findTable("text"), undefined);
   });
 
-  it("can be drawn when they have names and numbers", () => {
-    const table = tableOf([
+  it("can be charted when they have names and numbers", () => {
+    const table = findTable([
       { name: "a", value: 1, mixed: 1 },
       { name: "b", value: 2, mixed: "x" },
     ]);
     assert.ok(table !== undefined);
     assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["value"] });
-    const single = tableOf([{ name: "a", value: 1 }]);
+    const single = findTable([{ name: "a", value: 1 }]);
     assert.ok(single !== undefined);
     assert.equal(guessDisplay(single).chart, undefined);
   });
 });
 
-it("names of fields become words", () => {
-  assert.equal(fieldWords("yearlyVolatility"), "yearly volatility");
-  assert.equal(fieldWords("rain_days"), "rain days");
+it("turns field names into words", () => {
+  assert.equal(humanizeField("yearlyVolatility"), "yearly volatility");
+  assert.equal(humanizeField("rain_days"), "rain days");
 });
 
 it("what a program wrote stays text in spreadsheets, and exact amounts are numbers", () => {
-  const table = tableOf([
+  const table = findTable([
     { name: "=1+1", paid: "-12.50" },
     { name: "@SUM(A1)", paid: "3", note: 'a "b"' },
   ]);
   assert.ok(table !== undefined);
   assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["paid"] });
-  const rows = cellsOf(table);
-  assert.equal(csvOf(rows), `\ufeffname,paid,note\r\n'=1+1,-12.50,\r\n'@SUM(A1),3,"a ""b"""\r\n`);
-  assert.equal(csvOf(rows, ","), `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`);
-  assert.deepEqual(cellsOf(rowOf({ count: 5, sum: "1.5" }) ?? assert.fail()), [
+  const rows = toCells(table);
+  assert.equal(toCsv(rows), `\ufeffname,paid,note\r\n'=1+1,-12.50,\r\n'@SUM(A1),3,"a ""b"""\r\n`);
+  assert.equal(toCsv(rows, ","), `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`);
+  assert.deepEqual(toCells(toSingleRow({ count: 5, sum: "1.5" }) ?? assert.fail()), [
     ["count", "sum"],
     ["5", "1.5"],
   ]);
-  const sheet = new TextDecoder().decode(unzipSync(workbookOf(rows))["xl/sheet.xml"]);
+  const sheet = new TextDecoder().decode(unzipSync(writeWorkbook(rows))["xl/sheet.xml"]);
   assert.match(sheet, /<c t="inlineStr"><is><t xml:space="preserve">=1\+1<\/t><\/is><\/c><c><v>-12.50<\/v><\/c>/);
   assert.ok(!sheet.includes("<f>"));
-  assert.deepEqual(factsOf({ count: 2, sum: "5" }), [
+  assert.deepEqual(findValues({ count: 2, sum: "5" }), [
     ["count", 2],
     ["sum", "5"],
   ]);
-  assert.equal(factsOf({ rows: [] }), undefined);
+  assert.equal(findValues({ rows: [] }), undefined);
 });
 
 it("printed CSV is a table whose cells stay as they are, and prose isn't", () => {
   const shown = classifyResult(utf8('zip,name,total\n01067,"Ada, Ben",1.250\n'));
   assert.ok(shown.kind === "csv");
   assert.deepEqual(shown.table.rows, [{ zip: "01067", name: "Ada, Ben", total: "1.250" }]);
-  assert.match(new TextDecoder().decode(unzipSync(workbookOf(cellsOf(shown.table)))["xl/sheet.xml"]), />01067<\/t>/);
+  assert.match(new TextDecoder().decode(unzipSync(writeWorkbook(toCells(shown.table)))["xl/sheet.xml"]), />01067<\/t>/);
   for (const text of [
     "Hello, Ada\nBye, Ben\n",
     "a,b\n",
@@ -128,7 +128,7 @@ it("printed CSV is a table whose cells stay as they are, and prose isn't", () =>
 
 it("years have no separator, and tiny numbers aren't 0", () => {
   assert.deepEqual(
-    [2012, 12_345.678, 0.000_000_012_3].map((value) => cellText(value)),
+    [2012, 12_345.678, 0.000_000_012_3].map((value) => formatValue(value)),
     ["2012", "12,345.678", "0.0000000123"],
   );
 });

@@ -4,20 +4,20 @@ import { CsvSplitter, writeForSpreadsheets } from "@quorate/tables";
 import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 
-/** A value of JSON. */
+/** A JSON value. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 /** Rows with the same fields. */
 export type ResultTable = {
   readonly columns: readonly string[];
   readonly rows: readonly { readonly [name: string]: Json }[];
-  /** Values beside the rows, where the result is an object around them. */
+  /** The other members of the object that holds the rows. */
   readonly beside: readonly (readonly [name: string, value: Json])[];
-  /** What the rows are called in that object. */
+  /** The rows' key in that object. */
   readonly title: string | undefined;
 };
 
-/** Other names for columns of a result, by the program's. */
+/** Column titles by field name. */
 export type Headings = Readonly<Record<string, string | undefined>>;
 
 /** A result, by what it can be shown as. */
@@ -29,7 +29,7 @@ export type ShownResult =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "binary" };
 
-/** First bytes of image formats that every browser shows. SVG is none of them: it can carry script. */
+/** First bytes of image formats that every browser shows. SVG is left out because it can carry scripts. */
 const images: readonly (readonly [type: string, magic: readonly (number | undefined)[]])[] = [
   ["image/png", [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]],
   ["image/jpeg", [0xff, 0xd8, 0xff]],
@@ -38,47 +38,43 @@ const images: readonly (readonly [type: string, magic: readonly (number | undefi
   ["image/bmp", [0x42, 0x4d]],
 ];
 
-/** JSON above this size is shown as text: a tree of millions of values helps nobody, and to read it holds up the page. */
-const MOST_JSON_BYTES = 8 * 1024 * 1024;
+/** Larger JSON is shown as text, since parsing it would block the page. */
+const MAX_JSON_BYTES = 8 * 1024 * 1024;
 
-/** Rows above this number are cut in the table. */
-export const MOST_ROWS = 500;
+/** Longer tables are truncated. */
+export const MAX_ROWS = 500;
 
-/** Characters above this number are cut in the text. */
-export const MOST_CHARACTERS = 100_000;
+/** Longer texts are truncated. */
+export const MAX_CHARACTERS = 100_000;
 
-/**
- * Finds out what a result can be shown as, from its bytes alone.
- *
- * @param bytes - The result.
- */
+/** Finds out what a result can be shown as, from its bytes alone. */
 export function classifyResult(bytes: Uint8Array): ShownResult {
   if (bytes.length === 0) return { kind: "empty" };
   const image = images.find(([, magic]) => magic.every((byte, index) => byte === undefined || bytes[index] === byte));
   if (image !== undefined && !(image[0] === "image/bmp" && isText(bytes))) return { kind: "image", type: image[0] };
   const text = decode(bytes);
   if (text === undefined || hasControls(text)) return { kind: "binary" };
-  if (bytes.length <= MOST_JSON_BYTES && /^\s*[[{]/.test(text)) {
+  if (bytes.length <= MAX_JSON_BYTES && /^\s*[[{]/.test(text)) {
     try {
       const value = JSON.parse(text) as Json;
-      return { kind: "json", value, text: JSON.stringify(value, null, 2), table: tableOf(value) };
+      return { kind: "json", value, text: JSON.stringify(value, null, 2), table: findTable(value) };
     } catch {
       // Text that begins like JSON.
     }
   }
-  const table = bytes.length <= MOST_JSON_BYTES ? tableOfCsv(text) : undefined;
+  const table = bytes.length <= MAX_JSON_BYTES ? parseCsvTable(text) : undefined;
   return table === undefined ? { kind: "text", text } : { kind: "csv", text, table };
 }
 
 /** What pandas, SQLite and others print: names, then lines with as many cells. Cells stay exactly as they were written. */
-function tableOfCsv(text: string): ResultTable | undefined {
+function parseCsvTable(text: string): ResultTable | undefined {
   try {
     const [columns = [], ...lines] = new CsvSplitter(",").push(text, true).map(({ cells }) => cells);
     // Sentences have a space after their commas.
     const hasNames = !/^.*, /.test(text) && !columns.some(isNumeric) && new Set(columns).size === columns.length;
     if (!hasNames || columns.length < 2 || lines.some(({ length }) => length !== columns.length)) return undefined;
     const rows = lines.map((cells) => Object.fromEntries(columns.map((name, n) => [name, cells[n] ?? ""])));
-    return rowsOf(rows, undefined, []);
+    return toTable(rows, undefined, []);
   } catch {
     // Text with stray quotes.
     return undefined;
@@ -110,24 +106,23 @@ function hasControls(text: string): boolean {
 /**
  * Rows of a JSON value: a list of objects, or the one list of objects in an object.
  *
- * @param value - The result.
- * @returns Undefined when it is no table.
+ * @returns Undefined if it isn't a table.
  */
-export function tableOf(value: Json): ResultTable | undefined {
-  if (isList(value)) return rowsOf(value, undefined, []);
+export function findTable(value: Json): ResultTable | undefined {
+  if (isList(value)) return toTable(value, undefined, []);
   if (!isRecord(value)) return undefined;
-  const lists = Object.entries(value).filter(([, part]) => isList(part) && rowsOf(part, undefined, []) !== undefined);
+  const lists = Object.entries(value).filter(([, part]) => isList(part) && toTable(part, undefined, []) !== undefined);
   const [only] = lists;
   if (lists.length !== 1 || only === undefined) return undefined;
   const [title, list] = only;
-  return rowsOf(
+  return toTable(
     list as readonly Json[],
     title,
     Object.entries(value).filter(([name]) => name !== title),
   );
 }
 
-function rowsOf(
+function toTable(
   list: readonly Json[],
   title: string | undefined,
   beside: readonly (readonly [string, Json])[],
@@ -176,9 +171,9 @@ export function guessDisplay(table: Pick<ResultTable, "columns" | "rows">): Disp
   const y = numbers.filter((field) => field !== x);
   const places = new Map(columns.map((field) => [field, countPlaces(rows, field)]));
   return {
-    columns: columns.map((field) => ({ field, title: fieldWords(field), isNumber: numbers.includes(field) })),
+    columns: columns.map((field) => ({ field, title: humanizeField(field), isNumber: numbers.includes(field) })),
     rows,
-    formatCell: (value, field) => cellText(value, places.get(field)),
+    formatCell: (value, field) => formatValue(value, places.get(field)),
     chart: y.length > 0 && canChart(rows) ? { x, y } : undefined,
   };
 }
@@ -214,64 +209,49 @@ export function isNumeric(value: Json | undefined): boolean {
 /**
  * Names and values of a JSON object that holds nothing else.
  *
- * @param value - The result.
  * @returns Undefined when it holds lists or objects, or more values than a table shows.
  */
-export function factsOf(value: Json): readonly (readonly [name: string, value: Json])[] | undefined {
+export function findValues(value: Json): readonly (readonly [name: string, value: Json])[] | undefined {
   if (!isRecord(value)) return undefined;
   const entries = Object.entries(value);
   return entries.length > 0 &&
-    entries.length <= MOST_ROWS &&
+    entries.length <= MAX_ROWS &&
     entries.every(([, part]) => typeof part !== "object" || part === null)
     ? entries
     : undefined;
 }
 
-/**
- * Single values as a table of one row, for spreadsheets.
- *
- * @param value - The result.
- */
-export function rowOf(value: Json): Pick<ResultTable, "columns" | "rows"> | undefined {
-  const facts = factsOf(value);
+/** Single values as a table of one row, for spreadsheets. */
+export function toSingleRow(value: Json): Pick<ResultTable, "columns" | "rows"> | undefined {
+  const facts = findValues(value);
   return facts && { columns: facts.map(([name]) => name), rows: [Object.fromEntries(facts)] };
 }
 
-/**
- * A table as rows of text, for spreadsheets.
- *
- * @param table - Rows.
- * @param headings - In place of the program's.
- */
-export function cellsOf(
+/** A table as rows of text, for spreadsheets. */
+export function toCells(
   { columns, rows }: Pick<ResultTable, "columns" | "rows">,
   headings: Headings = {},
 ): readonly (readonly string[])[] {
-  const textOf = (value: Json | undefined): string =>
+  const toText = (value: Json | undefined): string =>
     value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : String(value);
   return [
     columns.map((column) => getHeading(headings, column) ?? column),
-    ...rows.map((row) => columns.map((column) => textOf(row[column]))),
+    ...rows.map((row) => columns.map((column) => toText(row[column]))),
   ];
 }
 
 /**
  * Rows as CSV for spreadsheets.
  *
- * @param rows - From {@link cellsOf}.
- * @param decimalMark - Of the reader's language.
+ * @param rows - From {@link toCells}.
  */
-export function csvOf(rows: readonly (readonly string[])[], decimalMark: string = DECIMAL_MARK): string {
-  // Spreadsheets take a text for UTF-8 by its first character.
+export function toCsv(rows: readonly (readonly string[])[], decimalMark: string = DECIMAL_MARK): string {
+  // Spreadsheets recognize UTF-8 by the byte order mark.
   return `\ufeff${writeForSpreadsheets(rows, decimalMark)}`;
 }
 
-/**
- * A field's name as words: `yearlyVolatility` becomes "yearly volatility".
- *
- * @param name - From the result.
- */
-export function fieldWords(name: string): string {
+/** A field's name as words: `yearlyVolatility` becomes "yearly volatility". */
+export function humanizeField(name: string): string {
   return name
     .replace(/([a-z0-9])([A-Z])/g, "$1 $2")
     .replace(/[_-]+/g, " ")
@@ -289,10 +269,9 @@ const numbers = new Intl.NumberFormat(locale, {
 /**
  * A value in a cell.
  *
- * @param value - From the result.
- * @param places - Decimals that an exact amount is filled up to, so that a column lines up.
+ * @param places - Decimals that an exact amount is padded to, so that a column lines up.
  */
-export function cellText(value: Json | undefined, places = 0): string {
+export function formatValue(value: Json | undefined, places = 0): string {
   if (typeof value === "string" && isNumeric(value)) {
     const [whole = "", fraction = ""] = value.split(".");
     return fraction === "" && places === 0 ? whole : `${whole}${DECIMAL_MARK}${fraction.padEnd(places, "0")}`;
@@ -302,12 +281,8 @@ export function cellText(value: Json | undefined, places = 0): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/**
- * Ending of the file that a result is downloaded as.
- *
- * @param shown - What it is.
- */
-export function endingOf(shown: ShownResult): string {
+/** The file extension for downloading a result. */
+export function getExtension(shown: ShownResult): string {
   switch (shown.kind) {
     case "image":
       return shown.type.slice("image/".length).replace("jpeg", "jpg");

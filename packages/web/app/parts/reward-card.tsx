@@ -13,7 +13,7 @@ const distributorAbi = parseAbi([
   "event Claimed(address indexed account, uint256 amount)",
 ]);
 
-/** For whoever a list of rewards names: the amount, its proof, and the claim. */
+/** Looks up an account in a reward list, and claims its amount. */
 export default function RewardCard({ shown }: { readonly shown: Package }): ReactNode {
   const { account } = useSession();
   const [typed, setTyped] = useState<string>();
@@ -67,7 +67,7 @@ export default function RewardCard({ shown }: { readonly shown: Package }): Reac
   );
 }
 
-/** Anybody may claim for anybody: the money goes to who earned it. */
+/** Anyone can send the claim. The money goes to the account that earned it. */
 function Claim({ reward }: { readonly reward: Reward }): ReactNode {
   const { account, jobs, publicClient } = useSession();
   const [contract, setContract] = useState("");

@@ -7,8 +7,8 @@ const SHEET = `${OFFICE}/spreadsheetml/2006/main`;
 const RELATIONS = `${OFFICE}/officeDocument/2006/relationships`;
 const TYPES = "application/vnd.openxmlformats-officedocument.spreadsheetml";
 
-/** Text that XML can hold. */
-function escaped(text: string): string {
+/** Also drops the characters that XML can't hold. */
+function escapeXml(text: string): string {
   return (
     text
       // biome-ignore lint/suspicious/noControlCharactersInRegex: XML has no way to write these
@@ -20,12 +20,12 @@ function escaped(text: string): string {
 }
 
 /** Longer numbers lose digits in a spreadsheet, and stay text. */
-const MOST_DIGITS = 15;
+const MAX_DIGITS = 15;
 
-function cellOf(text: string): string {
-  if (isNumeric(text) && text.replace(/\D/g, "").length <= MOST_DIGITS) return `<c><v>${text}</v></c>`;
-  // Of a type of its own: whatever a program wrote is never taken for a formula.
-  return `<c t="inlineStr"><is><t xml:space="preserve">${escaped(text)}</t></is></c>`;
+function writeCell(text: string): string {
+  if (isNumeric(text) && text.replace(/\D/g, "").length <= MAX_DIGITS) return `<c><v>${text}</v></c>`;
+  // An inline string is never evaluated as a formula.
+  return `<c t="inlineStr"><is><t xml:space="preserve">${escapeXml(text)}</t></is></c>`;
 }
 
 /**
@@ -33,8 +33,8 @@ function cellOf(text: string): string {
  *
  * @param rows - Names of the columns, then their cells.
  */
-export function workbookOf(rows: readonly (readonly string[])[]): Uint8Array {
-  const lines = rows.map((cells) => `<row>${cells.map(cellOf).join("")}</row>`).join("");
+export function writeWorkbook(rows: readonly (readonly string[])[]): Uint8Array {
+  const lines = rows.map((cells) => `<row>${cells.map(writeCell).join("")}</row>`).join("");
   const relation = (type: string, target: string): string =>
     `${XML}<Relationships xmlns="${OFFICE}/package/2006/relationships"><Relationship Id="r1" Type="${RELATIONS}/${type}" Target="${target}"/></Relationships>`;
   const files = {

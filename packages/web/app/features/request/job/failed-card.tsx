@@ -11,7 +11,7 @@ import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
 import { useForm } from "./use-form.ts";
 
-/** A program that failed everywhere, in its own words: providers tell only that it did, so it runs here once more. */
+/** Providers report only that a program failed, so it runs here again to show its error output. */
 export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
   const findForm = useForm();
   const { data, isPending } = useQuery({

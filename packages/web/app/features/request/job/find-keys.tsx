@@ -6,7 +6,7 @@ import { useTask } from "../../../lib/use-task.ts";
 import { routes } from "../../../routes.ts";
 import { Button, ButtonLink, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 
-/** A settled job whose keys are not in this browser. Its requester's wallet may make them again. */
+/** A settled job whose keys aren't in this browser. The requester's wallet may be able to derive them. */
 export function FindKeys({
   jobId,
   requester,

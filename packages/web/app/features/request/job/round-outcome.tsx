@@ -37,7 +37,7 @@ export function Dissenters({
   readonly providers: readonly Address[];
   readonly trust: Trust;
 }): ReactNode {
-  const nameOf = useNames();
+  const getName = useNames();
   const { error, run } = useTask();
   if (providers.length === 0) return;
   return (
@@ -56,7 +56,7 @@ export function Dissenters({
                 isSmall
                 onPress={() => void run(() => trust.deny(provider, "Its answer differed from my own run"))}
               >
-                {`Block ${nameOf(provider).name ?? shortHex(provider)}`}
+                {`Block ${getName(provider).name ?? shortHex(provider)}`}
               </Button>
             )}
           </li>

@@ -94,17 +94,17 @@ function Candidates({ page: { trust }, end }: { readonly page: PageRun; readonly
   return (
     <>
       <ul className="stack-tight" aria-label="Providers for a second round">
-        {listed.map((company) => (
-          <li key={company.provider}>
+        {listed.map((candidate) => (
+          <li key={candidate.provider}>
             <Checkbox
-              isSelected={has(chosen, company.provider)}
+              isSelected={has(chosen, candidate.provider)}
               onChange={(isOn) => {
-                const others = allow.filter(({ provider }) => !isAddressEqual(provider, company.provider));
-                const next = isOn ? [...others, company] : others;
+                const others = allow.filter(({ provider }) => !isAddressEqual(provider, candidate.provider));
+                const next = isOn ? [...others, candidate] : others;
                 void run(() => trust.choose(next.map(({ provider, organization }) => ({ provider, organization }))));
               }}
             >
-              {company.organization}
+              {candidate.organization}
             </Checkbox>
           </li>
         ))}

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { JobRecord } from "@quorate/sdk";
-import { openingSteps, stageOf } from "./stage.ts";
+import { getPageStage, openingSteps } from "./stage.ts";
 
 const market = `0x${"ab".repeat(20)}` as const;
 const from = `0x${"cd".repeat(20)}` as const;
@@ -21,7 +21,7 @@ const job = { facts: {} } as never;
 const settled = { facts: { settled: {} } } as never;
 
 describe("the stage of a job", () => {
-  const cases: readonly (readonly [string, Parameters<typeof stageOf>[0], string])[] = [
+  const cases: readonly (readonly [string, Parameters<typeof getPageStage>[0], string])[] = [
     ["its record is being read", { ...known, isRecordRead: false }, "reading"],
     ["the chain has not answered", { ...known, phase: undefined }, "reading"],
     ["nobody knows it", known, "unknown"],
@@ -36,7 +36,8 @@ describe("the stage of a job", () => {
     ["the index has its settlement", { ...known, job: settled, phase: undefined }, "settled"],
     ["its record is of another market", { ...known, record, chainId: 2 }, "elsewhere"],
   ];
-  for (const [name, input, expected] of cases) it(`${name}: ${expected}`, () => assert.equal(stageOf(input), expected));
+  for (const [name, input, expected] of cases)
+    it(`${name}: ${expected}`, () => assert.equal(getPageStage(input), expected));
 });
 
 describe("the steps of an opening", () => {

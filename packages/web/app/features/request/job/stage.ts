@@ -22,7 +22,7 @@ export type ChainPhase = "none" | "open" | "accepted" | "inconclusive";
  *
  * @param known - What is known; undefined parts are still being read.
  */
-export function stageOf(known: {
+export function getPageStage(known: {
   readonly record: JobRecord | undefined;
   readonly isRecordRead: boolean;
   readonly job: Pick<MarketJob, "facts"> | undefined;
@@ -44,7 +44,7 @@ export function stageOf(known: {
   return getJobStage(record, phase);
 }
 
-/** A step of the opening, as the record tells it. */
+/** A step of paying for a job. */
 export type OpeningStep = {
   readonly id: "allow" | "send" | "confirm";
   readonly state: "done" | "current" | "ahead" | "failed";

@@ -5,7 +5,7 @@ import { useSession } from "../../../connection/index.ts";
 import { onChange } from "../../../data/db.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { type MarketJob, useEachBlock, useMarket } from "../../../market/index.ts";
-import { type ChainPhase, type JobStage, stageOf } from "./stage.ts";
+import { type ChainPhase, getPageStage, type JobStage } from "./stage.ts";
 
 /** A job as its page knows it. */
 export type KnownJob = {
@@ -54,7 +54,7 @@ function useRecord(jobId: Hex): {
 }
 
 /**
- * Everything that is known of a job here.
+ * Combines the stored record, the index and the contract's state.
  *
  * @param jobId - Lower case.
  */
@@ -70,7 +70,7 @@ export function useKnownJob(jobId: Hex): KnownJob {
   });
   return {
     jobId,
-    stage: stageOf({
+    stage: getPageStage({
       record,
       isRecordRead: isRead,
       job,

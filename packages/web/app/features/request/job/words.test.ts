@@ -7,7 +7,7 @@ import { reasonInUnits, sentence } from "./words.ts";
 const unit = { symbol: "tUSD", decimals: 6 };
 const format = (amount: bigint): string => formatAmount(amount, unit);
 
-it("reasons of the policy have units", () => {
+it("formats the amounts in a policy's reasons", () => {
   assert.equal(
     reasonInUnits("its price 80000000 is above the policy's highest price 50000000", format),
     "its price 80.00\u00a0tUSD is above the policy's highest price 50.00\u00a0tUSD",

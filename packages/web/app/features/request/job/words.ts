@@ -1,24 +1,16 @@
 import { type JobEvent, JobStatus, Outcome } from "@quorate/core";
 
-/**
- * What was answered, in words.
- *
- * @param outcome - From an opening.
- */
+/** Describes a revealed outcome. */
 function outcomeWords(outcome: number): string {
   if (outcome === Outcome.Ok) return "a result";
   if (outcome === Outcome.Failed) return "the program failed";
   return outcome === Outcome.Report ? "could not compute" : "nothing that counts";
 }
 
-/** An event as a line of what happened; the place it is about, where there is one. */
+/** A line of a job's history, and the place that it's about, if any. */
 export type EventWords = { readonly text: string; readonly place?: number };
 
-/**
- * An event of a job in words.
- *
- * @param event - From the index.
- */
+/** Describes an event of a job. */
 export function eventWords(event: JobEvent): EventWords {
   switch (event.eventName) {
     case "JobOpened":
@@ -55,21 +47,12 @@ export function eventWords(event: JobEvent): EventWords {
 
 const amountInReason = /\b(price|highest price|bond) (\d+)\b/g;
 
-/**
- * A reason of the trust policy with amounts in the token's unit.
- *
- * @param reason - From the SDK, in base units.
- * @param format - Writes an amount.
- */
+/** Formats the base-unit amounts in a trust policy's reason. */
 export function reasonInUnits(reason: string, format: (amount: bigint) => string): string {
   return reason.replace(amountInReason, (_, what: string, digits: string) => `${what} ${format(BigInt(digits))}`);
 }
 
-/**
- * Words as a sentence.
- *
- * @param words - Without capital and full stop.
- */
+/** Capitalizes a clause and ends it with a period. */
 export function sentence(words: string): string {
   return `${words.slice(0, 1).toUpperCase()}${words.slice(1)}${/[.!?]$/.test(words) ? "" : "."}`;
 }

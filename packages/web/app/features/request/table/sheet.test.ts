@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { utf8 } from "@quorate/core";
 import { unzipSync, zipSync } from "fflate";
-import { workbookOf } from "../../../parts/workbook.ts";
+import { writeWorkbook } from "../../../parts/workbook.ts";
 import { converted, readableFile } from "./readable.ts";
 import { openSheet, readSheet, sideBySide } from "./sheet.ts";
 
@@ -52,7 +52,7 @@ it("a spreadsheet's subtotals aren't counted twice", async () => {
 
 it("a formula that was never calculated isn't read as an empty cell", async () => {
   const files = unzipSync(
-    workbookOf([
+    writeWorkbook([
       ["shop", "sold"],
       ["A", "1"],
       ["B", "2"],
@@ -86,7 +86,7 @@ it("converts other encodings for a custom program, and UTF-8 text only for the e
 it("a custom program waits until the user has picked a workbook's sheet", async () => {
   const [may, june] = ["1", "2"].map((sold) =>
     unzipSync(
-      workbookOf([
+      writeWorkbook([
         ["shop", "sold"],
         ["A", sold],
       ]),

@@ -14,7 +14,7 @@ const helpWords = {
   open: "Send your payment again",
 } as const;
 
-/** What anybody may do if others are late. */
+/** Lets a wallet send the transactions that providers are late with. */
 export function HelpCard({
   known,
   view,
