@@ -1,6 +1,6 @@
 // `npm run bench -- programs`: whether providers agree on real programs, and what metering and starting take.
 import { newestPrograms as ready } from "@quorate/programs";
-import { packageOf } from "../packages/cli/src/ready-program.ts";
+import { loadPackage } from "../packages/cli/src/ready-program.ts";
 import { readOptions } from "../scripts/lib/check.ts";
 import { bundledSandbox } from "../scripts/lib/programs.ts";
 import { meteringRatio } from "./lib/metering.ts";
@@ -11,6 +11,11 @@ const USAGE = `usage: npm run bench -- programs [--json]
 Runs examples, ready programs and those of the local market's stories, in nine languages, each as a job of three providers.`;
 
 const { json } = readOptions(USAGE, { json: { type: "boolean" } });
-const programs = await measurePrograms({ packageOf, ready, meteringRatio, sandbox: await bundledSandbox() });
+const programs = await measurePrograms({
+  packageOf: loadPackage,
+  ready,
+  meteringRatio,
+  sandbox: await bundledSandbox(),
+});
 console.log(json ? JSON.stringify({ programs }) : programs);
 if (programs.agreed < programs.count) process.exitCode = 1;

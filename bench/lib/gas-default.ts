@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runJob } from "@quorate/sdk/jobs";
 import { connect } from "@quorate/sdk/node";
 import { loadKeystore } from "@quorate/service";
-import { marketClient } from "../../packages/devnet/src/keys.ts";
+import { createSigningClient } from "../../packages/devnet/src/keys.ts";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { withHonestMarket } from "./honest-market.ts";
@@ -20,7 +20,7 @@ export async function measureDefaultJob(): Promise<DefaultGas> {
     const { home } = market.requester;
     const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
     const account = await loadKeystore(join(home, "keys", "requester.json"), passphrase);
-    const { wallet } = marketClient({ rpc, client, ...deployment, account });
+    const { wallet } = createSigningClient({ rpc, client, ...deployment, account });
     const connection = await connect({ network: "local", home, wallet });
     const paid = new Set<string>();
     let firstJobGas: number | undefined;

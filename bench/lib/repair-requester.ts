@@ -9,7 +9,7 @@ import { fileKeyStore, fileRunStore } from "@quorate/sdk/node";
 import { keyAccountFrom } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
-import { marketClient } from "../../packages/devnet/src/keys.ts";
+import { createSigningClient } from "../../packages/devnet/src/keys.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
 import type { Fault } from "./repair-agents.ts";
@@ -54,7 +54,7 @@ globalThis.fetch = async (url, init) => {
 };
 const node = createPublicClient({ transport, pollingInterval: 500 }) as PublicClient;
 const client = createJobClient({
-  client: marketClient({ ...order, client: node, account: keyAccountFrom(order.privateKey) }),
+  client: createSigningClient({ ...order, client: node, account: keyAccountFrom(order.privateKey) }),
   relays: createRelayClient({ urls: [...order.relays], domain: { chainId: order.chainId, market: order.market } }),
   keyStore: fileKeyStore({ directory: join(order.folder, "keys") }),
   runStore: fileRunStore({ directory: join(order.folder, "runs") }),

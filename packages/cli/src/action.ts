@@ -3,28 +3,28 @@ import { isQuorateError, RetryableError } from "@quorate/core";
 import type { Command } from "commander";
 import type { Context, GlobalOptions } from "./context.ts";
 import { Interrupted } from "./exit-codes.ts";
-import { hangUp } from "./hang-up.ts";
+import { abortRpcCalls } from "./hang-up.ts";
 import { createOutput, type Output } from "./output.ts";
-import { checkTypedNumbers, useDecimalPoint } from "./typed-options.ts";
+import { checkNumericOptions, useDecimalPoint } from "./typed-options.ts";
 
 const outputs = new WeakMap<Command, (json: boolean) => Output>();
 
 /** Redirects the output of a program's commands. By default they write to the process's streams. */
-export function writeTo(program: Command, output: (json: boolean) => Output): void {
+export function redirectOutput(program: Command, output: (json: boolean) => Output): void {
   outputs.set(program, output);
 }
 
-function outputOf(command: Command, json: boolean): Output {
+function getOutput(command: Command, json: boolean): Output {
   let root = command;
   while (root.parent !== null) root = root.parent;
-  return (outputs.get(root) ?? processOutput)(json);
+  return (outputs.get(root) ?? createProcessOutput)(json);
 }
 
 /**
  * The streams whose closing stops a command: stdout, and stderr if it shares the pipe, as with `2>&1`. A server keeps
  * running when its log closes, because a stopped agent would lose its bonds.
  */
-function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
+function getWatchedStreams(command: Command): readonly NodeJS.WriteStream[] {
   const { stdout, stderr } = process;
   // On Windows, fstat can fail for a console, and pipes have no inode.
   if (command.name() === "start" || process.platform === "win32") return [stdout];
@@ -32,7 +32,7 @@ function outputStreams(command: Command): readonly NodeJS.WriteStream[] {
 }
 
 /** Two signals within this time count as one key press: npx and the launcher forward what the terminal already sent. */
-const SAME_PRESS_MS = 500;
+const SIGNAL_DEBOUNCE_MS = 500;
 
 /** Wraps a command handler: builds its context, aborts it on Ctrl-C, and leaves errors to `main`. */
 export function action<Arguments extends readonly unknown[]>(
@@ -46,7 +46,7 @@ export function action<Arguments extends readonly unknown[]>(
       if (!controller.signal.aborted) {
         stoppedAt = performance.now();
         controller.abort(new DOMException("Stopped.", "AbortError"));
-      } else if (performance.now() - stoppedAt > SAME_PRESS_MS) {
+      } else if (performance.now() - stoppedAt > SIGNAL_DEBOUNCE_MS) {
         process.exit(130);
       }
     };
@@ -58,16 +58,16 @@ export function action<Arguments extends readonly unknown[]>(
     };
     process.on("SIGINT", stop);
     process.on("SIGTERM", stop);
-    const watched = outputStreams(command);
+    const watched = getWatchedStreams(command);
     for (const stream of watched) stream.on("error", onClosed);
     const options = command.optsWithGlobals<GlobalOptions & { readonly token?: string }>();
     let context: Context | undefined;
     try {
       if (options.json) useDecimalPoint(command);
-      checkTypedNumbers(command);
+      checkNumericOptions(command);
       // Imported lazily, so that --help doesn't load chain, key and relay code.
       const { createContext } = await import("./context.ts");
-      context = createContext(options, outputOf(command, options.json), controller.signal);
+      context = createContext(options, getOutput(command, options.json), controller.signal);
       await body(context, ...([...command.processedArgs, command.opts()] as unknown as Arguments));
     } catch (error) {
       if (isQuorateError(error, "TRANSACTION_UNKNOWN")) {
@@ -78,9 +78,9 @@ export function action<Arguments extends readonly unknown[]>(
         throw new Interrupted("Stopped. Run the same command again to continue.");
       }
       if (context === undefined || !isQuorateError(error) || !error.code.includes("BALANCE")) throw error;
-      throw await (await import("./token.ts")).inTokens(context, error, options.token, command.name());
+      throw await (await import("./token.ts")).formatBalanceError(context, error, options.token, command.name());
     } finally {
-      hangUp(controller.signal);
+      abortRpcCalls(controller.signal);
       process.removeListener("SIGINT", stop);
       process.removeListener("SIGTERM", stop);
       for (const stream of watched) stream.removeListener("error", onClosed);
@@ -97,6 +97,6 @@ export function lazyAction<Arguments extends readonly unknown[]>(
   });
 }
 
-export function processOutput(json: boolean): Output {
-  return createOutput({ json, stdout: process.stdout, stderr: process.stderr, colours: !process.env.NO_COLOR });
+export function createProcessOutput(json: boolean): Output {
+  return createOutput({ json, stdout: process.stdout, stderr: process.stderr, colors: !process.env.NO_COLOR });
 }

@@ -2,7 +2,7 @@ import type { CheckedCertificate, Settlement } from "@quorate/sdk";
 import { escapeHtml } from "./escape-html.ts";
 
 /** Average character width in SVG units. The text is stretched to fit. */
-const LETTER = 6;
+const CHARACTER_WIDTH = 6;
 
 const [GREEN, AMBER] = ["#1c6b3c", "#8a5a00"];
 
@@ -16,7 +16,7 @@ export function badge(
 ): string {
   const left = "quorate";
   const right = [`accepted by ${agreeing} of ${seats}`, ...caveats.map(({ label }) => label)].join(", ");
-  const widths = [left, right].map((text) => Math.round(text.length * LETTER) + 12) as [number, number];
+  const widths = [left, right].map((text) => Math.round(text.length * CHARACTER_WIDTH) + 12) as [number, number];
   const width = widths[0] + widths[1];
   const text = (words: string, x: number, space: number): string =>
     `<text x="${x + 6}" y="14" textLength="${space - 12}">${escapeHtml(words)}</text>`;

@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
-import { insideOf, PROJECT_FILE, type Project } from "./project.ts";
-import { SHARED, writeWhole } from "./write-whole.ts";
+import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
+import { SHARED, writeFileAtomicSync } from "./write-whole.ts";
 
 const ESBUILD = "esbuild@0.28.2";
 
 /** What a program should use in place of Node's built-in modules. */
-const INSTEAD: readonly (readonly [names: RegExp, why: string])[] = [
+const ALTERNATIVES: readonly (readonly [names: RegExp, why: string])[] = [
   [/^(readline|stream)\b/, "Files are read and written whole, with readFileSync and writeFileSync."],
   [/^(http|https|http2|net|dgram|dns|tls)\b/, "There is no network. Bring the data along as files."],
   [/^(child_process|cluster|worker_threads)\b/, "There are no other processes and no threads."],
@@ -58,7 +58,7 @@ export function bundleProgram(source: string, target: string): void {
         .map(({ path }) => explain(file, path)),
     );
     if (missing.length === 0) {
-      writeWhole(target, readFileSync(made), SHARED);
+      writeFileAtomicSync(target, readFileSync(made), SHARED);
       return;
     }
     throw new FatalError(
@@ -86,7 +86,7 @@ function findNpm(): readonly [string, ...string[]] {
 
 function explain(file: string, path: string): string {
   const name = path.replace(/^node:/, "");
-  const why = INSTEAD.find(([names]) => names.test(name))?.[1] ?? "It belongs to Node.";
+  const why = ALTERNATIVES.find(([names]) => names.test(name))?.[1] ?? "It belongs to Node.";
   return `  ${path}, which ${file} imports. ${why}`;
 }
 
@@ -96,8 +96,8 @@ function explain(file: string, path: string): string {
  * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE`, `USAGE_PROJECT`
  */
 export function buildProject(folder: string, { source, build, program }: Project): string {
-  const target = insideOf(folder, program, true);
-  if (source !== undefined) bundleProgram(insideOf(folder, source), target);
+  const target = resolveInside(folder, program, true);
+  if (source !== undefined) bundleProgram(resolveInside(folder, source), target);
   else if (build !== undefined) run(build, [], folder, `"${build}" failed`);
   if (existsSync(target)) return target;
   throw new FatalError(

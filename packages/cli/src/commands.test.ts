@@ -262,10 +262,10 @@ test("lists a settled job with or without a result, and as opened while the RPC 
     [2, 3],
     [3, 0],
   ];
-  const jobIds = states.map((_, index) => testHash(index + 1));
+  const listJobIds = states.map((_, index) => testHash(index + 1));
   const node = await startRpcNode({
     eth_call: ([call]) => {
-      const words = states[jobIds.findIndex((id) => (call as { data: string }).data.endsWith(id.slice(2)))] ?? [];
+      const words = states[listJobIds.findIndex((id) => (call as { data: string }).data.endsWith(id.slice(2)))] ?? [];
       return `0x${words.map((word) => String(word).padStart(64, "0")).join("")}${"0".repeat(64 * 19)}`;
     },
   });
@@ -276,7 +276,7 @@ test("lists a settled job with or without a result, and as opened while the RPC 
   const box = { cipher: "aes-256-gcm", nonce: "AAAA", tag: "AAAA", ciphertext: "AAAA" };
   const times = { createdAt: 1, createdAtBlock: 1, publishedAt: 2, expiry: 3 };
   const summary = { requester: testAddress(1), token: testAddress(2), isSent: true, ...times };
-  for (const jobId of jobIds) {
+  for (const jobId of listJobIds) {
     const file = { version: 2, kdf: "key", open: summary, ...box };
     writeFileSync(join(state, "jobs", `${jobId}.json`), JSON.stringify(file));
   }

@@ -2,65 +2,69 @@ import { newestPrograms } from "@quorate/programs";
 import type { Command } from "commander";
 
 /** A completion candidate. */
-type Word = readonly [word: string, about: string];
+type Candidate = readonly [word: string, about: string];
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
 
 /** The candidates after each command, keyed by its path: `""`, `" job"`, `" job run"`. */
-function wordsOf(command: Command, path = "", inherited: readonly Word[] = []): ReadonlyMap<string, readonly Word[]> {
-  const options = command.options.flatMap(({ long, hidden, description }): Word[] =>
+function listCandidates(
+  command: Command,
+  path = "",
+  inherited: readonly Candidate[] = [],
+): ReadonlyMap<string, readonly Candidate[]> {
+  const options = command.options.flatMap(({ long, hidden, description }): Candidate[] =>
     long === undefined || long === null || hidden ? [] : [[long, description]],
   );
   const all = [...options, ...inherited];
-  const commands = command.commands.map((child): Word => [child.name(), child.description()]);
+  const commands = command.commands.map((child): Candidate => [child.name(), child.description()]);
   const takesProgram = command.registeredArguments.some((argument) => argument.name() === "program");
-  const ready = takesProgram ? newestPrograms.map(({ name, title }): Word => [name, title]) : [];
-  const choices = (command.registeredArguments[0]?.argChoices ?? []).map((word): Word => [word, word]);
+  const ready = takesProgram ? newestPrograms.map(({ name, title }): Candidate => [name, title]) : [];
+  const choices = (command.registeredArguments[0]?.argChoices ?? []).map((word): Candidate => [word, word]);
   return new Map([
     [path, [...ready, ...choices, ...commands, ...all, ["--help", "display help for command"]]],
-    ...command.commands.flatMap((child) => [...wordsOf(child, `${path} ${child.name()}`, all)]),
+    ...command.commands.flatMap((child) => [...listCandidates(child, `${path} ${child.name()}`, all)]),
   ]);
 }
 
 /** Options that take a value and can come before a subcommand. */
-function valuedOf(command: Command): readonly string[] {
+function listValueOptions(command: Command): readonly string[] {
   const own = command.options.flatMap(({ long, required }) => (required && long ? [long] : []));
-  return command.commands.length === 0 ? [] : [...own, ...command.commands.flatMap(valuedOf)];
+  return command.commands.length === 0 ? [] : [...own, ...command.commands.flatMap(listValueOptions)];
 }
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-const fishQuoted = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
+const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+const quoteForFish = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
 
 /** Generates the shell script that completes commands, options and files. */
 export function completionScript(program: Command, shell: Shell): string {
   const name = program.name();
-  const words = wordsOf(program);
+  const words = listCandidates(program);
   const paths = [...words.keys()].filter((path) => path !== "");
   if (shell === "fish") {
     const lines = [...words].flatMap(([path, next]) =>
       next.map(([word, about]) => {
         const what = word.startsWith("--") ? `-l ${word.slice(2)}` : `-a ${word}`;
-        return `complete -c ${name} -n 'test "$(__${name}_path)" = "${path}"' ${what} -d ${fishQuoted(about)}`;
+        return `complete -c ${name} -n 'test "$(__${name}_path)" = "${path}"' ${what} -d ${quoteForFish(about)}`;
       }),
     );
     return `function __${name}_path
   set -l path ''
   for word in (commandline -opc)[2..]
-    contains -- "$path $word" ${paths.map(fishQuoted).join(" ")}; and set path "$path $word"
+    contains -- "$path $word" ${paths.map(quoteForFish).join(" ")}; and set path "$path $word"
   end
   echo $path
 end
 ${lines.join("\n")}
 `;
   }
-  const find = `case "$where $word" in ${paths.map(quoted).join("|")}) where="$where $word";; esac`;
-  const valued = [...new Set(valuedOf(program))].join("|");
+  const find = `case "$where $word" in ${paths.map(quote).join("|")}) where="$where $word";; esac`;
+  const valued = [...new Set(listValueOptions(program))].join("|");
   // Leaf commands take files. Only their first argument can be one of our candidates.
   const isLast = (path: string): boolean => !paths.some((other) => other.startsWith(`${path} `));
-  const cases = (list: (next: readonly Word[]) => string): string =>
+  const cases = (list: (next: readonly Candidate[]) => string): string =>
     [...words]
-      .map(([path, next]) => `    ${quoted(path)}) last=${isLast(path) ? 1 : 0} next=(${list(next)});;`)
+      .map(([path, next]) => `    ${quote(path)}) last=${isLast(path) ? 1 : 0} next=(${list(next)});;`)
       .join("\n");
   if (shell === "zsh") {
     return `#compdef ${name}
@@ -71,7 +75,7 @@ _${name}() {
     ${find}
   done
   case "$where" in
-${cases((next) => next.map(([word, about]) => quoted(`${word}:${about}`)).join(" "))}
+${cases((next) => next.map(([word, about]) => quote(`${word}:${about}`)).join(" "))}
   esac
   if [[ "\${words[CURRENT]}" == -* ]]; then
     _describe ${name} next

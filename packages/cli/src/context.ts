@@ -4,14 +4,14 @@ import type { MarketClient } from "@quorate/sdk";
 import type { FileSendingStore, KeyAccount } from "@quorate/service";
 import type { PublicClient } from "viem";
 import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from "./config.ts";
-import { given } from "./given.ts";
-import { keyAddress, keyFile, keyFolder, keyNames, newKeyFile } from "./key-files.ts";
+import { omitUndefined } from "./given.ts";
+import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "./key-files.ts";
 import type { Output } from "./output.ts";
-import { type PassphraseSources, readPassphrase, releasedPassphrase } from "./passphrase.ts";
-import { logWarnings, tellWarnings } from "./tell-warnings.ts";
+import { type PassphraseSources, readLegacyPassphrase, readPassphrase } from "./passphrase.ts";
+import { createLazyLogger, createWarningLogger } from "./tell-warnings.ts";
 
 // Imported lazily, so that commands that only read files start faster.
-const nodeClients = () => import("./node-clients.ts");
+const loadRpcClients = () => import("./node-clients.ts");
 const keys = () => import("./keystores.ts");
 
 /** Options that every command has. */
@@ -73,7 +73,7 @@ export function createContext(
 ): Context {
   const home = homeFolder(options.home, process.env);
   const config = readConfig(home);
-  const logger = output.json ? logWarnings() : tellWarnings(output);
+  const logger = output.json ? createLazyLogger() : createWarningLogger(output);
   const accounts = new Map<string, Promise<KeyAccount>>();
   const passphrases = new Map<string, Promise<string>>();
   let publicClient: Promise<PublicClient> | undefined;
@@ -88,10 +88,10 @@ export function createContext(
     network: () => draft ?? chooseNetwork(config, options.network),
     publicClient() {
       const { network } = context.network();
-      publicClient ??= nodeClients().then(({ connect }) => connect(network, context));
+      publicClient ??= loadRpcClients().then(({ connect }) => connect(network, context));
       return publicClient;
     },
-    next: (words) => `quorate ${words}${repeated(options)}`,
+    next: (words) => `quorate ${words}${formatGlobalOptions(options)}`,
     async reader() {
       const { network } = context.network();
       const { chainId, market, agreement } = network;
@@ -105,34 +105,34 @@ export function createContext(
     async signer(name) {
       const { network } = context.network();
       const account = await context.account(name);
-      const wallet = (await nodeClients()).walletOf(account, network, context);
+      const wallet = (await loadRpcClients()).createWallet(account, network, context);
       const { maxFeeGwei } = network;
       const limit = maxFeeGwei === undefined ? {} : { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) };
       const sending = (await keys()).fileSendingStore(join(home, "sending"));
       return { ...(await context.reader()), ...limit, sending, wallet, account };
     },
     async queryReader() {
-      return { ...(await context.reader()), market: queryMarketOf(context) };
+      return { ...(await context.reader()), market: requireQueryMarket(context) };
     },
     async querySigner() {
-      const market = queryMarketOf(context);
+      const market = requireQueryMarket(context);
       return { ...(await context.signer()), market };
     },
     passphrase: () => passphraseFor(chooseAccount(config, home, options.account)),
     async createKey(name, privateKey) {
       newKeyFile(home, name);
-      const passphrase = await newPassphrase(context, name);
+      const passphrase = await getNewPassphrase(context, name);
       const { address } = await (await keys()).createKeystore(keyFolder(home), {
         passphrase,
         name: `${name}.json`,
-        ...given({ privateKey }),
+        ...omitUndefined({ privateKey }),
       });
       passphrases.set(name, Promise.resolve(passphrase));
       return address;
     },
-    address: () => keyAddress(home, chooseAccount(config, home, options.account)),
+    address: () => readKeyAddress(home, chooseAccount(config, home, options.account)),
     sending: async (body) =>
-      (await import("./exclusive.ts")).exclusively(
+      (await import("./exclusive.ts")).withStateLock(
         home,
         { signal, onWait: () => output.step("waiting for another command that is sending") },
         body,
@@ -153,25 +153,25 @@ export function createContext(
     } catch (error) {
       const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
       if (options.passphraseFile === undefined || !isText) throw error;
-      const opened = await openReleased(file, options.passphraseFile).catch(() => Promise.reject(error));
+      const opened = await unlockLegacyKey(file, options.passphraseFile).catch(() => Promise.reject(error));
       passphrases.set(name, Promise.resolve(opened.passphrase));
       return opened.account;
     }
   }
 
   function passphraseFor(name: string): Promise<string> {
-    const known = passphrases.get(name) ?? passphraseOf(context, `Passphrase of ${name}: `);
+    const known = passphrases.get(name) ?? getPassphrase(context, `Passphrase of ${name}: `);
     passphrases.set(name, known);
     return known;
   }
 }
 
 /** Unlocks a key file from the first release, which decoded passphrase files differently. */
-async function openReleased(
+async function unlockLegacyKey(
   file: string,
   passphraseFile: string,
 ): Promise<{ readonly account: KeyAccount; readonly passphrase: string }> {
-  const passphrase = releasedPassphrase(passphraseFile);
+  const passphrase = readLegacyPassphrase(passphraseFile);
   // Trying takes a second, so skip it if both decodings are the same.
   if (!/[\ufeff\ufffd\0]/.test(passphrase)) throw new TypeError("it read the same");
   return { account: await (await keys()).loadKeystore(file, passphrase), passphrase };
@@ -182,7 +182,7 @@ async function openReleased(
  *
  * @throws FatalError `CONFIG_NO_QUERY_MARKET`
  */
-export function queryMarketOf(context: Pick<Context, "network">): Address {
+export function requireQueryMarket(context: Pick<Context, "network">): Address {
   const { name, network } = context.network();
   if (network.queryMarket !== undefined) return network.queryMarket;
   throw new FatalError(
@@ -200,7 +200,7 @@ function passphraseSources({ options }: Pick<Context, "options">): PassphraseSou
 }
 
 /** Gets the passphrase for an existing key file. */
-export function passphraseOf(context: Pick<Context, "options" | "signal">, prompt: string): Promise<string> {
+export function getPassphrase(context: Pick<Context, "options" | "signal">, prompt: string): Promise<string> {
   return readPassphrase(passphraseSources(context), prompt, context.signal);
 }
 
@@ -209,7 +209,7 @@ export function passphraseOf(context: Pick<Context, "options" | "signal">, promp
  *
  * @throws FatalError `USAGE_PASSPHRASES_DIFFER`
  */
-async function newPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
+async function getNewPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
   const sources = passphraseSources(context);
   const first = await readPassphrase(sources, `New passphrase of ${name}: `, context.signal);
   if (sources.file !== undefined || sources.variable || sources.terminal === undefined) return first;
@@ -220,7 +220,7 @@ async function newPassphrase(context: Pick<Context, "options" | "signal">, name:
 }
 
 function chooseAccount(config: Config, home: string, option: string | undefined): string {
-  const names = keyNames(home);
+  const names = listKeyNames(home);
   const name = option ?? config.account ?? (names.length === 1 ? names[0] : undefined);
   if (name === undefined) {
     throw new FatalError(
@@ -240,7 +240,7 @@ function chooseAccount(config: Config, home: string, option: string | undefined)
 }
 
 /** The global options to repeat in a follow-up command. */
-function repeated({ home, network, account, passphraseFile }: GlobalOptions): string {
+function formatGlobalOptions({ home, network, account, passphraseFile }: GlobalOptions): string {
   return Object.entries({ home, network, account, "passphrase-file": passphraseFile })
     .filter((option): option is [string, string] => option[1] !== undefined)
     .map(([name, value]) => ` --${name} ${shellWord(value)}`)

@@ -4,12 +4,12 @@ import { chainOf } from "@quorate/chain";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import type { Context } from "./context.ts";
-import { queryMarketOf } from "./context.ts";
+import { requireQueryMarket } from "./context.ts";
 import { parseFile } from "./json-file.ts";
 import { readWorkers } from "./workers-file.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
-export function domainFolder(home: string): string {
+export function dataProviderFolder(home: string): string {
   return join(home, "domain");
 }
 
@@ -28,7 +28,7 @@ export type OfferSettings = {
  * A data provider's settings. `data-provider init` writes them, and the operator may add any agent setting, which the
  * agent validates. Chain, market, RPC endpoints and confirmations default to the network's.
  */
-export type DomainSettings = Readonly<Record<string, unknown>> & {
+export type DataProviderSettings = Readonly<Record<string, unknown>> & {
   readonly version: 1;
   /** The account that owns the bond and the datasets. */
   readonly provider: Address;
@@ -47,7 +47,7 @@ const settingsSchema = z.looseObject({
 });
 
 function settingsFile(home: string): string {
-  return join(domainFolder(home), "domain.json");
+  return join(dataProviderFolder(home), "domain.json");
 }
 
 /**
@@ -55,7 +55,7 @@ function settingsFile(home: string): string {
  *
  * @throws FatalError `CONFIG_INVALID`, naming the invalid fields.
  */
-export function findDomainSettings(home: string): DomainSettings | undefined {
+export function findDataProviderSettings(home: string): DataProviderSettings | undefined {
   const file = settingsFile(home);
   if (!existsSync(file)) return undefined;
   let json: unknown;
@@ -67,7 +67,7 @@ export function findDomainSettings(home: string): DomainSettings | undefined {
     });
   }
   const parsed = settingsSchema.safeParse(json);
-  if (parsed.success) return parsed.data as unknown as DomainSettings;
+  if (parsed.success) return parsed.data as unknown as DataProviderSettings;
   throw new FatalError(
     "CONFIG_INVALID",
     `${file} is not usable:\n${z.prettifyError(parsed.error)}\nCorrect these fields.`,
@@ -79,8 +79,8 @@ export function findDomainSettings(home: string): DomainSettings | undefined {
  *
  * @throws FatalError `CONFIG_NO_DOMAIN` before `data-provider init`, `CONFIG_INVALID`.
  */
-export function readDomainSettings(home: string): DomainSettings {
-  const settings = findDomainSettings(home);
+export function readDataProviderSettings(home: string): DataProviderSettings {
+  const settings = findDataProviderSettings(home);
   if (settings !== undefined) return settings;
   throw new FatalError(
     "CONFIG_NO_DOMAIN",
@@ -89,22 +89,22 @@ export function readDomainSettings(home: string): DomainSettings {
 }
 
 /** Writes the settings atomically, and returns the file's path. */
-export function writeDomainSettings(home: string, settings: DomainSettings): string {
-  writeWhole(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
+export function writeDataProviderSettings(home: string, settings: DataProviderSettings): string {
+  writeFileAtomicSync(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
   return settingsFile(home);
 }
 
-export function domainData(home: string): string {
-  return join(domainFolder(home), "data");
+export function dataProviderDataFolder(home: string): string {
+  return join(dataProviderFolder(home), "data");
 }
 
 /** The agent's configuration: the network's settings, overridden by the operator's. */
-export function domainConfigOf(context: Context): Readonly<Record<string, unknown>> {
+export function buildDataProviderConfig(context: Context): Readonly<Record<string, unknown>> {
   const { network } = context.network();
-  const { version: _version, agentKey: _agentKey, ...settings } = readDomainSettings(context.home);
+  const { version: _version, agentKey: _agentKey, ...settings } = readDataProviderSettings(context.home);
   return {
     chainId: network.chainId,
-    market: queryMarketOf(context),
+    market: requireQueryMarket(context),
     fromBlock: network.fromBlock,
     rpcUrls: network.rpc,
     ...(network.rpcLimits === undefined ? {} : { rpcLimits: network.rpcLimits }),
@@ -114,6 +114,6 @@ export function domainConfigOf(context: Context): Readonly<Record<string, unknow
     finality: { confirmations: network.confirmations },
     workers: readWorkers(context.home),
     ...settings,
-    dataDir: domainData(context.home),
+    dataDir: dataProviderDataFolder(context.home),
   };
 }

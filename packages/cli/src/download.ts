@@ -5,7 +5,7 @@ import { isQuorateError, RetryableError } from "@quorate/core";
  *
  * @throws RetryableError `FILE_UNREACHABLE`; the signal's reason.
  */
-export async function download(address: string, most: number, signal: AbortSignal): Promise<Uint8Array | undefined> {
+export async function download(address: string, max: number, signal: AbortSignal): Promise<Uint8Array | undefined> {
   const away = (why: string, cause?: unknown): RetryableError =>
     new RetryableError("FILE_UNREACHABLE", `${address} can't be read: ${why}.`, { cause });
   try {
@@ -16,7 +16,7 @@ export async function download(address: string, most: number, signal: AbortSigna
     let size = 0;
     for await (const chunk of response.body ?? []) {
       size += chunk.length;
-      if (size > most) throw away(`it has more than ${most} bytes`);
+      if (size > max) throw away(`it has more than ${max} bytes`);
       chunks.push(chunk);
     }
     return Buffer.concat(chunks);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { exclusively, lockFolder } from "./exclusive.ts";
+import { lockFolder, withStateLock } from "./exclusive.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-exclusive-"));
 after(() => rmSync(home, { recursive: true, force: true }));
@@ -12,15 +12,15 @@ const never = new AbortController().signal;
 
 test("two commands never overlap: the second reports that it's waiting, and both finish", async () => {
   let inside = 0;
-  let most = 0;
+  let max = 0;
   let waits = 0;
   const work = (): Promise<number> =>
-    exclusively(home, { signal: never, onWait: () => waits++ }, async () => {
+    withStateLock(home, { signal: never, onWait: () => waits++ }, async () => {
       inside += 1;
-      most = Math.max(most, inside);
+      max = Math.max(max, inside);
       await new Promise((resolve) => setTimeout(resolve, 20));
       inside -= 1;
-      return most;
+      return max;
     });
   assert.deepEqual(await Promise.all([work(), work(), work()]), [1, 1, 1]);
   assert.ok(waits >= 1);
@@ -29,20 +29,20 @@ test("two commands never overlap: the second reports that it's waiting, and both
 test("an error releases the lock", async () => {
   const options = { signal: never, onWait: () => assert.fail("nobody holds it") };
   await assert.rejects(
-    exclusively(home, options, () => Promise.reject(new Error("broke"))),
+    withStateLock(home, options, () => Promise.reject(new Error("broke"))),
     /broke/,
   );
-  assert.equal(await exclusively(home, options, async () => 7), 7);
+  assert.equal(await withStateLock(home, options, async () => 7), 7);
 });
 
 test("a wait ends with STATE_BUSY after the timeout, or when aborted", async () => {
-  await exclusively(home, { signal: never, onWait: () => {} }, async () => {
+  await withStateLock(home, { signal: never, onWait: () => {} }, async () => {
     await assertCode(
-      exclusively(home, { signal: never, onWait: () => {}, patienceMs: 0 }, async () => assert.fail("runs beside")),
+      withStateLock(home, { signal: never, onWait: () => {}, timeoutMs: 0 }, async () => assert.fail("runs beside")),
       "STATE_BUSY",
     );
     const controller = new AbortController();
-    const stopped = exclusively(
+    const stopped = withStateLock(
       home,
       { signal: controller.signal, onWait: () => controller.abort(new Error("stopped")) },
       async () => assert.fail("runs beside"),
@@ -56,7 +56,7 @@ test("runs nothing if the lock can't be created", async () => {
   mkdirSync(join(other, "sending.lock"));
   const options = { signal: never, onWait: () => assert.fail("nobody holds it") };
   await assertCode(
-    exclusively(other, options, async () => assert.fail("runs without a lock")),
+    withStateLock(other, options, async () => assert.fail("runs without a lock")),
     "FILE_UNUSABLE",
   );
 });

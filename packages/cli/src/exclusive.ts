@@ -5,10 +5,10 @@ import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { type FileLock, lockFile } from "@quorate/service";
 
 /** How long a command waits for another one in the same state folder. */
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 
 /** The kernel has no wait queue for these locks, so they're polled. */
-const PAUSE_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 /**
  * Runs code that sends transactions, one process per state folder at a time. Otherwise two processes could pick two
@@ -17,14 +17,14 @@ const PAUSE_MS = 200;
  * @throws FatalError `FILE_UNUSABLE` if the folder isn't writable; RetryableError `STATE_BUSY` on timeout; the signal's
  *   reason
  */
-export async function exclusively<T>(
+export async function withStateLock<T>(
   home: string,
-  options: { readonly signal: AbortSignal; readonly onWait: () => void; readonly patienceMs?: number },
+  options: { readonly signal: AbortSignal; readonly onWait: () => void; readonly timeoutMs?: number },
   body: () => Promise<T>,
 ): Promise<T> {
-  const { signal, onWait, patienceMs = PATIENCE_MS } = options;
+  const { signal, onWait, timeoutMs = TIMEOUT_MS } = options;
   mkdirSync(home, { recursive: true, mode: 0o700 });
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + timeoutMs;
   let isTold = false;
   for (;;) {
     signal.throwIfAborted();
@@ -43,7 +43,7 @@ export async function exclusively<T>(
       if (performance.now() > deadline) {
         throw new RetryableError(
           "STATE_BUSY",
-          `Another quorate command of ${home} has been sending for more than ${Math.round(patienceMs / 1_000)} s. This one hasn't sent anything. Wait for the other to finish, or stop it.`,
+          `Another quorate command of ${home} has been sending for more than ${Math.round(timeoutMs / 1_000)} s. This one hasn't sent anything. Wait for the other to finish, or stop it.`,
           { cause: error },
         );
       }
@@ -57,7 +57,7 @@ export async function exclusively<T>(
     }
     if (!isTold) onWait();
     isTold = true;
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
 }
 

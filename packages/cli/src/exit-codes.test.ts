@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { FatalError, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
-import { ExitCode, exitCodeOf, Interrupted, withCode } from "./exit-codes.ts";
+import { ExitCode, getExitCode, Interrupted, withErrorCode } from "./exit-codes.ts";
 
 const cases: readonly [ExitCode, unknown][] = [
   [ExitCode.Usage, new FatalError("USAGE_AMOUNT", "")],
@@ -35,7 +35,7 @@ const cases: readonly [ExitCode, unknown][] = [
 
 for (const [expected, error] of cases) {
   const name = isQuorateError(error) ? error.code : String(error);
-  test(`${name} exits with ${expected}`, () => assert.equal(exitCodeOf(error), expected));
+  test(`${name} exits with ${expected}`, () => assert.equal(getExitCode(error), expected));
 }
 
 test("a file system error gets a code, names the path and exits as a usage error", () => {
@@ -43,11 +43,11 @@ test("a file system error gets a code, names the path and exits as a usage error
   try {
     readFileSync("/dev/null/none");
   } catch (error) {
-    thrown = withCode(error);
+    thrown = withErrorCode(error);
   }
   assert.ok(isQuorateError(thrown, "FILE_UNUSABLE"));
   assert.match((thrown as Error).message, /^\/dev\/null\/none cannot be used: a part of the path is not a directory/);
-  assert.equal(exitCodeOf(thrown), ExitCode.Usage);
+  assert.equal(getExitCode(thrown), ExitCode.Usage);
 });
 
 test("a full disk isn't reported as a bug, although the error has no path", () => {
@@ -55,16 +55,16 @@ test("a full disk isn't reported as a bug, although the error has no path", () =
   const database = Object.assign(new Error("database or disk is full"), { code: "ERR_SQLITE_ERROR", errcode: 13 });
   const log = Object.assign(new Error("disk I/O error"), { code: "ERR_SQLITE_ERROR", errcode: 4_874 });
   for (const error of [full, database, log]) {
-    const thrown = withCode(error);
+    const thrown = withErrorCode(error);
     assert.ok(isQuorateError(thrown, "FILE_UNUSABLE"));
     assert.match((thrown as Error).message, /disk is full.*Nothing that was saved before is lost/);
-    assert.equal(exitCodeOf(thrown), ExitCode.Usage);
+    assert.equal(getExitCode(thrown), ExitCode.Usage);
   }
 });
 
 test("errors without a path, or with a code, pass through unchanged", () => {
   const plain = new TypeError("no");
-  assert.equal(withCode(plain), plain);
+  assert.equal(withErrorCode(plain), plain);
   const known = new FatalError("JOB_UNKNOWN", "");
-  assert.equal(withCode(known), known);
+  assert.equal(withErrorCode(known), known);
 });

@@ -65,7 +65,7 @@ const usagePrefix = /^(USAGE|INVALID|CONFIG|FILE|KEYSTORE|KEY_STORE|MANIFEST|PAC
 /** Error codes that mean busy or too early, whatever the error's class. */
 const retryable: ReadonlySet<string> = new Set(["ALREADY_RUNNING", "DEVNET_RUNNING", "PORT_IN_USE"]);
 
-export function exitCodeOf(error: unknown): ExitCode {
+export function getExitCode(error: unknown): ExitCode {
   if (!isQuorateError(error)) return ExitCode.Unexpected;
   const { code } = error;
   if (code === "INTERRUPTED") return ExitCode.Interrupted;
@@ -101,7 +101,7 @@ const reasons: Readonly<Record<string, string>> = {
  *
  * @param file - The path to report if the error has none.
  */
-export function withCode(error: unknown, file?: string): unknown {
+export function withErrorCode(error: unknown, file?: string): unknown {
   if (isQuorateError(error) || !(error instanceof Error)) return error;
   const { code = "", path = file, syscall } = error as NodeJS.ErrnoException;
   if (isDiskFull(error)) {

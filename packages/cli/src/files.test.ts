@@ -6,11 +6,11 @@ import { after, test } from "node:test";
 import type { Policy } from "@quorate/agent";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { parsePackageOptions } from "./job-files.ts";
-import { chooseJobId, keptJobs } from "./kept-jobs.ts";
-import { findKey, keyAddress, keyNames, newKeyFile, readableKeys } from "./key-files.ts";
-import { fitToMachine, memoryProblem } from "./provider/memory.ts";
-import { forgetRunning, noteRunning, readProvider, readRunning, writeProvider } from "./provider-files.ts";
-import { makeToken } from "./token.ts";
+import { chooseJobId, readSavedJobs } from "./kept-jobs.ts";
+import { findKey, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "./key-files.ts";
+import { findMemoryProblem, fitToMachine } from "./provider/memory.ts";
+import { clearRunning, readProvider, readRunning, recordRunning, writeProvider } from "./provider-files.ts";
+import { createToken } from "./token.ts";
 import { readTrust, writeTrust } from "./trust-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate files "));
@@ -33,17 +33,17 @@ test("parses package flags with their units, and rejects values that no provider
 
 test("lists key files by name, and ignores other files in the folder", async () => {
   const home = join(folder, "keys-home");
-  assert.deepEqual(keyNames(home), []);
+  assert.deepEqual(listKeyNames(home), []);
   mkdirSync(join(home, "keys"), { recursive: true });
   for (const name of ["b", "a", "Not A Key", ".hidden"]) writeFileSync(join(home, "keys", `${name}.json`), "{}");
   writeFileSync(join(home, "keys", "notes.txt"), "");
-  assert.deepEqual(keyNames(home), ["a", "b"]);
-  await assertCode(() => keyAddress(home, "a"), "KEYSTORE_INVALID");
+  assert.deepEqual(listKeyNames(home), ["a", "b"]);
+  await assertCode(() => readKeyAddress(home, "a"), "KEYSTORE_INVALID");
   writeFileSync(join(home, "keys", "a.json"), JSON.stringify({ address: testAddress(7).slice(2) }));
-  assert.equal(keyAddress(home, "a"), testAddress(7));
+  assert.equal(readKeyAddress(home, "a"), testAddress(7));
   const warnings: string[] = [];
   assert.deepEqual(
-    readableKeys(home, (text) => warnings.push(text)),
+    listReadableKeys(home, (text) => warnings.push(text)),
     [{ name: "a", address: testAddress(7) }],
   );
   assert.match(warnings.join("\n"), /^.+b\.json is damaged, or doesn't name its address\. .*$/);
@@ -94,8 +94,8 @@ test("provider settings read back, and missing or invalid ones are rejected", as
 
 test("warns if a policy promises more memory than the machine has", () => {
   const policy = { maxConcurrentJobs: 2, limits: { memoryBytes: 2 ** 31 } } as Policy;
-  assert.match(memoryProblem(policy, 4 * 2 ** 30) ?? "", /2 programs .* 2G of memory each\. This machine has 4G/);
-  assert.equal(memoryProblem(policy, 8 * 2 ** 30), undefined);
+  assert.match(findMemoryProblem(policy, 4 * 2 ** 30) ?? "", /2 programs .* 2G of memory each\. This machine has 4G/);
+  assert.equal(findMemoryProblem(policy, 8 * 2 ** 30), undefined);
 });
 
 test("a new policy promises no more than the machine has", () => {
@@ -114,18 +114,18 @@ test("a new policy promises no more than the machine has", () => {
 test("identifies a running agent by PID and start time, so a stale file can't match another process", () => {
   const home = join(folder, "run-home");
   assert.equal(readRunning(home), undefined);
-  noteRunning(home, "http://127.0.0.1:1");
+  recordRunning(home, "http://127.0.0.1:1");
   assert.deepEqual(readRunning(home), { pid: process.pid, healthUrl: "http://127.0.0.1:1" });
   const file = join(home, "provider", "run.json");
   writeFileSync(file, JSON.stringify({ pid: process.pid, startedAt: "1" }));
   assert.equal(readRunning(home), undefined);
-  forgetRunning(home);
+  clearRunning(home);
   writeFileSync(file, JSON.stringify({ pid: 2 ** 22 + 5 }));
   assert.equal(readRunning(home), undefined);
   writeFileSync(file, "garbage");
   assert.equal(readRunning(home), undefined);
-  noteRunning(home);
-  forgetRunning(home);
+  recordRunning(home);
+  clearRunning(home);
   assert.equal(readRunning(home), undefined);
 });
 
@@ -146,11 +146,11 @@ test("finds a job by its full ID or a unique prefix", async () => {
 
 test("a damaged job file doesn't hide the others, and unrelated files are ignored", async () => {
   const home = join(folder, "jobs-home");
-  assert.deepEqual(await keptJobs(home), { jobs: [], damaged: [] });
+  assert.deepEqual(await readSavedJobs(home), { jobs: [], damaged: [] });
   mkdirSync(join(home, "jobs"), { recursive: true });
   writeFileSync(join(home, "jobs", `${testHash(1)}.json`), "garbage");
   writeFileSync(join(home, "jobs", "notes.txt"), "");
-  const { jobs, damaged } = await keptJobs(home);
+  const { jobs, damaged } = await readSavedJobs(home);
   assert.deepEqual(jobs, []);
   assert.deepEqual(
     damaged.map(({ jobId }) => jobId),
@@ -159,7 +159,7 @@ test("a damaged job file doesn't hide the others, and unrelated files are ignore
 });
 
 test("parses amounts with the token's decimals, without rounding", async () => {
-  const token = makeToken(testAddress(1), "USD", 6);
+  const token = createToken(testAddress(1), "USD", 6);
   assert.deepEqual(
     ["0", "1", "12.5", "0.000001", "007"].map((text) => token.parse(text, "The deposit")),
     [0n, 1_000_000n, 12_500_000n, 1n, 7_000_000n],

@@ -4,11 +4,11 @@ import { type Address, FatalError } from "@quorate/core";
 import { claimQuarantine, getAccount, getFunds, getStanding, withdraw } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
 import type { Context } from "./context.ts";
-import { keyAddress, keyNames } from "./key-files.ts";
-import { payIn, requireSome } from "./pay-in.ts";
-import { payOnce, sayResumed } from "./pay-once.ts";
-import { chooseToken, readToken, type Token, tokensOfNetwork } from "./token.ts";
-import { parseAddress, parseWhole } from "./units.ts";
+import { listKeyNames, readKeyAddress } from "./key-files.ts";
+import { depositOnce, requireNonZero } from "./pay-in.ts";
+import { payOnce, reportResumed } from "./pay-once.ts";
+import { chooseToken, listNetworkTokens, readToken, type Token } from "./token.ts";
+import { parseAddress, parseInteger } from "./units.ts";
 
 /** `account show` */
 export async function showAccount(
@@ -28,7 +28,7 @@ export async function showAccount(
       : getAccount({ ...client, market: queryMarket }, { token: token.address, account: owner }),
     getStanding(client, { provider: owner }),
   ]);
-  const others = options.token === undefined ? await otherFunds(context, owner) : [];
+  const others = options.token === undefined ? await readOtherFunds(context, owner) : [];
   const more = others.length === 0 ? {} : { otherTokens: others.map(({ amounts }) => amounts) };
   context.output.result({ address: owner, token: token.address, ether, ...funds, queries, ...more, standing }, [
     `Address   ${owner}`,
@@ -59,13 +59,13 @@ export async function deposit(
   const token = await chooseToken(context, options.token);
   const value = token.parse(amount, "The deposit");
   const given = options.for === undefined ? undefined : parseReceiver(context, token, options.for, "--for");
-  const client = await signerOf(context, options.market);
+  const client = await getSigner(context, options.market);
   const account = given ?? client.account.address;
-  const paid = await payIn(context, client, token, value, account);
+  const paid = await depositOnce(context, client, token, value, account);
   context.output.result({ ...paid, account, amount: value }, [
     `Deposited ${token.format(value)} for ${account}.`,
     `Transaction ${paid.hash}`,
-    ...sayResumed(paid),
+    ...reportResumed(paid),
   ]);
 }
 
@@ -79,7 +79,7 @@ export async function withdrawFunds(
   const token = await chooseToken(context, options.token);
   const given = options.to === undefined ? undefined : parseReceiver(context, token, options.to, "--to");
   const typed = amount === "all" ? undefined : token.parse(amount, "The withdrawal");
-  const client = await signerOf(context, options.market);
+  const client = await getSigner(context, options.market);
   const owner = client.account.address;
   const to = given ?? owner;
   let value = typed;
@@ -89,14 +89,14 @@ export async function withdrawFunds(
     ["withdraw", token.address, to, String(typed ?? "all")],
     async (hooks) => {
       value ??= (await getAccount(client, { token: token.address, account: owner })).free;
-      requireSome(value);
+      requireNonZero(value);
       return (await withdraw(client, { token: token.address, to, amount: value, ...hooks })).hash;
     },
   );
   context.output.result({ ...paid, to, amount: value }, [
     `Withdrew ${value === undefined ? "all that was available" : token.format(value)} to ${to}.`,
     `Transaction ${paid.hash}`,
-    ...sayResumed(paid),
+    ...reportResumed(paid),
   ]);
 }
 
@@ -106,7 +106,7 @@ export async function claim(
   number: string,
   options: { provider?: string; token?: string },
 ): Promise<void> {
-  const probation = parseWhole(number, "The probation", 1, 2 ** 32 - 1);
+  const probation = parseInteger(number, "The probation", 1, 2 ** 32 - 1);
   const token = await chooseToken(context, options.token);
   const given = options.provider === undefined ? undefined : parseAccount(context, options.provider, "--provider");
   const client = await context.signer();
@@ -127,7 +127,7 @@ function requireMarket(market: string): void {
 
 /** An address, or the name of one of the user's keys. */
 function parseAccount({ home }: Context, text: string, what: string): Address {
-  return keyNames(home).includes(text) ? keyAddress(home, text) : parseAddress(text, what);
+  return listKeyNames(home).includes(text) ? readKeyAddress(home, text) : parseAddress(text, what);
 }
 
 /** Parses a payment's recipient. The market's contracts are rejected, because they couldn't return the money. */
@@ -146,15 +146,15 @@ function parseReceiver(context: Context, token: Token, text: string, option: str
 }
 
 /** A signing client for the market given with `--market`. */
-function signerOf(context: Context, market: string): ReturnType<Context["signer"]> {
+function getSigner(context: Context, market: string): ReturnType<Context["signer"]> {
   return market === "queries" ? context.querySigner() : context.signer();
 }
 
 /** An account's balances in the network's other tokens. Different tokens are never added up. */
-async function otherFunds(context: Context, account: Address) {
+async function readOtherFunds(context: Context, account: Address) {
   const { network } = context.network();
   const client = await context.reader();
-  const all = tokensOfNetwork(network)
+  const all = listNetworkTokens(network)
     .slice(1)
     .map(async (token) => {
       const { symbol, format } = await readToken(context, token);

@@ -1,9 +1,9 @@
 import { type Address, FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { rememberKey } from "./config.ts";
-import { type Context, createContext, queryMarketOf } from "./context.ts";
-import { given } from "./given.ts";
-import { findKey, keyFile, keyNames } from "./key-files.ts";
+import { type Context, createContext, requireQueryMarket } from "./context.ts";
+import { omitUndefined } from "./given.ts";
+import { findKey, keyFile, listKeyNames } from "./key-files.ts";
 import { addNetwork, type NetworkOptions } from "./network/settings.ts";
 import { askTerminal } from "./passphrase.ts";
 import { requireMarket } from "./setup-checks.ts";
@@ -23,15 +23,15 @@ export type GuidedOptions = Pick<
 type Role = "provider" | "domain" | "relay";
 
 /** Adds the options that describe a network. */
-export function withNetwork(command: Command): Command {
+export function withNetworkOptions(command: Command): Command {
   return command
     .option("--rpc <url...>", "nodes of the chain, if the network is new")
     .option("--market <address>", "job market, if the chain has no known one");
 }
 
 /** Adds the options of guided setups that move money. */
-export function withGuide(command: Command): Command {
-  return withNetwork(command)
+export function withGuidedOptions(command: Command): Command {
+  return withNetworkOptions(command)
     .option("--token <token>", "symbol or address of the token you're paid in. Run it again to add another")
     .option("--relay <url...>", "relays")
     .option("--deposit <amount>", "money for bonds that you'll have in the market (default: by your rules)")
@@ -72,7 +72,7 @@ export async function ask(
  * @param owner - The organization's account, if it was set up before.
  * @returns A context that uses that network and key.
  */
-export async function begin(
+export async function beginSetup(
   typed: Context,
   options: GuidedOptions,
   owner: Address | undefined,
@@ -80,16 +80,16 @@ export async function begin(
 ): Promise<Context> {
   // Adding a token doesn't change what amounts mean in other commands.
   const { token: _token, ...others } = options;
-  const context = await onNetwork(typed, owner === undefined ? options : others, role);
+  const context = await ensureNetwork(typed, owner === undefined ? options : others, role);
   const { home, output, signal } = context;
-  const names = keyNames(home);
+  const names = listKeyNames(home);
   const known = owner === undefined ? undefined : findKey(home, owner);
   const account =
     context.options.account ??
     known ??
     context.config.account ??
     (names.length > 0 ? undefined : await ask(context, "Name for your key", "--account", "provider"));
-  const chosen = createContext({ ...context.options, ...given({ account }) }, output, signal);
+  const chosen = createContext({ ...context.options, ...omitUndefined({ account }) }, output, signal);
   if (account !== undefined && owner === undefined && !names.includes(account)) {
     const address = await chosen.createKey(account);
     rememberKey(chosen, account);
@@ -99,8 +99,8 @@ export async function begin(
 }
 
 /** Adds or completes the network, checks that its market exists, and returns a context that uses it. */
-export async function onNetwork(typed: Context, options: GuidedOptions, role: Role): Promise<Context> {
-  const name = await networkFor(typed, options);
+export async function ensureNetwork(typed: Context, options: GuidedOptions, role: Role): Promise<Context> {
+  const name = await resolveNetworkName(typed, options);
   const current = (): Context => createContext({ ...typed.options, network: name }, typed.output, typed.signal);
   const { market, queryMarket, token, relays } = current().network().network;
   if (role !== "domain") await requireMarket(current(), market, "--market");
@@ -108,19 +108,19 @@ export async function onNetwork(typed: Context, options: GuidedOptions, role: Ro
   if (role === "domain") {
     if (queryMarket === undefined)
       await add({ queryMarket: await ask(typed, "Address of the market for questions", "--query-market") });
-    await requireMarket(current(), queryMarketOf(current()), "--query-market");
+    await requireMarket(current(), requireQueryMarket(current()), "--query-market");
   }
   if (role !== "relay" && token === undefined)
     await add({ token: await ask(typed, "Address of the token that you're paid in", "--token") });
   if (role === "provider" && relays.length === 0)
-    await add({ relay: wordsOf(await ask(typed, "Addresses of relays", "--relay")) });
+    await add({ relay: splitWords(await ask(typed, "Addresses of relays", "--relay")) });
   return current();
 }
 
 /** Adds the network if needed, and returns its name. */
-async function networkFor(context: Context, options: GuidedOptions): Promise<string> {
+async function resolveNetworkName(context: Context, options: GuidedOptions): Promise<string> {
   const { rpc, market, queryMarket, token, relay, foundingProvider } = options;
-  const said = given({ rpc, market, queryMarket, token, relay, foundingProvider });
+  const said = omitUndefined({ rpc, market, queryMarket, token, relay, foundingProvider });
   const typed = context.options.network;
   const known = Object.keys(context.config.networks);
   if (known.length > 0 && (typed === undefined || known.includes(typed))) {
@@ -129,13 +129,13 @@ async function networkFor(context: Context, options: GuidedOptions): Promise<str
     return name;
   }
   const chosen = typed ?? (await ask(context, "Name for the network, for example base or local", "--network", "main"));
-  const nodes = rpc ?? wordsOf(await ask(context, "Addresses of the chain's nodes, one or more", "--rpc"));
+  const nodes = rpc ?? splitWords(await ask(context, "Addresses of the chain's nodes, one or more", "--rpc"));
   const address =
     market ?? (await ask(context, "Address of the job market, if the chain has no known one", "--market", ""));
-  await addNetwork(context, chosen, { ...said, rpc: nodes, ...given({ market: address || undefined }) });
+  await addNetwork(context, chosen, { ...said, rpc: nodes, ...omitUndefined({ market: address || undefined }) });
   return chosen;
 }
 
-function wordsOf(answer: string): readonly string[] {
+function splitWords(answer: string): readonly string[] {
   return answer.split(/[\s,]+/).filter((word) => word !== "");
 }

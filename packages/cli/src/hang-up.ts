@@ -3,16 +3,16 @@ import { setMaxListeners } from "node:events";
 /** How long in-flight RPC calls may continue after Ctrl-C. */
 const GRACE_MS = 3_000;
 
-const lines = new WeakMap<AbortSignal, AbortController>();
+const controllers = new WeakMap<AbortSignal, AbortController>();
 
 /** A signal for a command's RPC calls. It aborts when the command ends, or shortly after the command's own signal. */
-export function untilHungUp(signal: AbortSignal): AbortSignal {
-  let line = lines.get(signal);
+export function getRpcSignal(signal: AbortSignal): AbortSignal {
+  let line = controllers.get(signal);
   if (line === undefined) {
     line = new AbortController();
-    lines.set(signal, line);
+    controllers.set(signal, line);
     setMaxListeners(0, line.signal);
-    const soon = (): void => void setTimeout(hangUp, GRACE_MS, signal).unref();
+    const soon = (): void => void setTimeout(abortRpcCalls, GRACE_MS, signal).unref();
     if (signal.aborted) soon();
     else signal.addEventListener("abort", soon, { once: true });
   }
@@ -20,6 +20,6 @@ export function untilHungUp(signal: AbortSignal): AbortSignal {
 }
 
 /** Aborts a command's remaining RPC calls, which would keep the process alive. */
-export function hangUp(signal: AbortSignal): void {
-  lines.get(signal)?.abort();
+export function abortRpcCalls(signal: AbortSignal): void {
+  controllers.get(signal)?.abort();
 }

@@ -4,10 +4,10 @@ import { join, resolve } from "node:path";
 import { FatalError, shellWord } from "@quorate/core";
 import { loadKeystore } from "@quorate/service";
 import type { Command } from "commander";
-import { type Context, passphraseOf } from "./context.ts";
+import { type Context, getPassphrase } from "./context.ts";
 import { keyFile } from "./key-files.ts";
-import { type ServiceUnit, unitText } from "./service-unit.ts";
-import { SHARED, writeWhole } from "./write-whole.ts";
+import { renderUnit, type ServiceUnit } from "./service-unit.ts";
+import { SHARED, writeFileAtomicSync } from "./write-whole.ts";
 
 export type InstallOptions = { readonly print?: boolean; readonly force?: boolean };
 
@@ -24,14 +24,14 @@ export type Server = {
 };
 
 /** Where unit files and their secrets are stored. */
-export type UnitPlace = {
+export type UnitLocation = {
   /** Root installs system units. Other users install user units. */
   readonly isSystem: boolean;
   readonly units: string;
   readonly secrets: string;
 };
 
-function unitPlace(): UnitPlace {
+function getUnitLocation(): UnitLocation {
   if (process.getuid?.() === 0) return { isSystem: true, units: "/etc/systemd/system", secrets: "/etc/quorate" };
   const settings = process.env.XDG_CONFIG_HOME || join(homedir(), ".config");
   return { isSystem: false, units: join(settings, "systemd", "user"), secrets: join(settings, "quorate") };
@@ -55,7 +55,7 @@ export async function install(
   context: Context,
   server: Server,
   options: InstallOptions,
-  place: UnitPlace = unitPlace(),
+  place: UnitLocation = getUnitLocation(),
 ): Promise<void> {
   const { home, output } = context;
   const { name, key, folder } = server;
@@ -68,9 +68,9 @@ export async function install(
       : resolve(context.options.passphraseFile ?? join(place.secrets, `${unit}.passphrase`));
   const folders = [home, ...(folder === undefined || folder.startsWith(join(home, "/")) ? [] : [folder])];
   const owner = statSync(home, { throwIfNoEntry: false });
-  const text = unitText({
+  const text = renderUnit({
     description: `Quorate ${name}`,
-    command: commandOf(context, server),
+    command: buildStartCommand(context, server),
     passphraseFile,
     folders,
     ...(isSystem ? { uid: owner?.uid ?? 0 } : {}),
@@ -94,13 +94,13 @@ export async function install(
       `${file} already exists with different content. See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.`,
     );
   }
-  if (key !== undefined && passphraseFile !== undefined) await keepPassphrase(context, key, passphraseFile);
+  if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile);
   for (const path of folders) {
     if (existsSync(path)) continue;
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (isSystem && owner !== undefined) chownSync(path, owner.uid, owner.gid);
   }
-  writeWhole(file, text, SHARED);
+  writeFileAtomicSync(file, text, SHARED);
   if (isSystem && (owner?.uid ?? 0) === 0)
     output.warn(
       `The service will run as root, because ${home} belongs to root. Give the folder to a user of its own, then install again.`,
@@ -114,7 +114,7 @@ export async function install(
 }
 
 /** The command line that starts the server. It pins the state folder and network, in case the defaults change. */
-function commandOf(context: Context, { name, options = [] }: Server): ServiceUnit["command"] {
+function buildStartCommand(context: Context, { name, options = [] }: Server): ServiceUnit["command"] {
   const launcher = process.argv[1] as string;
   const { network } = context.options;
   // A relay may get its markets from a config file instead.
@@ -124,11 +124,11 @@ function commandOf(context: Context, { name, options = [] }: Server): ServiceUni
 }
 
 /** A service can't prompt, so the passphrase goes into a private file. */
-async function keepPassphrase(context: Context, key: string, file: string): Promise<void> {
-  const passphrase = await passphraseOf(context, `Passphrase of ${key}: `);
+async function savePassphrase(context: Context, key: string, file: string): Promise<void> {
+  const passphrase = await getPassphrase(context, `Passphrase of ${key}: `);
   await loadKeystore(keyFile(context.home, key), passphrase);
   if (context.options.passphraseFile === undefined) {
-    writeWhole(file, `${passphrase}\n`);
+    writeFileAtomicSync(file, `${passphrase}\n`);
     context.output.step(`wrote the passphrase of ${key} to ${file}, which only you can read`);
   } else if ((statSync(file).mode & 0o077) !== 0) {
     throw new FatalError(

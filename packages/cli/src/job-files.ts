@@ -8,7 +8,7 @@ import {
   type ProgramSource,
 } from "@quorate/sdk/node";
 import { toFlag } from "@quorate/tables";
-import { parseDuration, parseSize, parseWhole } from "./units.ts";
+import { parseDuration, parseInteger, parseSize } from "./units.ts";
 
 /** Options that build a package from files. */
 export type PackageOptions = {
@@ -39,12 +39,12 @@ export const FLAG_SPELLING: OptionSpelling = {
 };
 
 /** Warnings to show before a package runs. */
-export function warningsOf(pkg: LoadedProgram): readonly string[] {
+export function getPackageWarnings(pkg: LoadedProgram): readonly string[] {
   return [...(pkg.notes ?? []), ...findGarbledTexts(pkg, FLAG_SPELLING), ...cautionsOf(pkg)];
 }
 
 /** Warns about each value that a single run's SQL script uses but doesn't get. */
-export function unsetValues(pkg: Package): readonly string[] {
+export function getUnsetValueWarnings(pkg: Package): readonly string[] {
   return findUnsetValues(pkg, FLAG_SPELLING);
 }
 
@@ -56,7 +56,7 @@ export function unsetValues(pkg: Package): readonly string[] {
 export function parsePackageOptions(options: PackageOptions): Omit<ProgramSource, "program"> {
   const { runtime, data, stdin, arg, env = [], fuel, memory, output, wallTime } = options;
   const limits = {
-    fuel: fuel === undefined ? undefined : parseWhole(fuel, "--fuel", 1, Number.MAX_SAFE_INTEGER),
+    fuel: fuel === undefined ? undefined : parseInteger(fuel, "--fuel", 1, Number.MAX_SAFE_INTEGER),
     memoryBytes: memory === undefined ? undefined : parseSize(memory, "--memory", MAX_MEMORY_BYTES),
     outputBytes: output === undefined ? undefined : parseSize(output, "--output", MAX_OUTPUT_BYTES),
     wallTimeMs: wallTime === undefined ? undefined : parseDuration(wallTime, "--wall-time") * 1_000,

@@ -5,9 +5,9 @@ import { lineOfMember, readWrittenJson } from "@quorate/service";
 const MAX_JSON_BYTES = 4 * 1_048_576;
 
 /** Reads a text file, or throws a SyntaxError that says why it can't. An oversized file isn't read at all. */
-function readText(path: string | 0, most: number = MAX_JSON_BYTES): string {
-  const bytes = path !== 0 && statSync(path).size > most ? undefined : readFileSync(path);
-  if (bytes === undefined || bytes.length > most) throw new SyntaxError(`It is larger than ${most / 1_048_576} MB`);
+function readText(path: string | 0, max: number = MAX_JSON_BYTES): string {
+  const bytes = path !== 0 && statSync(path).size > max ? undefined : readFileSync(path);
+  if (bytes === undefined || bytes.length > max) throw new SyntaxError(`It is larger than ${max / 1_048_576} MB`);
   try {
     return decodeText(bytes);
   } catch (cause) {
@@ -22,9 +22,9 @@ function readText(path: string | 0, most: number = MAX_JSON_BYTES): string {
  * @param what - Describes the file in errors.
  * @throws FatalError `USAGE_FILE`
  */
-export function readTextFile(path: string, what: string, most?: number): string {
+export function readTextFile(path: string, what: string, max?: number): string {
   try {
-    return readText(path === "-" ? 0 : path, most);
+    return readText(path === "-" ? 0 : path, max);
   } catch (cause) {
     if (cause instanceof SyntaxError) {
       throw new FatalError("USAGE_FILE", `${path} can't be used as a ${what}. ${cause.message}.`, { cause });

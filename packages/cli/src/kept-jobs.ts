@@ -4,7 +4,7 @@ import { FatalError, type Hex } from "@quorate/core";
 import { fileKeyStore, type JobSummary } from "@quorate/sdk/node";
 import { matchId } from "./ids.ts";
 
-export type KeptJobs = {
+export type SavedJobs = {
   /** Oldest first. */
   readonly jobs: readonly JobSummary[];
   /** Jobs whose file can't be read, with the reason. */
@@ -12,12 +12,12 @@ export type KeptJobs = {
 };
 
 /** Lists a state folder's jobs. One damaged file doesn't hide the others. */
-export async function keptJobs(home: string): Promise<KeptJobs> {
+export async function readSavedJobs(home: string): Promise<SavedJobs> {
   const jobs: JobSummary[] = [];
   const damaged: { jobId: Hex; reason: string }[] = [];
-  for (const jobId of jobIds(home)) {
+  for (const jobId of listJobIds(home)) {
     try {
-      const job = await keptJob(home, jobId);
+      const job = await readSavedJob(home, jobId);
       if (job !== undefined) jobs.push(job);
     } catch (error) {
       damaged.push({ jobId, reason: error instanceof Error ? error.message : String(error) });
@@ -27,11 +27,11 @@ export async function keptJobs(home: string): Promise<KeptJobs> {
 }
 
 /** Reads what a state folder stores about a job, without decrypting it. */
-export function keptJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
+export function readSavedJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
   return fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
 }
 
-function jobIds(home: string): Hex[] {
+function listJobIds(home: string): Hex[] {
   let names: string[];
   try {
     names = readdirSync(join(home, "jobs"));
@@ -80,5 +80,5 @@ export function chooseJobId(known: readonly Hex[], text: string, where: string):
  * @throws What {@link chooseJobId} throws.
  */
 export function findJobId(home: string, text: string): Hex {
-  return chooseJobId(jobIds(home), text, "this state folder");
+  return chooseJobId(listJobIds(home), text, "this state folder");
 }

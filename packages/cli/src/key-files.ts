@@ -16,7 +16,7 @@ export function keyFile(home: string, name: string): string {
 }
 
 /** The names of a state folder's key files, sorted. */
-export function keyNames(home: string): string[] {
+export function listKeyNames(home: string): string[] {
   const folder = keyFolder(home);
   if (!existsSync(folder)) return [];
   return readdirSync(folder)
@@ -25,20 +25,20 @@ export function keyNames(home: string): string[] {
     .sort();
 }
 
-const openPart = z.object({ address: z.string().regex(/^(0x)?[0-9a-fA-F]{40}$/) });
+const addressSchema = z.object({ address: z.string().regex(/^(0x)?[0-9a-fA-F]{40}$/) });
 
 /**
  * Reads a key file's address, which isn't encrypted.
  *
  * @throws FatalError `KEYSTORE_INVALID` unless the file is a v3 keystore with an address.
  */
-export function keyAddress(home: string, name: string): Address {
+export function readKeyAddress(home: string, name: string): Address {
   const file = keyFile(home, name);
   if (!existsSync(file)) {
     throw new FatalError("KEYSTORE_INVALID", `The key file ${file} is gone. Restore it from a backup.`);
   }
   try {
-    const { address } = openPart.parse(parseFile(file));
+    const { address } = addressSchema.parse(parseFile(file));
     return getAddress(address.startsWith("0x") ? address : `0x${address}`);
   } catch (error) {
     if (error instanceof SyntaxError)
@@ -51,13 +51,13 @@ export function keyAddress(home: string, name: string): Address {
 }
 
 /** Lists a state folder's keys with their addresses. A damaged file is skipped with a warning. */
-export function readableKeys(
+export function listReadableKeys(
   home: string,
   warn: (text: string) => void = () => {},
 ): readonly { readonly name: string; readonly address: Address }[] {
-  return keyNames(home).flatMap((name) => {
+  return listKeyNames(home).flatMap((name) => {
     try {
-      return [{ name, address: keyAddress(home, name) }];
+      return [{ name, address: readKeyAddress(home, name) }];
     } catch (error) {
       warn((error as Error).message);
       return [];
@@ -67,7 +67,7 @@ export function readableKeys(
 
 /** The name of an account's key, or undefined if the state folder doesn't have it. */
 export function findKey(home: string, account: Address): string | undefined {
-  return readableKeys(home).find(({ address }) => address === getAddress(account))?.name;
+  return listReadableKeys(home).find(({ address }) => address === getAddress(account))?.name;
 }
 
 /**

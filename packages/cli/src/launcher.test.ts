@@ -13,7 +13,7 @@ import { until } from "@quorate/testkit";
 const PINNED = "24.99.0";
 
 /** Makes Node report the platform given in the environment. */
-const PRETEND = `
+const FAKE_PLATFORM = `
 const { OS, CPU, LIBC, VERSION } = process.env;
 Object.defineProperties(process, { platform: { value: OS }, arch: { value: CPU } });
 Object.defineProperty(process.versions, "node", { value: VERSION });
@@ -91,7 +91,7 @@ function createInstallation(t: TestContext) {
   // npm's location on Windows, and on other systems.
   const npm = write("tools/node_modules/npm/bin/npm-cli.js", NPM);
   write("tools/npm", `#!/bin/sh\n[ "$OS" != win32 ] && exec "${process.execPath}" "${npm}" "$@"`);
-  const NODE_OPTIONS = `--import=${pathToFileURL(write("pretend.mjs", PRETEND))}`;
+  const NODE_OPTIONS = `--import=${pathToFileURL(write("pretend.mjs", FAKE_PLATFORM))}`;
   const machine = {
     OS: "linux",
     CPU: "x64",

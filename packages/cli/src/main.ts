@@ -1,6 +1,6 @@
 /** The CLI's process entry point. The commands are in `program.ts`. */
 import { FatalError } from "@quorate/core";
-import { processOutput } from "./action.ts";
+import { createProcessOutput } from "./action.ts";
 import { ExitCode } from "./exit-codes.ts";
 import { type Part, PartMissing } from "./parts.ts";
 import { run } from "./program.ts";
@@ -14,11 +14,11 @@ for (const stream of [process.stdout, process.stderr]) {
     if (stream === process.stderr) return;
     isOutputLost = true;
     const message = `Standard output can't be written (${error.code}), so what this command printed is lost.`;
-    processOutput(false).failure(new FatalError("FILE_UNUSABLE", message));
+    createProcessOutput(false).failure(new FatalError("FILE_UNUSABLE", message));
   });
 }
 process.on("uncaughtException", (error) => {
-  processOutput(process.argv.includes("--json")).failure(error);
+  createProcessOutput(process.argv.includes("--json")).failure(error);
   process.exit(ExitCode.Unexpected);
 });
 
@@ -32,7 +32,7 @@ if (process.channel !== undefined) {
 /** What the launcher must install before it restarts this command. */
 export let missing: Part | undefined;
 try {
-  const code = await run(process.argv.slice(2), processOutput);
+  const code = await run(process.argv.slice(2), createProcessOutput);
   process.exitCode = isOutputLost && code === ExitCode.Ok ? ExitCode.Usage : code;
 } catch (error) {
   if (!(error instanceof PartMissing)) throw error;

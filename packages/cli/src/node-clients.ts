@@ -4,9 +4,9 @@ import { endpointName } from "@quorate/service";
 import type { LocalAccount, WalletClient } from "viem";
 import { type Chain, createPublicClient, createWalletClient, defineChain, fallback, type PublicClient } from "viem";
 import type { Network } from "./config.ts";
-import { type Caller, NodeResting, patientTransport } from "./patient-transport.ts";
+import { type Caller, interactiveTransport, RpcBackoffError } from "./patient-transport.ts";
 
-function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
+function toViemChain(network: Pick<Network, "chainId" | "rpc">): Chain {
   const { coin = "ETH" } = profileOf(network.chainId) ?? {};
   return defineChain({
     id: network.chainId,
@@ -17,17 +17,19 @@ function chainOf(network: Pick<Network, "chainId" | "rpc">): Chain {
 }
 
 /** The settings that an RPC client needs. */
-type Nodes = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
+type RpcSettings = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
 
-function transportOf({ rpc, rpcLimits: limits }: Nodes, caller: Caller): ReturnType<typeof fallback> {
+function createTransport({ rpc, rpcLimits: limits }: RpcSettings, caller: Caller): ReturnType<typeof fallback> {
   return fallback(
-    rpc.map((url, index) => patientTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 })),
+    rpc.map((url, index) =>
+      interactiveTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 }),
+    ),
   );
 }
 
 /** Creates a wallet client for an account. */
-export function walletOf(account: LocalAccount, network: Nodes, caller: Caller): WalletClient {
-  return createWalletClient({ account, chain: chainOf(network), transport: transportOf(network, caller) });
+export function createWallet(account: LocalAccount, network: RpcSettings, caller: Caller): WalletClient {
+  return createWalletClient({ account, chain: toViemChain(network), transport: createTransport(network, caller) });
 }
 
 /**
@@ -35,10 +37,10 @@ export function walletOf(account: LocalAccount, network: Nodes, caller: Caller):
  *
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
-export async function connect(network: Nodes, caller: Caller): Promise<PublicClient> {
+export async function connect(network: RpcSettings, caller: Caller): Promise<PublicClient> {
   const client = createPublicClient({
-    chain: chainOf(network),
-    transport: transportOf(network, caller),
+    chain: toViemChain(network),
+    transport: createTransport(network, caller),
     pollingInterval: 1_000,
   }) as PublicClient;
   let chainId: number;
@@ -47,7 +49,7 @@ export async function connect(network: Nodes, caller: Caller): Promise<PublicCli
   } catch (error) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${keyProblem(error) ?? "Check the URLs and whether the node is running."}`,
+      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${describeAccessDenied(error) ?? "Check the URLs and whether the node is running."}`,
       { cause: error },
     );
   }
@@ -61,11 +63,12 @@ export async function connect(network: Nodes, caller: Caller): Promise<PublicCli
 }
 
 /** Advice for an RPC endpoint that denies access, or undefined for any other error. */
-export function keyProblem(error: unknown): string | undefined {
+export function describeAccessDenied(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  if (error instanceof NodeResting) return "The node says it gets too many calls. Try again later, or use another one.";
+  if (error instanceof RpcBackoffError)
+    return "The node says it gets too many calls. Try again later, or use another one.";
   const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
   const isRefused =
     status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
-  return isRefused ? "The node refused your API key. Copy its URL again." : keyProblem(error.cause);
+  return isRefused ? "The node refused your API key. Copy its URL again." : describeAccessDenied(error.cause);
 }

@@ -27,7 +27,7 @@ test("with --json, stdout gets one line and everything else goes to stderr", () 
 });
 
 test("advice for SDK users is left out of CLI messages", () => {
-  const { output, err } = streams(false, { colours: false });
+  const { output, err } = streams(false, { colors: false });
   output.failure(new FatalError("VALIDITY_OVERLAPS", "Repeat with --add-up (in code: `addUp`)."));
   assert.deepEqual(err, ["VALIDITY_OVERLAPS: Repeat with --add-up.\n"]);
 });
@@ -43,7 +43,7 @@ test("without a terminal, lines are plain and repeated progress is printed once"
 });
 
 test("in a terminal, progress overwrites its line and steps start on a clean one", () => {
-  const { output, err } = streams(true, { colours: false });
+  const { output, err } = streams(true, { colors: false });
   output.progress("one");
   output.progress("two");
   output.step("reached");
@@ -51,10 +51,10 @@ test("in a terminal, progress overwrites its line and steps start on a clean one
 });
 
 test("uses colors in a terminal, unless they're disabled", () => {
-  const coloured = streams(true);
-  coloured.output.step("x");
-  assert.ok(coloured.err.join("").startsWith("\u001b[32m"));
-  const plain = streams(true, { colours: false });
+  const colored = streams(true);
+  colored.output.step("x");
+  assert.ok(colored.err.join("").startsWith("\u001b[32m"));
+  const plain = streams(true, { colors: false });
   plain.output.step("x");
   assert.equal(plain.err.join(""), "• x\n");
 });
@@ -146,7 +146,7 @@ test("a terminal gets short binary output in hex, and only the size of a long on
 test("a live line is cut to the terminal's width", () => {
   const written: unknown[] = [];
   const stream = { write: (text: unknown) => written.push(text), isTTY: true, columns: 10 };
-  createOutput({ json: false, stdout: stream, stderr: stream, colours: false }).progress("a\nvery long line");
+  createOutput({ json: false, stdout: stream, stderr: stream, colors: false }).progress("a\nvery long line");
   assert.deepEqual(written, ["… a\\nver…"]);
 });
 

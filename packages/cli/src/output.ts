@@ -5,7 +5,7 @@ import { isQuorateError, visibleText } from "@quorate/core";
 import pc from "picocolors";
 
 /** Advice in an error message that only applies to SDK callers. */
-const FOR_CODE = / \(in code: [^)]*\)/g;
+const SDK_ADVICE = / \(in code: [^)]*\)/g;
 
 /** Where a command writes its progress and its result. */
 export type Output = {
@@ -46,7 +46,7 @@ export type OutputOptions = {
   /** Gets progress, warnings and errors. */
   readonly stderr: OutputStream;
   /** False with `NO_COLOR`. Defaults to true. */
-  readonly colours?: boolean;
+  readonly colors?: boolean;
 };
 
 /**
@@ -55,7 +55,7 @@ export type OutputOptions = {
 export function createOutput(options: OutputOptions): Output {
   const { json, stdout, stderr } = options;
   const interactive = !json && stderr.isTTY === true;
-  const colours = pc.createColors(interactive && options.colours !== false);
+  const colors = pc.createColors(interactive && options.colors !== false);
   let live = false;
   let lastProgress = "";
   let hasResult = false;
@@ -70,12 +70,12 @@ export function createOutput(options: OutputOptions): Output {
     isLive: interactive,
     step(text) {
       clear();
-      stderr.write(`${colours.green("•")} ${visibleText(text)}\n`);
+      stderr.write(`${colors.green("•")} ${visibleText(text)}\n`);
     },
     progress(text) {
       if (interactive) {
         clear();
-        stderr.write(colours.dim(fitLine(`… ${text}`, stderr.columns)));
+        stderr.write(colors.dim(fitLine(`… ${text}`, stderr.columns)));
         live = true;
       } else if (text !== lastProgress) {
         stderr.write(`… ${visibleText(text)}\n`);
@@ -84,7 +84,7 @@ export function createOutput(options: OutputOptions): Output {
     },
     warn(text) {
       clear();
-      stderr.write(`${colours.yellow("!")} ${visibleText(text)}\n`);
+      stderr.write(`${colors.yellow("!")} ${visibleText(text)}\n`);
     },
     result(value, text) {
       clear();
@@ -109,9 +109,9 @@ export function createOutput(options: OutputOptions): Output {
         return;
       }
       const { code, message, causes = [], docs } = describeError(error);
-      stderr.write(`${colours.red(code)}: ${visibleText(message.replaceAll(FOR_CODE, ""))}\n`);
+      stderr.write(`${colors.red(code)}: ${visibleText(message.replaceAll(SDK_ADVICE, ""))}\n`);
       for (const cause of causes) stderr.write(`  because: ${visibleText(cause)}\n`);
-      const page = docs === undefined ? undefined : manualPage(docs);
+      const page = docs === undefined ? undefined : findManualPage(docs);
       if (page !== undefined) stderr.write(`  see: ${page}\n`);
     },
   };
@@ -167,7 +167,7 @@ function formatForTerminal(bytes: Uint8Array): string {
 }
 
 /** Finds a manual page in the checkout or the installed package. The name may come from a remote server. */
-function manualPage(page: string): string | undefined {
+function findManualPage(page: string): string | undefined {
   const [, name = "", anchor = ""] = /^([a-z/-]+\.md)(#[a-z0-9-]+)?$/.exec(page) ?? [];
   if (name === "") return undefined;
   const files = ["../docs/", "../../../docs/"].map((folder) => fileURLToPath(new URL(folder + name, import.meta.url)));
@@ -198,7 +198,7 @@ type ErrorView = {
 };
 
 function describeError(error: unknown): ErrorView {
-  const causes = causesOf(error);
+  const causes = listCauses(error);
   const because = causes.length === 0 ? {} : { causes };
   if (isQuorateError(error)) {
     return {
@@ -218,7 +218,7 @@ function describeError(error: unknown): ErrorView {
 }
 
 /** An error's causes, nearest first, without repeated messages or a schema's list of issues. */
-function causesOf(error: unknown): string[] {
+function listCauses(error: unknown): string[] {
   const causes: string[] = [];
   let cause = error instanceof Error ? error.cause : undefined;
   while (cause instanceof Error && causes.length < 4) {

@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { assertCode, assertParser, testAddress, testHash } from "@quorate/testkit";
 import { readConfig } from "./config.ts";
-import { findDomainSettings } from "./domain-files.ts";
+import { findDataProviderSettings } from "./domain-files.ts";
 import { readProvider } from "./provider-files.ts";
-import { tokenFile } from "./token-file.ts";
+import { openTokenCache } from "./token-file.ts";
 import { readTrust } from "./trust-file.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-settings-"));
@@ -52,7 +52,7 @@ const settings: Readonly<Record<string, Settings>> = {
   "the data provider": {
     file: "domain/domain.json",
     samples: [{ ...provider, name: "Ada", offers: [{ dataset: "payroll", price: "1" }], health }],
-    read: () => findDomainSettings(home),
+    read: () => findDataProviderSettings(home),
     code: "CONFIG_INVALID",
   },
   trust: {
@@ -95,7 +95,7 @@ test("token units read back, or are rejected with their error code", () => {
   const samples = [{ symbol: "USD", decimals: 6 }];
   const parse = (unit: unknown): unknown => {
     writeFileSync(path, JSON.stringify({ [`1/${token}`]: unit }));
-    return tokenFile(home, 1).find(token);
+    return openTokenCache(home, 1).find(token);
   };
   assertParser({ samples, parse, codes: ["TOKENS_INVALID"], seed: 2, runs: 200 });
 });

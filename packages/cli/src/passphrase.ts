@@ -22,7 +22,7 @@ export type PassphraseSources = {
  */
 export async function readPassphrase(sources: PassphraseSources, prompt: string, signal: AbortSignal): Promise<string> {
   if (sources.file !== undefined) {
-    const line = firstLineOf(sources.file);
+    const line = readFirstLine(sources.file);
     if (line === "")
       throw new FatalError(
         "USAGE_PASSPHRASE_FILE",
@@ -40,7 +40,7 @@ export async function readPassphrase(sources: PassphraseSources, prompt: string,
   return ask(sources.terminal.input, sources.terminal.output, prompt, signal);
 }
 
-function firstLineOf(file: string): string {
+function readFirstLine(file: string): string {
   let bytes: Uint8Array;
   try {
     bytes = readFileSync(file);
@@ -68,7 +68,7 @@ function firstLineOf(file: string): string {
  * Reads a passphrase file as the first release did: always as UTF-8, and including any byte order mark. Keys that it
  * created from such a file open with nothing else.
  */
-export function releasedPassphrase(file: string): string {
+export function readLegacyPassphrase(file: string): string {
   return readFileSync(file, "utf8").split(/\r?\n/, 1)[0] as string;
 }
 
@@ -82,7 +82,7 @@ async function ask(
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
   output.write(prompt);
   try {
-    return await answerOf(createInterface({ input, output: silent, terminal: true }), "", signal);
+    return await readAnswer(createInterface({ input, output: silent, terminal: true }), "", signal);
   } finally {
     output.write("\n");
   }
@@ -98,10 +98,10 @@ export async function askTerminal(
   question: string,
   signal: AbortSignal,
 ): Promise<string> {
-  return answerOf(createInterface({ ...terminal, terminal: true }), question, signal);
+  return readAnswer(createInterface({ ...terminal, terminal: true }), question, signal);
 }
 
-async function answerOf(lines: Interface, question: string, signal: AbortSignal): Promise<string> {
+async function readAnswer(lines: Interface, question: string, signal: AbortSignal): Promise<string> {
   try {
     return await new Promise<string>((resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });

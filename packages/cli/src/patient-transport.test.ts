@@ -4,11 +4,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
-import { hangUp } from "./hang-up.ts";
+import { abortRpcCalls } from "./hang-up.ts";
 import { connect } from "./node-clients.ts";
 
 /** An RPC endpoint that rate-limits every call for the given seconds, or never responds. */
-async function badNode(t: TestContext, retryAfter?: number) {
+async function startBadEndpoint(t: TestContext, retryAfter?: number) {
   let calls = 0;
   const server = createServer((_request, response) => {
     calls += 1;
@@ -23,7 +23,7 @@ async function badNode(t: TestContext, retryAfter?: number) {
 const quiet = { progress: () => {} };
 
 test("an endpoint with a one-hour Retry-After is called once, then the next one is used", async (t) => {
-  const [bad, good] = [await badNode(t, 3_600), await startRpcNode({ eth_chainId: () => "0x1" })];
+  const [bad, good] = [await startBadEndpoint(t, 3_600), await startRpcNode({ eth_chainId: () => "0x1" })];
   t.after(() => good.close());
   const client = await connect({ chainId: 1, rpc: [bad.url, good.url] }, { output: quiet, signal: t.signal });
   assert.equal(await client.getChainId(), 1);
@@ -31,7 +31,7 @@ test("an endpoint with a one-hour Retry-After is called once, then the next one 
 });
 
 test("if it's the only endpoint, the command fails and says why", async (t) => {
-  const bad = await badNode(t, 3_600);
+  const bad = await startBadEndpoint(t, 3_600);
   await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: t.signal }), {
     code: "NODE_UNREACHABLE",
     message: /too many calls\. Try again later, or use another one/,
@@ -40,11 +40,11 @@ test("if it's the only endpoint, the command fails and says why", async (t) => {
 });
 
 test("a short backoff is announced, and ends with the command", { timeout: 20_000 }, async (t) => {
-  const bad = await badNode(t, 50);
+  const bad = await startBadEndpoint(t, 50);
   const told: string[] = [];
   const progress = (text: string): void => {
     told.push(text);
-    if (text.includes("too many")) setTimeout(hangUp, 50, t.signal);
+    if (text.includes("too many")) setTimeout(abortRpcCalls, 50, t.signal);
   };
   await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: { progress }, signal: t.signal }));
   assert.match(told.join(), /waiting 50 s: 127\.0\.0\.1:\d+ says it gets too many calls/);
@@ -52,7 +52,7 @@ test("a short backoff is announced, and ends with the command", { timeout: 20_00
 });
 
 test("Ctrl-C ends the wait for an unresponsive endpoint", { timeout: 14_000 }, async (t) => {
-  const bad = await badNode(t);
+  const bad = await startBadEndpoint(t);
   const stop = new AbortController();
   bad.server.once("request", () => stop.abort());
   await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: stop.signal }));

@@ -2,34 +2,34 @@ import { nodeTransport, refusalOf } from "@quorate/chain";
 import type { NodeLimits } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import type { HttpTransport } from "viem";
-import { untilHungUp } from "./hang-up.ts";
+import { getRpcSignal } from "./hang-up.ts";
 import type { Output } from "./output.ts";
 import { formatDuration } from "./units.ts";
 
 /** How long an RPC call may take before the user is told which endpoint is slow. */
-const SILENCE_MS = 3_000;
+const SLOW_NOTICE_MS = 3_000;
 /** The longest wait for a rate-limited endpoint. It's shorter if there is a fallback. */
-const PATIENCE_MS = { last: 60_000, other: 10_000 } as const;
+const TIMEOUT_MS = { last: 60_000, other: 10_000 } as const;
 
 /** An RPC endpoint asks for a longer backoff than a command will wait. */
-export class NodeResting extends Error {}
+export class RpcBackoffError extends Error {}
 
 /** The command that is waiting for an RPC call. */
 export type Caller = { readonly output: Pick<Output, "progress">; readonly signal: AbortSignal };
 
 /** An RPC transport for interactive use: it explains delays, can be aborted, and never waits for hours. */
-export function patientTransport(
+export function interactiveTransport(
   url: string,
   { output, signal }: Caller,
   { limits, retryCount, hasNext }: { limits: NodeLimits | undefined; retryCount: number; hasNext?: boolean },
 ): HttpTransport {
   const name = endpointName(url);
   let refusedSince: number | undefined;
-  let restsUntil = 0;
-  const resting = (): Error => new NodeResting(`${name} says it gets too many calls.`);
+  let backoffUntil = 0;
+  const backoff = (): Error => new RpcBackoffError(`${name} says it gets too many calls.`);
   const fetchFn: typeof fetch = async (...request) => {
-    if (performance.now() < restsUntil) throw resting();
-    const timer = setTimeout(() => output.progress(`waiting for ${name} to answer`), SILENCE_MS);
+    if (performance.now() < backoffUntil) throw backoff();
+    const timer = setTimeout(() => output.progress(`waiting for ${name} to answer`), SLOW_NOTICE_MS);
     const response = await fetch(...request).finally(() => clearTimeout(timer));
     if (response.status !== 429) {
       refusedSince = undefined;
@@ -39,16 +39,16 @@ export function patientTransport(
     const { waitMs = 0 } = refusalOf({ status: response.status, headers: response.headers }) ?? {};
     refusedSince ??= now;
     const totalMs = now - refusedSince + waitMs;
-    if (totalMs > PATIENCE_MS[hasNext ? "other" : "last"]) {
-      restsUntil = now + Math.max(waitMs, SILENCE_MS);
+    if (totalMs > TIMEOUT_MS[hasNext ? "other" : "last"]) {
+      backoffUntil = now + Math.max(waitMs, SLOW_NOTICE_MS);
       await response.body?.cancel();
-      throw resting();
+      throw backoff();
     }
-    if (totalMs > SILENCE_MS) {
+    if (totalMs > SLOW_NOTICE_MS) {
       const time = waitMs === 0 ? "" : ` ${formatDuration(Math.ceil(waitMs / 1_000))}`;
       output.progress(`waiting${time}: ${name} says it gets too many calls`);
     }
     return response;
   };
-  return nodeTransport(url, { limits, timeout: 15_000, retryCount, fetchFn, signal: untilHungUp(signal) });
+  return nodeTransport(url, { limits, timeout: 15_000, retryCount, fetchFn, signal: getRpcSignal(signal) });
 }

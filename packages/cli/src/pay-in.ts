@@ -9,7 +9,7 @@ import type { Token } from "./token.ts";
  *
  * @throws FatalError `USAGE_AMOUNT` for 0
  */
-export function requireSome(amount: bigint): void {
+export function requireNonZero(amount: bigint): void {
   if (amount === 0n)
     throw new FatalError("USAGE_AMOUNT", "There's nothing to move: the amount is 0. Nothing was sent.");
 }
@@ -19,14 +19,14 @@ export function requireSome(amount: bigint): void {
  *
  * @param account - The account to credit.
  */
-export function payIn(
+export function depositOnce(
   context: Context,
   client: SigningClient,
   token: Token,
   amount: bigint,
   account: Address,
 ): Promise<Payment> {
-  requireSome(amount);
+  requireNonZero(amount);
   return payOnce(
     context,
     client,

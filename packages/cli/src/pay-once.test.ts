@@ -5,15 +5,15 @@ import { buildTerms, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, type Hex, keccak256 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import type { Context, SigningClient } from "./context.ts";
-import { withCode } from "./exit-codes.ts";
-import { payMissing, payOnce, sayResumed } from "./pay-once.ts";
+import { withErrorCode } from "./exit-codes.ts";
+import { payOnce, payShortfall, reportResumed } from "./pay-once.ts";
 
 const account = privateKeyToAccount(testHash(7));
 const market = testAddress(0x3a);
 const zero = `0x${"00".repeat(256)}`;
 
 /** A fake node that mines instantly, and a disk that is full from then on. */
-function worldOf(): { client: SigningClient; sent: Hex[]; disk: { isFull: boolean } } {
+function createFixture(): { client: SigningClient; sent: Hex[]; disk: { isFull: boolean } } {
   const sent: Hex[] = [];
   const disk = { isFull: false };
   const block = { number: "0x10", hash: testHash(16), timestamp: "0x6900", baseFeePerGas: "0x7", transactions: [] };
@@ -75,7 +75,7 @@ function worldOf(): { client: SigningClient; sent: Hex[]; disk: { isFull: boolea
 }
 
 test("a disk that fills up after a payment is mined doesn't fail the payment or repeat it", async () => {
-  const { client, sent, disk } = worldOf();
+  const { client, sent, disk } = createFixture();
   const context = {
     signal: new AbortController().signal,
     output: { progress() {} },
@@ -87,11 +87,11 @@ test("a disk that fills up after a payment is mined doesn't fail the payment or 
       return (await settleJob(client, { ...job, ...hooks })).hash;
     });
   const paid = await pay();
-  assert.deepEqual([paid, sayResumed(paid)], [{ hash: sent[0] }, []]);
+  assert.deepEqual([paid, reportResumed(paid)], [{ hash: sent[0] }, []]);
 
   const full = await pay().then(
     () => undefined,
-    (error: unknown) => withCode(error) as Error,
+    (error: unknown) => withErrorCode(error) as Error,
   );
   assert.match(full?.message ?? "", /disk is full/);
   assert.equal(sent.length, 1);
@@ -99,30 +99,30 @@ test("a disk that fills up after a payment is mined doesn't fail the payment or 
   disk.isFull = false;
   const found = await pay();
   assert.deepEqual(found, { hash: sent[0], resumed: true });
-  assert.match(sayResumed(found)[0] ?? "", /already sent it/);
+  assert.match(reportResumed(found)[0] ?? "", /already sent it/);
   assert.equal(sent.length, 1);
 });
 
 test("pays a shortfall once, even if the command was interrupted between paying and recording it", async () => {
-  const { client, sent, disk } = worldOf();
+  const { client, sent, disk } = createFixture();
   const context = {
     signal: new AbortController().signal,
     output: { progress() {} },
     sending: (body: () => Promise<unknown>) => body(),
   } as unknown as Context;
   const agent = testAddress(8);
-  const supply = (goal: bigint) =>
-    payMissing(
+  const fundServer = (goal: bigint) =>
+    payShortfall(
       context,
       client,
       ["gas"],
       async () => goal - BigInt(sent.length),
       async (amount, hooks) => (await sendGasMoney(client, { account: agent, amount, ...hooks })).hash,
     );
-  assert.equal(await supply(1n), 1n);
+  assert.equal(await fundServer(1n), 1n);
   disk.isFull = false;
-  assert.equal(await supply(1n), 0n);
+  assert.equal(await fundServer(1n), 0n);
   assert.equal(sent.length, 1);
-  assert.equal(await supply(3n), 2n);
+  assert.equal(await fundServer(3n), 2n);
   assert.equal(sent.length, 2);
 });

@@ -37,7 +37,7 @@ export function payOnce<Hash extends Hex | undefined = Hex>(
 ): Promise<Payment<Hash | Hex>> {
   const { signal } = context;
   const key = [client.market, ...what].join(" ").toLowerCase();
-  const { read, forget, noting } = notesOf(client);
+  const { read, forget, noting } = openPaymentRecords(client);
   const onSigned = noting(key);
   return context.sending(async () => {
     const earlier = (await read())[key];
@@ -61,7 +61,7 @@ export function payOnce<Hash extends Hex | undefined = Hex>(
  * @param what - As in {@link payOnce}, without the amount.
  * @param missing - Reads the current shortfall.
  */
-export async function payMissing(
+export async function payShortfall(
   context: Context,
   client: SigningClient,
   what: readonly (string | Address)[],
@@ -84,7 +84,7 @@ export async function payMissing(
  * commands.
  */
 function awaitPayments({ output, signal, sending }: Context, client: SigningClient): Promise<void> {
-  const { read, noting } = notesOf(client);
+  const { read, noting } = openPaymentRecords(client);
   return sending(async () => {
     for (const [key, payment] of Object.entries(await read())) {
       output.progress("waiting for a payment of a command that was stopped");
@@ -94,7 +94,7 @@ function awaitPayments({ output, signal, sending }: Context, client: SigningClie
 }
 
 /** The records of an account's pending payments. */
-function notesOf({ chainId, account, sending }: SigningClient): {
+function openPaymentRecords({ chainId, account, sending }: SigningClient): {
   read(): Promise<Payments>;
   forget(key: string): Promise<void>;
   noting(key: string): Hooks["onSigned"];
@@ -121,7 +121,7 @@ function notesOf({ chainId, account, sending }: SigningClient): {
 }
 
 /** The message for a payment that an earlier command sent. */
-export function sayResumed({ resumed }: Pick<Payment, "resumed">): readonly string[] {
+export function reportResumed({ resumed }: Pick<Payment, "resumed">): readonly string[] {
   return resumed
     ? ["An earlier command already sent it before it was stopped. To pay a second time, run the command again."]
     : [];

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { Output } from "./output.ts";
-import { parseWhole } from "./units.ts";
+import { parseInteger } from "./units.ts";
 
 /** Ports of other protocols, which `fetch` never connects to: https://fetch.spec.whatwg.org/#port-blocking */
 const BLOCKED: ReadonlySet<number> = new Set([
@@ -17,7 +17,7 @@ const BLOCKED: ReadonlySet<number> = new Set([
  * @throws FatalError `USAGE_NUMBER`
  */
 export function parsePorts(text: string, what: string, count: number): number {
-  const first = parseWhole(text, what, 1, 65_536 - count);
+  const first = parseInteger(text, what, 1, 65_536 - count);
   const blocked = Array.from({ length: count }, (_, index) => first + index).find((port) => BLOCKED.has(port));
   if (blocked === undefined) return first;
   throw new FatalError(
@@ -33,7 +33,7 @@ export function parsePorts(text: string, what: string, count: number): number {
  * @throws FatalError `USAGE_NUMBER`
  */
 export function parsePort(output: Pick<Output, "warn">, text: string, what: string): number {
-  const port = parseWhole(text, what, 0, 65_535);
+  const port = parseInteger(text, what, 0, 65_535);
   if (BLOCKED.has(port))
     output.warn(`Browsers and Node refuse to connect to port ${port}. Choose another, unless only a proxy uses it.`);
   return port;

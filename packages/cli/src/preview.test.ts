@@ -7,7 +7,7 @@ import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { preview, previewApart, requireResult, runOnProvidersEngine, tryProgram } from "./preview.ts";
-import { packageOf } from "./ready-program.ts";
+import { loadPackage } from "./ready-program.ts";
 
 const context = { signal: new AbortController().signal, output: { progress() {} } };
 const engine = newestEngine("quickjs");
@@ -110,7 +110,7 @@ for (const [name, file, source, options, option] of [
     const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
     t.after(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, file), source);
-    const run = async (typed: object) => tryProgram(await packageOf(join(folder, file), typed, folder), context);
+    const run = async (typed: object) => tryProgram(await loadPackage(join(folder, file), typed, folder), context);
     const { message } = await run(options).then(
       () => assert.fail("it finished"),
       (error) => error,

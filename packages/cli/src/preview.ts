@@ -23,7 +23,7 @@ import { providePinnedNode } from "./parts.ts";
 export { preview, previewApart };
 
 /** Fuel for the startup check: enough for a program to load, and used up almost instantly. */
-const FIRST_LOOK_FUEL = 1_000_000_000;
+const STARTUP_CHECK_FUEL = 1_000_000_000;
 
 /**
  * Runs a package on exactly the providers' engine, and downloads their Node if it's missing.
@@ -106,17 +106,19 @@ export async function findNeededLimits(pkg: Package, { signal, output }: Preview
 export function withAdvice(said: string): string {
   // The interpreter's own advice on modules doesn't know which one is missing.
   const shown = said.replace(/\nThe standard library is here.*/g, "");
-  return said === "" ? "" : `${forgottenFile(said)}${missingModule(said)}${tooDeep(said)} It said:\n${shown}`;
+  return said === ""
+    ? ""
+    : `${explainMissingFile(said)}${explainMissingModule(said)}${explainStackOverflow(said)} It said:\n${shown}`;
 }
 
-function tooDeep(said: string): string {
+function explainStackOverflow(said: string): string {
   if (said.includes("InternalError: stack overflow")) return " Below 256 MiB of --memory, JavaScript has less stack.";
   // Ruby fails this way at a few hundred levels.
   return said.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
 }
 
 /** Detects a file that the program couldn't find, and that exists locally but was left out of the command. */
-function forgottenFile(said: string): string {
+function explainMissingFile(said: string): string {
   const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
   if (name === undefined || !existsSync(name)) return "";
   const inside = toPackageName(normalize(name));
@@ -129,7 +131,7 @@ function forgottenFile(said: string): string {
 }
 
 /** Alternatives to well-known Python modules whose wheels wouldn't work. */
-const INSTEAD: readonly (readonly [names: string, advice: string])[] = [
+const ALTERNATIVES: readonly (readonly [names: string, advice: string])[] = [
   ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
   ["matplotlib seaborn PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
   [
@@ -140,14 +142,14 @@ const INSTEAD: readonly (readonly [names: string, advice: string])[] = [
 ];
 
 /** Detects a Python module that providers don't have, and says how to include it. */
-function missingModule(said: string): string {
+function explainMissingModule(said: string): string {
   const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(said) ?? [];
   if (name === undefined) return "";
   const own = existsSync(`${name}.py`) ? `${name}.py` : isFolder(name) ? name : undefined;
   if (own !== undefined) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
   if (name === "openpyxl")
     return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
-  const instead = INSTEAD.find(([names]) => names.split(" ").includes(name))?.[1];
+  const instead = ALTERNATIVES.find(([names]) => names.split(" ").includes(name))?.[1];
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
   // The interpreter already gave advice.
   if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
@@ -177,9 +179,9 @@ export async function requireResult(pkg: Package, context: PreviewContext, seen?
  * @returns The result, if the program finished during the check.
  * @throws FatalError `PROGRAM_UNUSABLE`
  */
-export async function refuseUnusable(pkg: Package, signal: AbortSignal): Promise<RunResult | undefined> {
+export async function checkStartup(pkg: Package, signal: AbortSignal): Promise<RunResult | undefined> {
   const { manifest } = pkg;
-  const limits = { ...manifest.limits, fuel: Math.min(manifest.limits.fuel, FIRST_LOOK_FUEL) };
+  const limits = { ...manifest.limits, fuel: Math.min(manifest.limits.fuel, STARTUP_CHECK_FUEL) };
   const result = await preview({ ...pkg, manifest: { ...manifest, limits } }, signal);
   requireProgram(pkg, result);
   const isCut = result.kind === "failed" && result.cause === FailureCause.FuelExhausted;

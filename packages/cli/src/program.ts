@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
 import { Argument, Command, CommanderError, Help } from "commander";
-import { writeTo } from "./action.ts";
+import { redirectOutput } from "./action.ts";
 import { backupCommands } from "./commands/backup.ts";
 import { completionScript, SHELLS, type Shell } from "./completion.ts";
-import { ExitCode, exitCodeOf, withCode } from "./exit-codes.ts";
+import { ExitCode, getExitCode, withErrorCode } from "./exit-codes.ts";
 import type { Output } from "./output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
 
@@ -14,7 +14,7 @@ const { version } = JSON.parse(readFileSync(fileURLToPath(new URL("../package.js
 };
 
 /** A usage error, with the command that it belongs to. */
-class Misunderstood extends CommanderError {
+class UsageError extends CommanderError {
   readonly path: string;
 
   constructor({ exitCode, code, message }: CommanderError, path: string) {
@@ -50,7 +50,7 @@ const groups: Readonly<Record<string, Group>> = {
   ],
   "data-provider": [
     "answer questions about records you hold",
-    async () => (await import("./commands/domain.ts")).domainCommand,
+    async () => (await import("./commands/domain.ts")).dataProviderCommand,
     "sqlite",
   ],
   account: ["manage your keys and money", async () => (await import("./commands/account.ts")).accountCommand],
@@ -82,7 +82,7 @@ const groups: Readonly<Record<string, Group>> = {
 const aliases: Readonly<Record<string, string>> = { "data-provider": "domain" };
 
 /** Commands that don't need their group's part, so they run on any supported Node. */
-const light: ReadonlySet<string> = new Set(
+const portableCommands: ReadonlySet<string> = new Set(
   ["provider list", "provider install", "data-provider install", "relay install", "worker install"].map(
     (name) => `quorate ${name}`,
   ),
@@ -122,7 +122,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     if (needs !== undefined) {
       // Read-only commands don't need the providers' Node.
       group.hook("preAction", (_, command) => {
-        if (!light.has(`quorate ${name} ${command.name()}`)) requirePart(needs);
+        if (!portableCommands.has(`quorate ${name} ${command.name()}`)) requirePart(needs);
       });
     }
     if (argv === undefined || argv.some((word) => word === name || word === alias)) (await load())(group);
@@ -133,18 +133,18 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     .description("let your shell complete commands and options")
     .addArgument(new Argument("<shell>", "shell that reads it").choices(SHELLS))
     .action(async (shell: Shell) => print(completionScript(await createProgram(print), shell)));
-  settle(program, "quorate");
+  configureSubcommands(program, "quorate");
   return program;
 }
 
 /** Passes the root's settings down to subcommands, and tags usage errors with their command. */
-function settle(command: Command, path: string): void {
+function configureSubcommands(command: Command, path: string): void {
   command.exitOverride((error) => {
-    throw new Misunderstood(error, path);
+    throw new UsageError(error, path);
   });
   for (const child of command.commands) {
     child.copyInheritedSettings(command);
-    settle(child, `${path} ${child.name()}`);
+    configureSubcommands(child, `${path} ${child.name()}`);
   }
 }
 
@@ -162,7 +162,7 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
   const program = await createProgram((text) => {
     printed += text;
   }, argv);
-  writeTo(program, output);
+  redirectOutput(program, output);
   try {
     await program.parseAsync([...argv], { from: "user" });
     if (printed !== "") output(json).result({ script: printed }, [printed.trimEnd()]);
@@ -171,15 +171,15 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
     if (error instanceof PartMissing) throw error;
     const { result, failure } = output(json);
     if (!(error instanceof CommanderError)) {
-      const known = withCode(error);
+      const known = withErrorCode(error);
       failure(known);
-      return exitCodeOf(known);
+      return getExitCode(known);
     }
     if (error.exitCode === 0) {
       result(error.code === "commander.version" ? { version } : { help: printed }, [printed.trimEnd()]);
       return ExitCode.Ok;
     }
-    const path = error instanceof Misunderstood ? error.path : "quorate";
+    const path = error instanceof UsageError ? error.path : "quorate";
     const what =
       error.code === "commander.help"
         ? `${path} needs a command.`
@@ -195,6 +195,6 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
     const advice = isTaken ? " Write it before the options." : isSpread ? " For files, say --each-file." : "";
     const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${advice} See: ${path} --help`);
     failure(misuse);
-    return exitCodeOf(misuse);
+    return getExitCode(misuse);
   }
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { FatalError, shellWord } from "@quorate/core";
 import { filesIn, isFolder } from "@quorate/core/node";
 import * as z from "zod";
-import { given } from "./given.ts";
+import { omitUndefined } from "./given.ts";
 import type { PackageOptions } from "./job-files.ts";
 import { readJsonFile } from "./json-file.ts";
 
@@ -70,14 +70,14 @@ export function findProject(folder: string): Project | undefined {
  *
  * @throws FatalError `USAGE_PROJECT` for a file outside the folder, which the project's author must not reach.
  */
-export function optionsOfProject<Options extends PackageOptions>(
+export function getProjectOptions<Options extends PackageOptions>(
   folder: string,
   project: Project,
   typed: Options,
 ): { readonly program: string; readonly options: Options } {
   const { runtime, data, stdin, args, env, fuel, memory, output, wallTime } = project;
-  const inside = (path: string): string => insideOf(folder, path);
-  const dataOf = (path: string): string => {
+  const inside = (path: string): string => resolveInside(folder, path);
+  const getData = (path: string): string => {
     const whole = join(folder, path);
     if (!isFolder(whole)) return inside(path);
     for (const file of filesIn(whole)) inside(relative(folder, file));
@@ -85,7 +85,7 @@ export function optionsOfProject<Options extends PackageOptions>(
   };
   const own = {
     runtime,
-    data: data?.map(dataOf),
+    data: data?.map(getData),
     stdin: stdin && inside(stdin),
     arg: args,
     env: env && Object.entries(env).map(([name, value]) => `${name}=${value}`),
@@ -94,22 +94,25 @@ export function optionsOfProject<Options extends PackageOptions>(
     output,
     wallTime,
   };
-  return { program: inside(project.program), options: { ...given(own), ...given(typed) } as object as Options };
+  return {
+    program: inside(project.program),
+    options: { ...omitUndefined(own), ...omitUndefined(typed) } as object as Options,
+  };
 }
 
 /** Extensions of source files. */
 const SOURCE = /\.([cm]?[jt]s|[ch](pp)?|rs|go|zig)$/;
 /** Files that were copied or checked out together have modification times at most this far apart. */
-const TOGETHER_MS = 2_000;
+const MTIME_TOLERANCE_MS = 2_000;
 
 /** Returns a warning if a project's source changed after its program was built. */
-export function staleBuild(folder: string, { program, source, build }: Project): readonly string[] {
+export function getStaleBuildWarnings(folder: string, { program, source, build }: Project): readonly string[] {
   if (source === undefined && build === undefined) return [];
-  const timeOf = (path: string): number => statSync(join(folder, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const getTime = (path: string): number => statSync(join(folder, path), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const changed = [".", "src", dirname(source ?? ".")]
     .filter((place) => isFolder(join(folder, place)))
     .flatMap((place) => readdirSync(join(folder, place)).map((name) => join(place, name)))
-    .find((path) => SOURCE.test(path) && timeOf(path) > timeOf(program) + TOGETHER_MS);
+    .find((path) => SOURCE.test(path) && getTime(path) > getTime(program) + MTIME_TOLERANCE_MS);
   if (changed === undefined) return [];
   return [
     `${changed} is newer than ${program}, so this is the program without your changes. Build it first: quorate package build ${shellWord(folder)}`,
@@ -122,7 +125,7 @@ export function staleBuild(folder: string, { program, source, build }: Project):
  * @param mayBeMissing - True for a file that is still to be written.
  * @throws FatalError `USAGE_PROJECT` if it's missing or outside the folder, including through a symlink.
  */
-export function insideOf(folder: string, path: string, mayBeMissing: boolean = false): string {
+export function resolveInside(folder: string, path: string, mayBeMissing: boolean = false): string {
   const file = join(folder, path);
   const refuse = (why: string): never => {
     throw new FatalError("USAGE_PROJECT", `${join(folder, PROJECT_FILE)} names ${path}, ${why}`);

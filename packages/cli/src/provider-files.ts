@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import { parseFile } from "./json-file.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
 export function providerFolder(home: string): string {
   return join(home, "provider");
@@ -79,7 +79,7 @@ export function readProvider(home: string): ProviderSettings {
 }
 
 export function writeProvider(home: string, settings: ProviderSettings): void {
-  writeWhole(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
+  writeFileAtomicSync(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
 }
 
 /** A running agent, as `provider start` records it for `stop` and `status`. */
@@ -96,12 +96,15 @@ function runFile(home: string): string {
 }
 
 /** Records this process as the running agent, with its health URL once that is known. */
-export function noteRunning(home: string, healthUrl?: string): void {
-  writeWhole(runFile(home), `${JSON.stringify({ pid: process.pid, startedAt: startOf(process.pid), healthUrl })}\n`);
+export function recordRunning(home: string, healthUrl?: string): void {
+  writeFileAtomicSync(
+    runFile(home),
+    `${JSON.stringify({ pid: process.pid, startedAt: readStartTime(process.pid), healthUrl })}\n`,
+  );
 }
 
 /** Deletes the record of the running agent, if it's this process. */
-export function forgetRunning(home: string): void {
+export function clearRunning(home: string): void {
   if (readRunning(home)?.pid === process.pid) rmSync(runFile(home), { force: true });
 }
 
@@ -123,11 +126,11 @@ export function readRunning(home: string): RunningAgent | undefined {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EPERM") return undefined;
   }
-  return startOf(pid) === startedAt ? { pid, healthUrl } : undefined;
+  return readStartTime(pid) === startedAt ? { pid, healthUrl } : undefined;
 }
 
 /** A process's start time in the system's own format. Undefined if unavailable, and then the PID has to do. */
-function startOf(pid: number): string | undefined {
+function readStartTime(pid: number): string | undefined {
   try {
     if (process.platform === "darwin") {
       // Every process must get the same text, whatever its locale and time zone.

@@ -9,8 +9,8 @@ import * as proofs from "@quorate/proofs";
 import { buildStatement } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
 import { networkSchema } from "./config.ts";
-import { verifiersOf } from "./queries.ts";
-import { papersOf, type StatementOptions, statementOf } from "./statement-options.ts";
+import { getAcceptedVerifiers } from "./queries.ts";
+import { parseIdentityDocument, parseStatementOptions, type StatementOptions } from "./statement-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate statements "));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -31,7 +31,7 @@ const definition: proofs.DatasetDefinition = {
   scorecards: [{ name: "check", description: "", fields: [number("income", "EUR"), number("score", "")] }],
 };
 const say = (options: StatementOptions): string =>
-  proofs.describeStatement(statementOf(options, (input) => buildStatement(input, definition, NOW)));
+  proofs.describeStatement(parseStatementOptions(options, (input) => buildStatement(input, definition, NOW)));
 
 const relations: readonly [StatementOptions, string][] = [
   [{ atLeast: "100000" }, "income is at least 100\u202f000 EUR on 2025-11-22"],
@@ -79,10 +79,10 @@ for (const [what, options, code] of unclear) {
 }
 
 test("an identity document needs all three fields or none", async () => {
-  assert.equal(papersOf({}), undefined);
+  assert.equal(parseIdentityDocument({}), undefined);
   const papers = { name: "Ada", birthDate: "1990-05-17", document: "X-1" };
-  assert.deepEqual(papersOf(papers), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
-  await assertCode(() => papersOf({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
+  assert.deepEqual(parseIdentityDocument(papers), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
+  await assertCode(() => parseIdentityDocument({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
 });
 
 test("accepts development verifiers only on local chains, and others only if configured", async () => {
@@ -94,11 +94,11 @@ test("accepts development verifiers only on local chains, and others only if con
       market: `0x${"11".repeat(20)}`,
       verifiers: { scorecard: [hash] },
     });
-  const local = await verifiersOf(network(31_337));
+  const local = await getAcceptedVerifiers(network(31_337));
   assert.equal(local["sealed-answer"].length, 1);
   assert.deepEqual(local.scorecard.slice(1), [hash.toLowerCase()]);
   assert.notEqual(local.scorecard[0], local["sealed-answer"][0]);
-  assert.deepEqual(await verifiersOf(network(1)), { "sealed-answer": [], scorecard: [hash.toLowerCase()] });
+  assert.deepEqual(await getAcceptedVerifiers(network(1)), { "sealed-answer": [], scorecard: [hash.toLowerCase()] });
 });
 
 test("without the GPL packages, queries say what to install and everything else works", () => {

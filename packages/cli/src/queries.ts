@@ -7,7 +7,7 @@ import type { FetchedDataset, QueryClient } from "@quorate/sdk/queries";
 import { createDomainClient } from "@quorate/wire";
 import { keccak256 } from "viem";
 import { isLocal, type Network } from "./config.ts";
-import { type Context, queryMarketOf } from "./context.ts";
+import { type Context, requireQueryMarket } from "./context.ts";
 import { matchId } from "./ids.ts";
 
 /**
@@ -23,12 +23,12 @@ export async function loadQueries(): Promise<{
     const [proofs, sdk] = await Promise.all([import("@quorate/proofs"), import("@quorate/sdk/queries")]);
     return { proofs, sdk };
   } catch (error) {
-    throw notInstalled(error, "@quorate/proofs");
+    throw explainMissingPackage(error, "@quorate/proofs");
   }
 }
 
 /** Turns a failed import of an optional package into a clear error. Other errors pass through. */
-export function notInstalled(error: unknown, name: string): unknown {
+export function explainMissingPackage(error: unknown, name: string): unknown {
   if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") return error;
   return new FatalError(
     "QUERIES_NOT_INSTALLED",
@@ -38,7 +38,7 @@ export function notInstalled(error: unknown, name: string): unknown {
 }
 
 /** Code hashes of the accepted verifiers: the network's, plus the development ones on a local chain. */
-export async function verifiersOf(network: Pick<Network, "chainId" | "verifiers">): Promise<KnownVerifiers> {
+export async function getAcceptedVerifiers(network: Pick<Network, "chainId" | "verifiers">): Promise<KnownVerifiers> {
   const given = network.verifiers ?? {};
   const development: Record<string, readonly Hex[]> = {};
   if (isLocal(network)) {
@@ -59,7 +59,7 @@ export function queryFolder(context: Context): string {
  * The secrets that encrypt the selected key's files. They're derived from the key, so that attackers get no second
  * passphrase to guess. The passphrase opens files from earlier versions.
  */
-export async function fileSecrets(
+export async function getFileSecrets(
   context: Context,
 ): Promise<{ readonly key: Uint8Array; readonly passphrase: string }> {
   const account = await context.account();
@@ -71,7 +71,7 @@ export async function getQueryClient(context: Context, options: { readonly signs
   return {
     client: options.signs ? await context.querySigner() : await context.queryReader(),
     network: context.network().network,
-    queryStore: fileQueryStore({ directory: queryFolder(context), ...(await fileSecrets(context)) }),
+    queryStore: fileQueryStore({ directory: queryFolder(context), ...(await getFileSecrets(context)) }),
     sending: context.sending,
     logger: context.logger,
   };
@@ -83,7 +83,7 @@ export async function getQueryClient(context: Context, options: { readonly signs
  * @throws FatalError `USAGE_QUERY`, `QUERY_UNKNOWN`, `QUERY_AMBIGUOUS`
  */
 export function findQueryId(context: Context, text: string): Hex {
-  const match = matchId(idsIn(queryFolder(context)), text);
+  const match = matchId(listQueryIds(queryFolder(context)), text);
   switch (match.kind) {
     case "found":
       return match.id;
@@ -107,7 +107,7 @@ export function findQueryId(context: Context, text: string): Hex {
   }
 }
 
-function idsIn(folder: string): Hex[] {
+function listQueryIds(folder: string): Hex[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder).flatMap((name) => (/^0x[0-9a-f]{64}\.json$/.test(name) ? [name.slice(0, 66) as Hex] : []));
 }
@@ -118,9 +118,9 @@ function idsIn(folder: string): Hex[] {
  * @param dataset - The ID. Optional if the provider has only one dataset.
  * @throws What `fetchDataset` throws.
  */
-export async function datasetAt(context: Context, url: string, dataset: string | undefined): Promise<FetchedDataset> {
+export async function loadDataset(context: Context, url: string, dataset: string | undefined): Promise<FetchedDataset> {
   const { sdk } = await loadQueries();
   const { network } = context.network();
-  const domain = { chainId: network.chainId, market: queryMarketOf(context) };
+  const domain = { chainId: network.chainId, market: requireQueryMarket(context) };
   return sdk.fetchDataset(createDomainClient({ url, signal: context.signal }), { domain, dataset });
 }

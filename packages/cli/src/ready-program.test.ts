@@ -7,8 +7,8 @@ import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
 import { readTasks } from "./job/tasks.ts";
-import { warningsOf } from "./job-files.ts";
-import { packageOf, refuseKnownNumber, withNumber } from "./ready-program.ts";
+import { getPackageWarnings } from "./job-files.ts";
+import { loadPackage, rejectFixedSeed, withNumber } from "./ready-program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate ready "));
 const here = process.cwd();
@@ -25,7 +25,7 @@ test("packages a ready program by name, with settings as arguments and a table o
   mkdirSync("draw", { recursive: true });
   writeFileSync("my liste.csv", "name\nAda\n");
   for (const [name, version] of Object.entries({ draw: "1.1", "draw@1.0": "1.0" })) {
-    const { manifest, files } = await packageOf(name, { ...limits, data: ["my liste.csv"], set }, folder);
+    const { manifest, files } = await loadPackage(name, { ...limits, data: ["my liste.csv"], set }, folder);
     const mark = version === "1.0" ? "" : "typed by the organizer, not checked: ";
     const args = [...set.slice(0, 2), `from=${mark}block 7 = the last one`];
     assert.deepEqual([manifest.program, manifest.engine.name, manifest.args], ["draw.js", "quickjs", args]);
@@ -37,7 +37,7 @@ test("packages a ready program by name, with settings as arguments and a table o
 test("a setting's alias builds the same package as its original name, and a conflict is rejected", async () => {
   writeFileSync("list.csv", "name\nAda\n");
   const draw = (...first: readonly string[]) =>
-    packageOf("draw", { ...limits, data: ["list.csv"], set: [...first, ...set.slice(1)] }, folder);
+    loadPackage("draw", { ...limits, data: ["list.csv"], set: [...first, ...set.slice(1)] }, folder);
   const original = await draw("seats=2");
   assert.deepEqual(await draw("winners=2"), original);
   assert.deepEqual(await draw("winners=2", "seats=2"), original);
@@ -52,7 +52,7 @@ test("a setting's alias builds the same package as its original name, and a conf
     const others = Object.entries(example.options).flatMap(([key, value]) =>
       key === setting ? [] : `${key}=${value}`,
     );
-    const { manifest } = await packageOf(name, { data: [example.file], set: [`${alias}=2`, ...others] }, folder);
+    const { manifest } = await loadPackage(name, { data: [example.file], set: [`${alias}=2`, ...others] }, folder);
     assert.deepEqual(manifest.args, [`${setting}=2`, ...others]);
   }
 });
@@ -64,19 +64,19 @@ test("converts a ready program's table to UTF-8 CSV, unless it already is", asyn
   );
   writeFileSync("Tombola Frühling.csv", german);
   writeFileSync("plain.csv", "name;x\r\nAda;1,5\r\n");
-  const tableOf = async (file: string): Promise<string> =>
+  const readTable = async (file: string): Promise<string> =>
     new TextDecoder().decode(
-      [...(await packageOf("draw", { ...limits, data: [file], set }, folder)).files.values()][1],
+      [...(await loadPackage("draw", { ...limits, data: [file], set }, folder)).files.values()][1],
     );
   assert.equal(
-    await tableOf("Tombola Frühling.csv"),
+    await readTable("Tombola Frühling.csv"),
     // The unused address column is dropped.
     "name\nJörg Schäfer\nKäthe Bäcker\n",
   );
-  assert.equal(await tableOf("plain.csv"), "name;x\r\nAda;1,5\r\n");
+  assert.equal(await readTable("plain.csv"), "name;x\r\nAda;1,5\r\n");
   writeFileSync("picture.xlsx", Uint8Array.of(0x50, 0x4b, 3, 4, 0xff, 0));
   const { message } = await assertCode(
-    () => packageOf("draw", { ...limits, data: ["picture.xlsx"], set }, folder),
+    () => loadPackage("draw", { ...limits, data: ["picture.xlsx"], set }, folder),
     "USAGE_FILE",
   );
   assert.match(message, /^picture\.xlsx can't be read/);
@@ -86,7 +86,7 @@ test("finds a ready program's columns under other names, and asks if several cou
   writeFileSync("klasse.csv", "Schüler;Punkte\nMia;5\n");
   writeFileSync("klassen.csv", "Klasse;Schüler\n5a;Mia\n");
   const draw = async (file: string, column?: readonly string[]): Promise<readonly unknown[]> => {
-    const { files, tables } = await packageOf("draw", { ...limits, data: [file], set, column, header: "1" }, folder);
+    const { files, tables } = await loadPackage("draw", { ...limits, data: [file], set, column, header: "1" }, folder);
     return [new TextDecoder().decode([...files.values()][1]), tables?.[0]?.used];
   };
   assert.deepEqual(await draw("klasse.csv"), ["name\nMia\n", [{ column: "Schüler", as: "name" }]]);
@@ -100,20 +100,20 @@ test("each ready program's example is sent unchanged", async () => {
   for (const { name, example } of programs) {
     writeFileSync(example.file, example.text);
     const settings = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
-    const { files } = await packageOf(name, { ...limits, data: [example.file], set: settings }, folder);
+    const { files } = await loadPackage(name, { ...limits, data: [example.file], set: settings }, folder);
     assert.equal(new TextDecoder().decode([...files.values()][1]), example.text, name);
   }
 });
 
 test("packages a script with its shared interpreter and suitable limits", async () => {
   writeFileSync("analysis.py", "print(1)");
-  const { manifest, files } = await packageOf("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
+  const { manifest, files } = await loadPackage("analysis.py", { output: "1M", wallTime: "30s", arg: ["x"] }, folder);
   assert.deepEqual([manifest.engine.name, manifest.args], ["wasi-p1", ["/python-start-2", "analysis.py", "x"]]);
   assert.deepEqual(Object.keys(manifest.shared ?? {}), [manifest.program, "python-start-2", "python-layer-2"]);
   assert.deepEqual([...files.keys()], ["analysis.py", manifest.program, "python-start-2", "python-layer-2"]);
   assert.deepEqual([manifest.limits.fuel, manifest.limits.memoryBytes], [50_000_000_000, 536_870_912]);
   writeFileSync("analysis", "print(1)");
-  assert.deepEqual((await packageOf("./analysis", { ...limits, runtime: "python" }, folder)).manifest.args, [
+  assert.deepEqual((await loadPackage("./analysis", { ...limits, runtime: "python" }, folder)).manifest.args, [
     "/python-start-2",
     "analysis",
   ]);
@@ -122,20 +122,20 @@ test("packages a script with its shared interpreter and suitable limits", async 
 test("a draw is a rehearsal until it has a seed, and a series rejects a fixed seed", async () => {
   writeFileSync("list.csv", "name\nAda\n");
   const options = { ...limits, data: ["list.csv"] };
-  const rehearsal = await packageOf("draw", { ...options, set: ["seats=1"] }, folder, true);
+  const rehearsal = await loadPackage("draw", { ...options, set: ["seats=1"] }, folder, true);
   assert.equal(rehearsal.isRehearsal, true);
   const drawn = withNumber(rehearsal, { number: "0xab", source: "block 7" });
   assert.deepEqual(drawn.manifest.args, ["seats=1", "seed=0xab", "from=block 7"]);
-  assert.equal((await packageOf("draw", { ...options, set }, folder, true)).isRehearsal, undefined);
-  await assertCode(() => packageOf("draw", { ...options, set: ["seats=1"] }, folder), "USAGE_PROGRAM");
-  await refuseKnownNumber("draw", { ...options, set: ["seats=1"] }, folder);
-  await refuseKnownNumber("draw.js", { ...options, arg: ["seed=1"] }, folder);
-  await assertCode(() => refuseKnownNumber("draw", { ...options, set }, folder), "USAGE_SERIES");
+  assert.equal((await loadPackage("draw", { ...options, set }, folder, true)).isRehearsal, undefined);
+  await assertCode(() => loadPackage("draw", { ...options, set: ["seats=1"] }, folder), "USAGE_PROGRAM");
+  await rejectFixedSeed("draw", { ...options, set: ["seats=1"] }, folder);
+  await rejectFixedSeed("draw.js", { ...options, arg: ["seed=1"] }, folder);
+  await assertCode(() => rejectFixedSeed("draw", { ...options, set }, folder), "USAGE_SERIES");
 });
 
 test("names a ready program's unknown, missing and invalid settings", async () => {
   const refused = async (program: string, options: object): Promise<string> =>
-    (await assertCode(() => packageOf(program, { ...limits, ...options }, folder), "USAGE_PROGRAM")).message;
+    (await assertCode(() => loadPackage(program, { ...limits, ...options }, folder), "USAGE_PROGRAM")).message;
   assert.match(await refused("draw", { set: ["seat=2"] }), /no option "seat".*winners/);
   assert.match(await refused("draw", { set: set.slice(1, 2) }), /needs --set from=VALUE/);
   assert.match(await refused("draw", { set: ["seats"] }), /NAME=VALUE/);
@@ -146,17 +146,17 @@ test("names a ready program's unknown, missing and invalid settings", async () =
 test("never confuses a file with a ready program of the same name", async (t) => {
   writeFileSync("stv", "export default 1");
   t.after(() => rmSync("stv"));
-  const { message } = await assertCode(() => packageOf("stv", limits, folder), "USAGE_PROGRAM");
+  const { message } = await assertCode(() => loadPackage("stv", limits, folder), "USAGE_PROGRAM");
   assert.match(message, /\.\/stv .* stv@1\.1/);
   for (const [path, options] of [
     ["stv", { ...limits, runtime: "js" }],
     ["./stv", { ...limits, runtime: "js" }],
   ] as const)
     assert.equal(
-      new TextDecoder().decode((await packageOf(path, options, folder)).files.get("stv")),
+      new TextDecoder().decode((await loadPackage(path, options, folder)).files.get("stv")),
       "export default 1",
     );
-  await assertCode(() => packageOf("stv", { ...limits, runtime: "js", set }, folder), "USAGE_PROGRAM");
+  await assertCode(() => loadPackage("stv", { ...limits, runtime: "js", set }, folder), "USAGE_PROGRAM");
 });
 
 test("--sheet and --encoding control parsing, and without them a custom program gets the file unchanged", async () => {
@@ -166,23 +166,26 @@ test("--sheet and --encoding control parsing, and without them a custom program 
   writeFileSync("ansi.csv", Buffer.from("J\xf6rg;1,5 \x80\r\n", "latin1"));
   writeFileSync("utf.csv", "Jörg");
   writeFileSync("own.js", "export default 1");
-  const textOf = ({ files }: Package, name: string): string => new TextDecoder().decode(files.get(name));
+  const toText = ({ files }: Package, name: string): string => new TextDecoder().decode(files.get(name));
 
   const draw = { ...limits, data: ["book.xlsx"], set };
-  assert.match((await assertCode(packageOf("draw", draw, folder), "USAGE_FILE")).message, /--sheet May.*--sheet June/s);
-  assert.equal(textOf(await packageOf("draw", { ...draw, sheet: "June" }, folder), "book.csv"), "name\nBela\n");
+  assert.match(
+    (await assertCode(loadPackage("draw", draw, folder), "USAGE_FILE")).message,
+    /--sheet May.*--sheet June/s,
+  );
+  assert.equal(toText(await loadPackage("draw", { ...draw, sheet: "June" }, folder), "book.csv"), "name\nBela\n");
   assert.deepEqual((await readTasks({ each: "book.xlsx", sheet: "May" })).rows, [{ name: "Ada" }]);
 
   const own = { ...limits, stdin: "book.xlsx", data: ["ansi.csv", "utf.csv"] };
-  const raw = await packageOf("own.js", own, folder);
+  const raw = await loadPackage("own.js", own, folder);
   assert.deepEqual(raw.files.get("book.xlsx"), book);
-  assert.match(warningsOf(raw).join("\n"), /^(?=.*book.xlsx [^\n]*--sheet)(?=.*ansi.csv [^\n]*--encoding)/s);
-  const told = await packageOf("own.js", { ...own, sheet: "June", encoding: "windows-1252" }, folder);
+  assert.match(getPackageWarnings(raw).join("\n"), /^(?=.*book.xlsx [^\n]*--sheet)(?=.*ansi.csv [^\n]*--encoding)/s);
+  const told = await loadPackage("own.js", { ...own, sheet: "June", encoding: "windows-1252" }, folder);
   assert.deepEqual(
-    [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => textOf(told, name)),
+    [told.manifest.stdin as string, "ansi.csv", "utf.csv"].map((name) => toText(told, name)),
     ["name\nBela\n", "Jörg;1,5 €\r\n", "Jörg"],
   );
-  assert.equal(warningsOf(told).length, 2);
+  assert.equal(getPackageWarnings(told).length, 2);
   for (const wrong of [{ delimiter: ";" }, { encoding: "klingon" }])
-    await assertCode(packageOf("own.js", { ...own, ...wrong }, folder), "USAGE_FILE");
+    await assertCode(loadPackage("own.js", { ...own, ...wrong }, folder), "USAGE_FILE");
 });

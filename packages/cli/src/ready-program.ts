@@ -3,8 +3,8 @@ import { settingsOf } from "@quorate/programs";
 import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./job-files.ts";
 import { findAnyProgram } from "./own-programs.ts";
-import { findProject, optionsOfProject, staleBuild } from "./project.ts";
-import { readingOf, type TableOptions } from "./table-options.ts";
+import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
+import { parseTableOptions, type TableOptions } from "./table-options.ts";
 
 export { type LaterNumber, type LoadedProgram as ReadyPackage, laterSettingsOf, withNumber } from "@quorate/sdk/node";
 
@@ -21,7 +21,7 @@ export type ProgramOptions = PackageOptions &
  *
  * @throws FatalError `USAGE_SERIES`
  */
-export async function refuseKnownNumber(program: string, { set = [] }: ProgramOptions, home: string): Promise<void> {
+export async function rejectFixedSeed(program: string, { set = [] }: ProgramOptions, home: string): Promise<void> {
   const settings = settingsOf(set);
   const known = (await findAnyProgram(home, program))?.options.find(
     ({ name, comesLater }) => comesLater && name in settings,
@@ -41,7 +41,7 @@ export async function refuseKnownNumber(program: string, { set = [] }: ProgramOp
  * @param ask - Resolves ambiguities in a table. Without it, they're errors.
  * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
  */
-export async function packageOf(
+export async function loadPackage(
   program: string,
   options: ProgramOptions,
   home: string,
@@ -50,9 +50,9 @@ export async function packageOf(
 ): Promise<LoadedProgram> {
   const project = findProject(program);
   if (project !== undefined) {
-    const found = optionsOfProject(program, project, options);
-    const pkg = await packageOf(found.program, found.options, home, mayRehearse, ask);
-    const notes = [...staleBuild(program, project), ...(pkg.notes ?? [])];
+    const found = getProjectOptions(program, project, options);
+    const pkg = await loadPackage(found.program, found.options, home, mayRehearse, ask);
+    const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
   const { set, column } = options;
@@ -60,7 +60,7 @@ export async function packageOf(
   if (unclear !== undefined) {
     throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
   }
-  const table = { ...readingOf(options), columns: column && settingsOf(column) };
+  const table = { ...parseTableOptions(options), columns: column && settingsOf(column) };
   return await loadProgram(
     { program, ...parsePackageOptions(options), settings: set && settingsOf(set), table },
     { rehearse: mayRehearse, ask, findProgram: (name) => findAnyProgram(home, name), spelling: FLAG_SPELLING },

@@ -2,8 +2,8 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import type { ImportSource } from "@quorate/domain";
 import type { Command } from "commander";
-import { given } from "./given.ts";
-import { readingOf, type TableOptions, withTableOptions } from "./table-options.ts";
+import { omitUndefined } from "./given.ts";
+import { parseTableOptions, type TableOptions, withTableOptions } from "./table-options.ts";
 
 /** Options for where records come from, and their format. */
 export type SourceOptions = TableOptions & {
@@ -11,7 +11,7 @@ export type SourceOptions = TableOptions & {
 };
 
 /** Format choices that a file leaves ambiguous, and that a mapping saves. */
-export type Decided = {
+export type FormatChoices = {
   [O in "encoding" | "delimiter" | "sheet" | "list" | "decimal" | "dates" | "timestamps" | "timeZone"]?: string;
 } & {
   header?: number;
@@ -28,20 +28,20 @@ export function withSourceOptions(command: Command): Command {
 }
 
 /** The format choices given as options. */
-export function decidedOf({ list, timestamps, timeZone, ...table }: SourceOptions): Decided {
+export function parseFormatChoices({ list, timestamps, timeZone, ...table }: SourceOptions): FormatChoices {
   if (timestamps !== undefined && !/^(days|days-exclusive|exact)$/.test(timestamps))
     throw new FatalError("USAGE_FORMAT", `--timestamps ${timestamps} isn't valid. Use days, days-exclusive or exact.`);
   // Next month's file will have different rows.
-  const { keepLines, skipLines, hiddenRows, ...lasting } = readingOf(table);
-  return given({ ...lasting, list, timestamps, timeZone });
+  const { keepLines, skipLines, hiddenRows, ...lasting } = parseTableOptions(table);
+  return omitUndefined({ ...lasting, list, timestamps, timeZone });
 }
 
 /** Resolves a file or URL to a records source. Without `--format`, its name and first bytes decide. */
-export function sourceOf(path: string, options: SourceOptions): ImportSource {
-  const format = options.format ?? formatOf(path);
-  const { decimal, dates, ...table } = readingOf(options);
+export function resolveSource(path: string, options: SourceOptions): ImportSource {
+  const format = options.format ?? detectFormat(path);
+  const { decimal, dates, ...table } = parseTableOptions(options);
   if (format === "csv") return { format, path, ...table };
-  if (format === "json") return { format, path, ...given({ encoding: table.encoding, list: options.list }) };
+  if (format === "json") return { format, path, ...omitUndefined({ encoding: table.encoding, list: options.list }) };
   if (format !== "sqlite" && format !== "postgres") {
     throw new FatalError("USAGE_FORMAT", `--format ${format} isn't valid. Use one of ${FORMATS.join(", ")}.`);
   }
@@ -52,7 +52,7 @@ export function sourceOf(path: string, options: SourceOptions): ImportSource {
   return format === "sqlite" ? { format, path, query } : { format, url: path, query };
 }
 
-function formatOf(path: string): (typeof FORMATS)[number] {
+function detectFormat(path: string): (typeof FORMATS)[number] {
   if (/^postgres(ql)?:\/\//.test(path)) return "postgres";
   if (/\.(json[lc]?|ndjson)$/i.test(path)) return "json";
   const start = Buffer.alloc(64);

@@ -7,7 +7,7 @@ import type { Context } from "./context.ts";
  *
  * @throws FatalError `CONFIG_NO_RELAY`
  */
-export function relaysOf(context: Pick<Context, "network" | "logger">): RelayClient {
+export function getRelayClient(context: Pick<Context, "network" | "logger">): RelayClient {
   const { name, network } = context.network();
   if (network.relays.length === 0) {
     throw new FatalError(

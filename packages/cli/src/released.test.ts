@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { loadKeystore } from "@quorate/service";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "./context.ts";
-import { keptJobs } from "./kept-jobs.ts";
+import { readSavedJobs } from "./kept-jobs.ts";
 import { keyFile } from "./key-files.ts";
 import { createOutput } from "./output.ts";
 import { run } from "./program.ts";
@@ -78,6 +78,6 @@ test("lists a job whose key is missing, and says which key opens it", async (t) 
   await store.put({ ...(await store.get(testHash(1))) } as never);
   const sealed = JSON.parse(readFileSync(file, "utf8"));
   writeFileSync(file, JSON.stringify({ ...sealed, open: { ...sealed.open, requester: testAddress(9) } }));
-  assert.equal((await keptJobs(home)).jobs.length, 1);
+  assert.equal((await readSavedJobs(home)).jobs.length, 1);
   await assertCode(store.get(testHash(1)), "JOB_KEY_MISSING");
 });

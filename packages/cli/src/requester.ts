@@ -5,10 +5,10 @@ import { buildHistory, deriveRequesterSecrets, memoryKeyStore, type Requester, r
 import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
 import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
 import type { Context } from "./context.ts";
-import { keptJob } from "./kept-jobs.ts";
+import { readSavedJob } from "./kept-jobs.ts";
 import { findKey } from "./key-files.ts";
 import { preview, runOnProvidersEngine } from "./preview.ts";
-import { relaysOf } from "./relay-client.ts";
+import { getRelayClient } from "./relay-client.ts";
 import { getRunStore } from "./run-store.ts";
 import { readTrust } from "./trust-file.ts";
 
@@ -16,18 +16,18 @@ import { readTrust } from "./trust-file.ts";
 const JOB_FILES = "job-files";
 
 /**
- * The store for jobs' keys and progress, encrypted with a secret derived from the requester's key. {@link keptJob}
+ * The store for jobs' keys and progress, encrypted with a secret derived from the requester's key. {@link readSavedJob}
  * needs no passphrase.
  */
 export function jobStore(context: Pick<Context, "home" | "account">): FileKeyStore {
   return fileKeyStore({
     directory: join(context.home, "jobs"),
-    key: async (requester) => (await context.account(keyNameOf(context.home, requester))).deriveSecret(JOB_FILES),
+    key: async (requester) => (await context.account(requireKeyName(context.home, requester))).deriveSecret(JOB_FILES),
   });
 }
 
 /** The key file of an account that requested a job. */
-function keyNameOf(home: string, requester: Address): string {
+function requireKeyName(home: string, requester: Address): string {
   const name = findKey(home, requester);
   if (name !== undefined) return name;
   throw new FatalError(
@@ -37,7 +37,7 @@ function keyNameOf(home: string, requester: Address): string {
 }
 
 /** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
-async function sealOldJobs(context: Context): Promise<void> {
+async function encryptLegacyJobs(context: Context): Promise<void> {
   try {
     await jobStore(context).seal(context.address(), unixSeconds(systemClock));
   } catch (error) {
@@ -57,7 +57,7 @@ export type ClientNeeds = {
 };
 
 /** The low-level requester behind {@link getJobClient}. */
-export async function requesterOf(context: Context, needs: ClientNeeds): Promise<Requester> {
+export async function getRequester(context: Context, needs: ClientNeeds): Promise<Requester> {
   return (await getJobClient(context, needs)).requester;
 }
 
@@ -84,12 +84,12 @@ export async function getJobClient(
           policy,
           context.address(),
         );
-  const watched = options.watches === undefined ? undefined : await keptJob(context.home, options.watches);
+  const watched = options.watches === undefined ? undefined : await readSavedJob(context.home, options.watches);
   const keyStore = options.watches === undefined ? jobStore(context) : memoryKeyStore();
-  if (options.signs) await sealOldJobs(context);
+  if (options.signs) await encryptLegacyJobs(context);
   return createJobClient({
     client,
-    relays: relaysOf(context),
+    relays: getRelayClient(context),
     keyStore,
     trustPolicy: policy,
     ...(history === undefined ? {} : { history }),

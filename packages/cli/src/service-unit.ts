@@ -18,14 +18,14 @@ export type ServiceUnit = {
  *
  * @throws FatalError `USAGE_SERVICE` for a path that a unit file can't express.
  */
-export function unitText({ description, command, passphraseFile, folders, uid }: ServiceUnit): string {
+export function renderUnit({ description, command, passphraseFile, folders, uid }: ServiceUnit): string {
   const isSystem = uid !== undefined;
   const [program, ...parameters] = command;
   // systemd expands variables only in arguments, not in the executable's path.
-  const start = [word(program), ...parameters.map(commandWord)];
+  const start = [quoteValue(program), ...parameters.map(quoteArgument)];
   if (passphraseFile !== undefined) {
     // Root reads the file, and exposes it only to this service.
-    const readable = isSystem ? `"\${CREDENTIALS_DIRECTORY}/passphrase"` : commandWord(passphraseFile);
+    const readable = isSystem ? `"\${CREDENTIALS_DIRECTORY}/passphrase"` : quoteArgument(passphraseFile);
     start.push("--passphrase-file", readable);
   }
   const lines = [
@@ -35,7 +35,7 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
       ? [
           "Wants=network-online.target",
           "After=network-online.target",
-          `RequiresMountsFor=${folders.map(word).join(" ")}`,
+          `RequiresMountsFor=${folders.map(quoteValue).join(" ")}`,
         ]
       : []),
     // Keep restarting, however long an RPC endpoint or disk is down.
@@ -65,10 +65,10 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
     ...(isSystem
       ? [
           `User=${uid}`,
-          ...(passphraseFile === undefined ? [] : [`LoadCredential=passphrase:${specifiers(passphraseFile)}`]),
+          ...(passphraseFile === undefined ? [] : [`LoadCredential=passphrase:${escapeSpecifiers(passphraseFile)}`]),
           "CapabilityBoundingSet=",
           "ProtectSystem=strict",
-          `ReadWritePaths=${folders.map(word).join(" ")}`,
+          `ReadWritePaths=${folders.map(quoteValue).join(" ")}`,
           "PrivateTmp=yes",
           "PrivateDevices=yes",
           "ProtectClock=yes",
@@ -87,17 +87,17 @@ export function unitText({ description, command, passphraseFile, folders, uid }:
 }
 
 /** Quotes a setting's value for systemd. */
-function word(text: string): string {
-  const plain = specifiers(text);
+function quoteValue(text: string): string {
+  const plain = escapeSpecifiers(text);
   return /^[\w./:@%=+-]+$/.test(plain) ? plain : `"${plain.replaceAll(/[\\"]/g, "\\$&")}"`;
 }
 
 /** Quotes a command-line argument, in which systemd also expands variables. */
-function commandWord(text: string): string {
-  return word(text).replaceAll("$", "$$$$");
+function quoteArgument(text: string): string {
+  return quoteValue(text).replaceAll("$", "$$$$");
 }
 
-function specifiers(text: string): string {
+function escapeSpecifiers(text: string): string {
   // A newline would start another setting.
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   if (/[\u0000-\u001f\u007f]/.test(text))

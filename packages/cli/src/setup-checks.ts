@@ -6,10 +6,10 @@ import { endpointName } from "@quorate/service";
 import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
 import { isLocal } from "./config.ts";
 import type { Context } from "./context.ts";
-import { relaysOf } from "./relay-client.ts";
+import { getRelayClient } from "./relay-client.ts";
 
 /** The timeout for one RPC endpoint or relay. */
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 
 /**
  * Fails before anything is signed if the market doesn't exist.
@@ -31,9 +31,9 @@ export async function requireMarket(context: Context, market: Address, option: s
  *
  * @returns The problems, as sentences without a final period.
  */
-export async function nodeProblems(context: Context, needed = 1): Promise<readonly string[]> {
+export async function findRpcProblems(context: Context, needed = 1): Promise<readonly string[]> {
   const { rpc, rpcLimits: limits, chainId } = context.network().network;
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(PATIENCE_MS)]);
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const served = await Promise.all(
     rpc.map((url) =>
       viemBlockSource(url, { limits })
@@ -57,14 +57,14 @@ export async function nodeProblems(context: Context, needed = 1): Promise<readon
 /**
  * Compares this machine's clock with those of the relays, or else with the newest block.
  *
- * @returns As {@link nodeProblems}.
+ * @returns As {@link findRpcProblems}.
  */
-export async function clockProblems(context: Context): Promise<readonly string[]> {
+export async function findClockProblems(context: Context): Promise<readonly string[]> {
   const { network } = context.network();
   const off = (behindS: number): string =>
     `${Math.round(Math.abs(behindS) / 60)} minutes ${behindS > 0 ? "behind" : "ahead"}`;
   if (network.relays.length > 0) {
-    const relays = relaysOf(context);
+    const relays = getRelayClient(context);
     await relays.status({ signal: context.signal });
     const behindS = relays.clockBehindS?.();
     if (behindS !== undefined) return [`Set the clock: it's ${off(behindS)}`];

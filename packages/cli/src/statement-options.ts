@@ -2,7 +2,7 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import type { Papers, Statement } from "@quorate/proofs";
 import type { StatementInput } from "@quorate/sdk/queries";
 import type { Command } from "commander";
-import { given } from "./given.ts";
+import { omitUndefined } from "./given.ts";
 import { readJsonFile } from "./json-file.ts";
 import { parseDay } from "./units.ts";
 
@@ -42,9 +42,12 @@ export function withStatementOptions(command: Command): Command {
  * @param build - The SDK's `buildStatement`, bound to the dataset.
  * @throws FatalError `USAGE_STATEMENT`, `STATEMENT_INVALID`, `VALUE_INVALID`
  */
-export function statementOf(options: StatementOptions, build: (input: StatementInput) => Statement): Statement {
+export function parseStatementOptions(
+  options: StatementOptions,
+  build: (input: StatementInput) => Statement,
+): Statement {
   const { attribute, atLeast, atMost, lessThan, greaterThan, equal, notEqual, between, outside, asOf } = options;
-  const comparisons = given({ atLeast, atMost, lessThan, greaterThan, equal, notEqual, between, outside });
+  const comparisons = omitUndefined({ atLeast, atMost, lessThan, greaterThan, equal, notEqual, between, outside });
   const count = Object.keys(comparisons).length;
   try {
     if (options.statement === undefined) {
@@ -64,14 +67,14 @@ function misstated(why: string): FatalError {
   return new FatalError("USAGE_STATEMENT", `The statement is not clear: ${why}.`);
 }
 
-export type PapersOptions = {
+export type IdentityOptions = {
   readonly name?: string;
   readonly birthDate?: string;
   readonly document?: string;
 };
 
 /** Adds the options for an identity document. */
-export function withPapersOptions(command: Command): Command {
+export function withIdentityOptions(command: Command): Command {
   return command
     .option("--name <text>", "name, as on the ID")
     .option("--birth-date <date>", "birth date, YYYY-MM-DD")
@@ -83,7 +86,7 @@ export function withPapersOptions(command: Command): Command {
  *
  * @throws FatalError `USAGE_PAPERS` if a field is missing.
  */
-export function papersOf({ name, birthDate, document }: PapersOptions): Papers | undefined {
+export function parseIdentityDocument({ name, birthDate, document }: IdentityOptions): Papers | undefined {
   if (name === undefined && birthDate === undefined && document === undefined) return undefined;
   if (name === undefined || birthDate === undefined || document === undefined) {
     throw new FatalError("USAGE_PAPERS", "ID details are a name, a birth date and a document number. Give all three.");

@@ -6,18 +6,18 @@ import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";
 import type { Context } from "./context.ts";
 import { parseFile } from "./json-file.ts";
-import { fileSecrets, loadQueries } from "./queries.ts";
-import { writeWhole } from "./write-whole.ts";
+import { getFileSecrets, loadQueries } from "./queries.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
 /** A data provider that the subject has used. */
-export type KnownDomain = {
+export type KnownDataProvider = {
   readonly provider: Address;
   readonly url: string;
   /** Default: the provider's only dataset. */
   readonly dataset?: string | undefined;
 };
 
-const domainsSchema = z.strictObject({
+const dataProvidersSchema = z.strictObject({
   version: z.literal(1),
   providers: z.array(
     z.strictObject({
@@ -37,11 +37,11 @@ function subjectFolder(context: Context): string {
  *
  * @throws FatalError `CONFIG_INVALID`
  */
-export function knownDomains(context: Context): readonly KnownDomain[] {
+export function readKnownDataProviders(context: Context): readonly KnownDataProvider[] {
   const file = join(subjectFolder(context), "providers.json");
   if (!existsSync(file)) return [];
   try {
-    return domainsSchema.parse(parseFile(file)).providers;
+    return dataProvidersSchema.parse(parseFile(file)).providers;
   } catch (error) {
     throw new FatalError("CONFIG_INVALID", `${file} is not usable. Repair it, or name provider and URL again.`, {
       cause: error,
@@ -50,12 +50,12 @@ export function knownDomains(context: Context): readonly KnownDomain[] {
 }
 
 /** Saves a data provider, replacing any earlier entry for it. */
-export function rememberDomain(context: Context, domain: KnownDomain): void {
-  const others = knownDomains(context).filter(
+export function rememberDataProvider(context: Context, domain: KnownDataProvider): void {
+  const others = readKnownDataProviders(context).filter(
     ({ provider }) => provider.toLowerCase() !== domain.provider.toLowerCase(),
   );
   const text = `${JSON.stringify({ version: 1, providers: [...others, domain] }, null, 2)}\n`;
-  writeWhole(join(subjectFolder(context), "providers.json"), text);
+  writeFileAtomicSync(join(subjectFolder(context), "providers.json"), text);
 }
 
 /**
@@ -63,8 +63,8 @@ export function rememberDomain(context: Context, domain: KnownDomain): void {
  *
  * @throws FatalError `USAGE_DOMAIN`
  */
-export function chooseDomain(context: Context, provider: string | undefined): KnownDomain {
-  const known = knownDomains(context);
+export function chooseDataProvider(context: Context, provider: string | undefined): KnownDataProvider {
+  const known = readKnownDataProviders(context);
   const [found, ...others] = known.filter(
     (domain) => provider === undefined || domain.provider.toLowerCase() === provider.toLowerCase(),
   );
@@ -87,7 +87,7 @@ export function chooseDomain(context: Context, provider: string | undefined): Kn
  * Creates the subject client for the selected key and a data provider. Its secret is derived from a signature by that
  * key.
  */
-export async function subjectOf(context: Context, domain: KnownDomain): Promise<SubjectClient> {
+export async function getSubjectClient(context: Context, domain: KnownDataProvider): Promise<SubjectClient> {
   const { network } = context.network();
   const { proofs, sdk } = await loadQueries();
   const account = await context.account();
@@ -97,7 +97,7 @@ export async function subjectOf(context: Context, domain: KnownDomain): Promise<
     provider: domain.provider,
     providerUrl: domain.url,
     dataset: domain.dataset as Hex | undefined,
-    store: fileSubjectStore({ directory: subjectFolder(context), ...(await fileSecrets(context)) }),
+    store: fileSubjectStore({ directory: subjectFolder(context), ...(await getFileSecrets(context)) }),
     verifiers: sdk.getTrustedProofs(network).verifiers,
     signal: context.signal,
   });

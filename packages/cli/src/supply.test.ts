@@ -5,14 +5,14 @@ import type { MarketClient } from "@quorate/sdk";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { createPublicClient, custom, parseGwei, toHex } from "viem";
 import type { Context } from "./context.ts";
-import { gasLevelOf, levelOf, nextLimits, supply } from "./supply.ts";
-import { makeToken } from "./token.ts";
+import { fundServer, getGasTarget, getNextLimits, parseTarget } from "./supply.ts";
+import { createToken } from "./token.ts";
 
 const provider = testAddress(5);
-const token = makeToken(testAddress(2), "QTD", 6);
+const token = createToken(testAddress(2), "QTD", 6);
 
 /** A market on a real chain where every balance is zero. */
-function marketOf(chainId: number): MarketClient {
+function createEmptyMarket(chainId: number): MarketClient {
   const answers: Record<string, unknown> = {
     eth_call: `0x${"0".repeat(192)}`,
     eth_getBalance: "0x0",
@@ -27,12 +27,14 @@ test("an underfunded setup says how much to send, where and why, before unlockin
   const needs = {
     agent: testAddress(7),
     token,
-    bond: levelOf(undefined, "--deposit", token, [100_000_000n, 200_000_000n]),
-    gas: gasLevelOf(137, "0.5", 1n),
+    bond: parseTarget(undefined, "--deposit", token, [100_000_000n, 200_000_000n]),
+    gas: getGasTarget(137, "0.5", 1n),
     limits: { maxBondPerSeat: 1n, minCommitWindow: 300, lifetimeS: 86_400 },
   };
   const signer = (): never => assert.fail("the key was opened");
-  const refused = await supply({} as Context, { reader: marketOf(137), signer }, provider, needs, { yes: true }).then(
+  const refused = await fundServer({} as Context, { reader: createEmptyMarket(137), signer }, provider, needs, {
+    yes: true,
+  }).then(
     () => undefined,
     (error: unknown) => error,
   );
@@ -47,7 +49,7 @@ test("renews an agent's authorization in time and within its limits, but never a
   const [agent, now, day] = [testAddress(7), 1_800_000_000, 86_400];
   const usual = { maxBondPerSeat: 100n, minCommitWindow: 300, lifetimeS: 90 * day };
   const next = (maxBondPerSeat: bigint, minCommitWindow: number, validUntil: number) =>
-    nextLimits(agent, { maxBondPerSeat, minCommitWindow, validUntil }, now, usual);
+    getNextLimits(agent, { maxBondPerSeat, minCommitWindow, validUntil }, now, usual);
   assert.equal(next(0n, 0, 0), usual);
   assert.equal(next(50n, 600, now + 30 * day), undefined);
   for (const left of [20, -20]) {

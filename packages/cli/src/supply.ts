@@ -13,24 +13,24 @@ import { formatEther, zeroAddress } from "viem";
 import { isLocal } from "./config.ts";
 import type { Context, SigningClient } from "./context.ts";
 import { confirm, requireYes } from "./job/panel.ts";
-import { payMissing } from "./pay-once.ts";
-import { makeToken, type Token } from "./token.ts";
+import { payShortfall } from "./pay-once.ts";
+import { createToken, type Token } from "./token.ts";
 import { roundUp } from "./units.ts";
 
 /** Gas for all of an organization's setup transactions, with room for rising fees. */
-const OWN_GAS = 500_000n;
+const SETUP_GAS = 500_000n;
 
 /** An authorization is renewed once it has this much time left. */
-const RENEWED_S = 28 * 86_400;
+const RENEWAL_THRESHOLD_S = 28 * 86_400;
 
 /** A target balance, and the threshold for topping it up. */
-export type Level = {
-  readonly least: bigint;
-  readonly full: bigint;
+export type TargetBalance = {
+  readonly min: bigint;
+  readonly target: bigint;
 };
 
 /** How many jobs or queries a server's gas should cover, and the threshold for a top-up. */
-const WORK = { least: 3n, full: 10n };
+const GAS_RUNWAY = { least: 3n, full: 10n };
 
 /**
  * A server's target gas balance.
@@ -39,32 +39,32 @@ const WORK = { least: 3n, full: 10n };
  * @param wei - The gas cost of one job or query.
  * @param reserve - Wei to keep on top of that.
  */
-export function gasLevelOf(chainId: number, text: string | undefined, wei: bigint, reserve = 0n): Level {
-  const coin = makeToken(zeroAddress, chainOf(chainId)?.coin ?? "ETH", 18);
-  return levelOf(text, "--gas", coin, [reserve + wei * WORK.least, reserve + wei * WORK.full]);
+export function getGasTarget(chainId: number, text: string | undefined, wei: bigint, reserve = 0n): TargetBalance {
+  const coin = createToken(zeroAddress, chainOf(chainId)?.coin ?? "ETH", 18);
+  return parseTarget(text, "--gas", coin, [reserve + wei * GAS_RUNWAY.least, reserve + wei * GAS_RUNWAY.full]);
 }
 
 /** The level given with an option, or else the default. */
-export function levelOf(
+export function parseTarget(
   text: string | undefined,
   option: string,
   token: Pick<Token, "parse">,
   usual: readonly [least: bigint, full: bigint],
-): Level {
+): TargetBalance {
   const named = text === undefined ? undefined : token.parse(text, option);
-  const [least, full] = usual;
-  return { least: named ?? least, full: named ?? full };
+  const [min, full] = usual;
+  return { min: named ?? min, target: named ?? full };
 }
 
 /** What a server needs on chain before it can work. */
-export type Needs = {
+export type ServerNeeds = {
   /** The server's signing address. */
   readonly agent: Address;
   readonly token: Token;
   /** The balance in the market, free or locked in bonds, in base units. */
-  readonly bond: Level;
+  readonly bond: TargetBalance;
   /** The server's gas balance, in wei. */
-  readonly gas: Level;
+  readonly gas: TargetBalance;
   /** What the server may sign. Absent if the caller handles authorization. */
   readonly limits?: Limits;
   /** Descriptions of the transactions that the caller sends afterward. They also need confirmation and gas. */
@@ -88,7 +88,7 @@ export type Limits = {
  * @returns Undefined while the current authorization has weeks left.
  * @throws FatalError `AGENT_REVOKED`
  */
-export function nextLimits(
+export function getNextLimits(
   agent: Address,
   found: GetAuthorizationReturnType,
   now: number,
@@ -102,7 +102,9 @@ export function nextLimits(
       `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again: quorate provider agent add. Otherwise make another one: quorate provider init --force --name NAME --agent-key NEW`,
     );
   }
-  return validUntil < now + RENEWED_S ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS } : undefined;
+  return validUntil < now + RENEWAL_THRESHOLD_S
+    ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS }
+    : undefined;
 }
 
 /** Whether an authorization was revoked, rather than never granted or expired. `now` is in Unix seconds. */
@@ -111,7 +113,7 @@ export function isRevoked({ maxBondPerSeat, validUntil }: GetAuthorizationReturn
 }
 
 /** What is missing on chain. Zero or absent where there is enough. */
-type Lacks = {
+type Shortfall = {
   readonly bond: bigint;
   readonly gas: bigint;
   readonly authorization: Limits | undefined;
@@ -120,7 +122,7 @@ type Lacks = {
 };
 
 /** Works out what a server lacks on chain. */
-async function lacksOf(client: MarketClient, provider: Address, needs: Needs): Promise<Lacks> {
+async function findShortfall(client: MarketClient, provider: Address, needs: ServerNeeds): Promise<Shortfall> {
   const { agent, token, limits, also = [] } = needs;
   const [bond, gas, found, { timestamp }, { wallet }, ether, price] = await Promise.all([
     missingBond(client, provider, needs),
@@ -131,20 +133,20 @@ async function lacksOf(client: MarketClient, provider: Address, needs: Needs): P
     client.public.getBalance({ address: provider }),
     client.public.getGasPrice(),
   ]);
-  const authorization = limits && nextLimits(agent, found, Number(timestamp), limits);
+  const authorization = limits && getNextLimits(agent, found, Number(timestamp), limits);
   const isEnough = bond === 0n && gas === 0n && authorization === undefined && also.length === 0;
-  const etherNeeded = isEnough ? 0n : gas + OWN_GAS * price;
+  const etherNeeded = isEnough ? 0n : gas + SETUP_GAS * price;
   return { bond, gas, authorization, own: { tokens: above(bond, wallet), ether: above(etherNeeded, ether) } };
 }
 
-async function missingBond(client: MarketClient, account: Address, { token, bond }: Needs): Promise<bigint> {
+async function missingBond(client: MarketClient, account: Address, { token, bond }: ServerNeeds): Promise<bigint> {
   const { free, locked } = await getFunds(client, { token: token.address, account });
-  return free + locked >= bond.least ? 0n : bond.full - free - locked;
+  return free + locked >= bond.min ? 0n : bond.target - free - locked;
 }
 
-async function missingGas(client: MarketClient, { agent, gas }: Needs): Promise<bigint> {
+async function missingGas(client: MarketClient, { agent, gas }: ServerNeeds): Promise<bigint> {
   const balance = await client.public.getBalance({ address: agent });
-  return balance >= gas.least ? 0n : gas.full - balance;
+  return balance >= gas.min ? 0n : gas.target - balance;
 }
 
 function above(needed: bigint, has: bigint): bigint {
@@ -158,18 +160,18 @@ function above(needed: bigint, has: bigint): bigint {
  * @param market - Clients for the server's market. The organization's key is unlocked only to pay.
  * @throws RetryableError `MONEY_MISSING` if the organization's balance is too low; FatalError `USAGE_CONFIRM`
  */
-export async function supply(
+export async function fundServer(
   context: Context,
   market: { readonly reader: MarketClient; readonly signer: () => Promise<SigningClient> },
   provider: Address,
-  needs: Needs,
+  needs: ServerNeeds,
   options: { readonly yes?: boolean },
 ): Promise<void> {
   const { output, signal } = context;
   const { agent, token, also = [] } = needs;
   const { chainId } = market.reader;
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
-  const { bond, gas, authorization, own } = await lacksOf(market.reader, provider, needs);
+  const { bond, gas, authorization, own } = await findShortfall(market.reader, provider, needs);
   if (bond === 0n && gas === 0n && authorization === undefined && also.length === 0) return;
   const steps = new Intl.ListFormat("en").format([
     ...(bond === 0n ? [] : [`pay in ${token.format(bond)} for bonds`]),
@@ -202,7 +204,7 @@ export async function supply(
     await createFaucet(client.public, token.address).fund([funding]);
     output.step(`got ${missing} of test money`);
   }
-  const paid = await payMissing(
+  const paid = await payShortfall(
     context,
     client,
     ["bonds", token.address, provider],
@@ -217,7 +219,7 @@ export async function supply(
     await context.sending(() => authorizeAgent(client, what));
     output.step(`the agent may sign for you until ${new Date(validUntil * 1_000).toISOString()}`);
   }
-  const sent = await payMissing(
+  const sent = await payShortfall(
     context,
     client,
     ["gas", agent],

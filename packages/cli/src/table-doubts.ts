@@ -24,7 +24,7 @@ export function createAsk({ output, signal }: Pick<Context, "output" | "signal">
 }
 
 /** Reports what was read from each table, also in the `--json` result. */
-export function tellTables(output: Output, tables: readonly FileReport[] = []): void {
+export function reportTables(output: Output, tables: readonly FileReport[] = []): void {
   for (const table of tables) {
     output.step(`${table.file}: ${describeReport(table)}`);
     output.addToResult("tables", table);

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import { type Answers, type AnyDoubt, toFlag } from "@quorate/tables";
 import type { Command } from "commander";
-import { given } from "./given.ts";
-import { parseWhole } from "./units.ts";
+import { omitUndefined } from "./given.ts";
+import { parseInteger } from "./units.ts";
 
 /** Options that resolve ambiguities in a table. */
 export type TableOptions = {
@@ -34,7 +34,7 @@ export function withTableOptions(command: Command): Command {
  *
  * @throws FatalError `USAGE_FORMAT`, `USAGE_NUMBER`
  */
-export function readingOf(options: TableOptions): Omit<Answers, "columns"> {
+export function parseTableOptions(options: TableOptions): Omit<Answers, "columns"> {
   const { encoding, delimiter, sheet, header, decimal, dates, hiddenRows, keepLines, skipLines } = options;
   if (decimal !== undefined && decimal !== "." && decimal !== ",")
     throw new FatalError("USAGE_FORMAT", `--decimal ${decimal} isn't valid. Use a point or a comma.`);
@@ -42,11 +42,11 @@ export function readingOf(options: TableOptions): Omit<Answers, "columns"> {
     throw new FatalError("USAGE_FORMAT", `--dates ${dates} isn't valid. Use dmy if the day comes first, or mdy.`);
   if (hiddenRows !== undefined && hiddenRows !== "keep" && hiddenRows !== "skip")
     throw new FatalError("USAGE_FORMAT", `--hidden-rows ${hiddenRows} isn't valid. Use keep or skip.`);
-  return given({
+  return omitUndefined({
     encoding,
     delimiter: delimiter === "\\t" ? "\t" : delimiter,
     sheet,
-    header: header === undefined ? undefined : parseWhole(header, "--header", 0, 10_000),
+    header: header === undefined ? undefined : parseInteger(header, "--header", 0, 10_000),
     decimal,
     dates,
     hiddenRows,
@@ -74,6 +74,6 @@ function parseLines(texts: readonly string[], flag: string): readonly number[] {
 }
 
 /** The options that resolve an ambiguity, each with its meaning. */
-export function answersTo(doubt: AnyDoubt): string {
+export function listAnswerOptions(doubt: AnyDoubt): string {
   return doubt.readings.map(({ value, meaning }) => `${toFlag(doubt, value)}: ${meaning}`).join("; ");
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RetryableError } from "@quorate/core";
-import { tellWarnings } from "./tell-warnings.ts";
+import { createWarningLogger } from "./tell-warnings.ts";
 
 test("warns only once about an unresponsive RPC endpoint", () => {
   const told: string[] = [];
-  const logger = tellWarnings({ warn: (text) => told.push(text) });
+  const logger = createWarningLogger({ warn: (text) => told.push(text) });
   const error = new RetryableError("SOURCE_UNAVAILABLE", "node:8545 did not answer latest block.");
   for (const failures of [1, 2, 3]) {
     logger.warn("source.unavailable", { error });

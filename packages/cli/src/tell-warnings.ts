@@ -15,7 +15,7 @@ const sentences: Readonly<Record<string, string>> = {
 const silent: ReadonlySet<string> = new Set(["source.unavailable", "result.by-one-node"]);
 
 /** A logger that prints each warning as a sentence, and never twice in a row. */
-export function tellWarnings(output: Pick<Output, "warn">): Logger {
+export function createWarningLogger(output: Pick<Output, "warn">): Logger {
   let last = "";
   const tell = (event: string, fields: LogFields): void => {
     const { error, message, code, relay } = fields;
@@ -34,7 +34,9 @@ export function tellWarnings(output: Pick<Output, "warn">): Logger {
 }
 
 /** The logger for `--json`. Most commands log nothing, so it's loaded with the first warning. */
-export function logWarnings(load = async (): Promise<Logger> => (await import("./json-logger.ts")).jsonLogger): Logger {
+export function createLazyLogger(
+  load = async (): Promise<Logger> => (await import("./json-logger.ts")).jsonLogger,
+): Logger {
   const write =
     (level: "warn" | "error") =>
     (...event: Parameters<Logger["warn"]>): void =>
@@ -43,6 +45,6 @@ export function logWarnings(load = async (): Promise<Logger> => (await import(".
     ...silentLogger,
     warn: write("warn"),
     error: write("error"),
-    child: (fields) => logWarnings(async () => (await load()).child(fields)),
+    child: (fields) => createLazyLogger(async () => (await load()).child(fields)),
   };
 }

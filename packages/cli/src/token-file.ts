@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { type Address, FatalError } from "@quorate/core";
 import * as z from "zod";
-import { withCode } from "./exit-codes.ts";
+import { withErrorCode } from "./exit-codes.ts";
 import { parseFile } from "./json-file.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
 /** A token's symbol and decimals. */
 export type TokenUnit = { readonly symbol: string; readonly decimals: number };
@@ -16,7 +16,7 @@ const schema: z.ZodType<Readonly<Record<string, TokenUnit>>, unknown> = z.record
 /**
  * Caches token units as first read, so that an RPC endpoint can't change an amount by reporting other decimals later.
  */
-export function tokenFile(
+export function openTokenCache(
   home: string,
   chainId: number,
 ): {
@@ -24,13 +24,13 @@ export function tokenFile(
   keep(token: Address, unit: TokenUnit): void;
 } {
   const file = join(home, "tokens.json");
-  const keyOf = (token: Address): string => `${chainId}/${token.toLowerCase()}`;
+  const getKey = (token: Address): string => `${chainId}/${token.toLowerCase()}`;
   const read = (): Readonly<Record<string, TokenUnit>> => {
     try {
       return schema.parse(parseFile(file));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return {};
-      if (!(error instanceof SyntaxError || error instanceof z.ZodError)) throw withCode(error, file);
+      if (!(error instanceof SyntaxError || error instanceof z.ZodError)) throw withErrorCode(error, file);
       throw new FatalError(
         "TOKENS_INVALID",
         `${file} can't be used. Move it away: the units of your tokens are read from the chain again.`,
@@ -39,11 +39,11 @@ export function tokenFile(
     }
   };
   return {
-    find: (token) => read()[keyOf(token)],
+    find: (token) => read()[getKey(token)],
     keep(token, { symbol, decimals }) {
-      const text = JSON.stringify({ ...read(), [keyOf(token)]: { symbol, decimals } }, null, 2);
+      const text = JSON.stringify({ ...read(), [getKey(token)]: { symbol, decimals } }, null, 2);
       try {
-        writeWhole(file, `${text}\n`);
+        writeFileAtomicSync(file, `${text}\n`);
       } catch {
         // If the disk is full or read-only, the next command reads it from the chain again, with the same checks.
       }

@@ -7,8 +7,8 @@ import { type Hex, QuorateError, RetryableError } from "@quorate/core";
 import { assertCode, startRpcNode, testAddress } from "@quorate/testkit";
 import { createPublicClient, encodeAbiParameters, erc20Abi, fallback, http, toFunctionSelector } from "viem";
 import type { Context } from "./context.ts";
-import { inTokens, readToken } from "./token.ts";
-import { tokenFile } from "./token-file.ts";
+import { formatBalanceError, readToken } from "./token.ts";
+import { openTokenCache } from "./token-file.ts";
 
 const selector = toFunctionSelector(
   erc20Abi.find((item) => item.type === "function" && item.name === "decimals") as never,
@@ -61,11 +61,11 @@ test("an RPC endpoint that reports other decimals can't change a typed amount", 
 test("formats an insufficient balance with the token's decimals", async () => {
   const unit = { symbol: "USD", decimals: 6 };
   const home = mkdtempSync(join(tmpdir(), "quorate-token-"));
-  tokenFile(home, 1).keep(testAddress(2), unit);
+  openTokenCache(home, 1).keep(testAddress(2), unit);
   const network = { chainId: 1, market: testAddress(1), token: testAddress(2) };
   const context = { home, network: () => ({ name: "a", network }), output: { step: () => {} } } as unknown as Context;
   const said = async (code: string, details: Record<string, string>): Promise<string> =>
-    (await inTokens(context, new QuorateError(code, "in base units", { details }), undefined)).message;
+    (await formatBalanceError(context, new QuorateError(code, "in base units", { details }), undefined)).message;
   const free = { token: testAddress(2), account: testAddress(3), free: "12500000", required: "999999000000" };
   assert.match(await said("INSUFFICIENT_FREE_BALANCE", free), /in the market is 12\.5 USD, and 999999 USD is needed/);
   // A token contract's own error doesn't say which token it is.
@@ -73,7 +73,10 @@ test("formats an insufficient balance with the token's decimals", async () => {
   assert.match(await said("TOKEN_BALANCE_TOO_LOW", held), /wallet holds 5 USD, and 6 USD is needed/);
   assert.equal(await said("TOKEN_BALANCE_SHRANK", held), "in base units");
   const busy = new RetryableError("TOKEN_BALANCE_TOO_LOW", "", { details: held });
-  assert.match((await inTokens(context, busy, undefined, "ask")).message, /Nothing was paid.*account withdraw/);
-  assert.ok((await inTokens(context, busy, undefined)) instanceof RetryableError);
+  assert.match(
+    (await formatBalanceError(context, busy, undefined, "ask")).message,
+    /Nothing was paid.*account withdraw/,
+  );
+  assert.ok((await formatBalanceError(context, busy, undefined)) instanceof RetryableError);
   rmSync(home, { recursive: true });
 });

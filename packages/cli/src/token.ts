@@ -12,7 +12,7 @@ import { getToken } from "@quorate/sdk";
 import { formatUnits, getAddress, isAddressEqual } from "viem";
 import { isLocal, type Network } from "./config.ts";
 import type { Context } from "./context.ts";
-import { type TokenUnit, tokenFile } from "./token-file.ts";
+import { openTokenCache, type TokenUnit } from "./token-file.ts";
 import { parseAddress } from "./units.ts";
 
 /** A token, with functions to parse and format its amounts. */
@@ -45,7 +45,7 @@ export async function chooseToken(context: Context, option: string | undefined):
 }
 
 /** All of a network's tokens, the default first. */
-export function tokensOfNetwork({ token, tokens = [] }: Pick<Network, "token" | "tokens">): readonly Address[] {
+export function listNetworkTokens({ token, tokens = [] }: Pick<Network, "token" | "tokens">): readonly Address[] {
   return [...new Set([...(token === undefined ? [] : [token]), ...tokens].map((address) => getAddress(address)))];
 }
 
@@ -76,7 +76,7 @@ export function parseToken(text: string, chainId: number, others: readonly Token
 async function findToken(context: Context, text: string): Promise<Address> {
   const { network } = context.network();
   const isClear = isAddressLike(text) || tokensOf(network.chainId).some(isCalled(text));
-  const own = isClear ? [] : tokensOfNetwork(network);
+  const own = isClear ? [] : listNetworkTokens(network);
   const read = await Promise.all(own.map((address) => readToken(context, address).catch(() => [])));
   return parseToken(text, network.chainId, read.flat());
 }
@@ -89,10 +89,10 @@ async function findToken(context: Context, text: string): Promise<Address> {
 export async function readToken(context: Context, address: Address): Promise<Token> {
   const { network } = context.network();
   // Local chains restart with the same chain ID, and different tokens at the same addresses.
-  const file = isLocal(network) ? undefined : tokenFile(context.home, network.chainId);
+  const file = isLocal(network) ? undefined : openTokenCache(context.home, network.chainId);
   const famous = tokensOf(network.chainId);
   const itself = famous.find((token) => isAddressEqual(token.address, address));
-  const tokenOf = ({ symbol: told, decimals }: TokenUnit): Token => {
+  const toToken = ({ symbol: told, decimals }: TokenUnit): Token => {
     // A token's symbol is untrusted: it must not add lines or hide characters.
     const symbol = told
       .replace(/[\s\p{C}]+/gu, " ")
@@ -101,10 +101,10 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     const namesake = itself === undefined ? famous.find(isCalled(symbol)) : undefined;
     if (namesake !== undefined)
       context.output.warn(`${address} calls itself ${symbol}, but the well-known one is ${namesake.address}.`);
-    return sayingBack(context, makeToken(address, symbol, decimals));
+    return withAmountEcho(context, createToken(address, symbol, decimals));
   };
   const known = itself ?? file?.find(address);
-  if (known !== undefined) return tokenOf(known);
+  if (known !== undefined) return toToken(known);
   const client = await context.reader();
   try {
     const { symbol, decimals, confirmed } = await getToken(client, { token: address });
@@ -114,9 +114,9 @@ export async function readToken(context: Context, address: Address): Promise<Tok
       );
     }
     file?.keep(address, { symbol, decimals });
-    return tokenOf({ symbol, decimals });
+    return toToken({ symbol, decimals });
   } catch (error) {
-    if (isQuorateError(error, "NODES_DISAGREE") || isSilence(error)) throw error;
+    if (isQuorateError(error, "NODES_DISAGREE") || isRpcFailure(error)) throw error;
     throw new FatalError(
       "USAGE_TOKEN",
       `${address} doesn't look like an ERC-20 token on this chain: it doesn't report a text symbol and decimals. Check the address and the network.`,
@@ -125,14 +125,14 @@ export async function readToken(context: Context, address: Address): Promise<Tok
 }
 
 /** Whether the RPC endpoint failed, rather than the token contract. */
-function isSilence(error: unknown): boolean {
+function isRpcFailure(error: unknown): boolean {
   return (
-    error instanceof Error && (["HttpRequestError", "TimeoutError"].includes(error.name) || isSilence(error.cause))
+    error instanceof Error && (["HttpRequestError", "TimeoutError"].includes(error.name) || isRpcFailure(error.cause))
   );
 }
 
 /** Messages for insufficient balances, by error code. */
-const tooLow: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
+const lowBalanceMessages: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
   INSUFFICIENT_FREE_BALANCE: (found, required, command) =>
     `The available balance in the market is ${found}, and ${required} is needed. ${command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."}`,
   TOKEN_BALANCE_TOO_LOW: (found, required, command) =>
@@ -145,13 +145,13 @@ const tooLow: Readonly<Record<string, (found: string, required: string, command?
  * @param option - `--token`, for errors that don't name a token.
  * @param command - The subcommand's name.
  */
-export async function inTokens(
+export async function formatBalanceError(
   context: Context,
   error: QuorateError,
   option: string | undefined,
   command?: string,
 ): Promise<QuorateError> {
-  const say = tooLow[error.code];
+  const say = lowBalanceMessages[error.code];
   const { free, balance, found = free ?? balance, needed, required = needed, token = option } = error.details ?? {};
   if (say === undefined || found === undefined || required === undefined) return error;
   try {
@@ -168,7 +168,7 @@ export async function inTokens(
 }
 
 /** Echoes how each typed amount was interpreted, before anything is signed. */
-function sayingBack({ output }: Context, token: Token): Token {
+function withAmountEcho({ output }: Context, token: Token): Token {
   return {
     ...token,
     parse(text, what) {
@@ -179,7 +179,7 @@ function sayingBack({ output }: Context, token: Token): Token {
   };
 }
 
-export function makeToken(address: Address, symbol: string, decimals: number): Token {
+export function createToken(address: Address, symbol: string, decimals: number): Token {
   return {
     address,
     symbol,
@@ -195,6 +195,9 @@ export function makeToken(address: Address, symbol: string, decimals: number): T
 }
 
 /** A provider's default amounts, as text. A token is assumed to be worth about a dollar, unless it's ether. */
-export function usualAmounts({ symbol }: Pick<Token, "symbol">): { readonly price: string; readonly maxBond: string } {
+export function getDefaultAmounts({ symbol }: Pick<Token, "symbol">): {
+  readonly price: string;
+  readonly maxBond: string;
+} {
   return symbol === "WETH" ? { price: "0.0003", maxBond: "0.03" } : { price: "1", maxBond: "100" };
 }

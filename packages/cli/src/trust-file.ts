@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { type Address, FatalError } from "@quorate/core";
 import { parseTrustPolicy, type TrustPolicy } from "@quorate/sdk";
-import { withCode } from "./exit-codes.ts";
+import { withErrorCode } from "./exit-codes.ts";
 import { parseFile } from "./json-file.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
 export function trustFile(home: string): string {
   return join(home, "trust.json");
@@ -21,7 +21,7 @@ export function readTrust(home: string): TrustPolicy {
     value = parseFile(file);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return parseTrustPolicy({ version: 1 });
-    if (!(error instanceof SyntaxError)) throw withCode(error, file);
+    if (!(error instanceof SyntaxError)) throw withErrorCode(error, file);
     throw new FatalError(
       "TRUST_POLICY_INVALID",
       `${file} can't be used. ${error.message}. Fix it, or move it away to start again.`,
@@ -37,11 +37,11 @@ export function writeTrust(home: string, policy: TrustPolicy): void {
     (_key, value: unknown) => (typeof value === "bigint" ? value.toString() : value),
     2,
   );
-  writeWhole(trustFile(home), `${text}\n`);
+  writeFileAtomicSync(trustFile(home), `${text}\n`);
 }
 
 /** Removes a provider from both the allow list and the deny list. */
-export function without(policy: TrustPolicy, address: Address): TrustPolicy {
+export function withoutProvider(policy: TrustPolicy, address: Address): TrustPolicy {
   return {
     ...policy,
     allow: policy.allow.filter(({ provider }) => provider.toLowerCase() !== address.toLowerCase()),

@@ -8,13 +8,13 @@ import { Command } from "commander";
 import { action } from "./action.ts";
 import { createOutput } from "./output.ts";
 import { createProgram, run } from "./program.ts";
-import { makeToken } from "./token.ts";
+import { createToken } from "./token.ts";
 import { useDecimalPoint } from "./typed-options.ts";
 import { parseDuration, parseSize } from "./units.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-numbers-"));
 after(() => rmSync(home, { recursive: true, force: true }));
-const token = makeToken(testAddress(1), "tUSD", 6);
+const token = createToken(testAddress(1), "tUSD", 6);
 
 /** Returns what a command with an amount and some options receives. */
 async function parse(...argv: readonly string[]): Promise<Record<string, string>> {

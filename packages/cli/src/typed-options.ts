@@ -31,7 +31,7 @@ export function useDecimalPoint(command: Command): void {
  *
  * @throws FatalError `USAGE_AMOUNT`, `VALUE_INVALID`
  */
-export function checkTypedNumbers(command: Command): void {
+export function checkNumericOptions(command: Command): void {
   const given = [
     ...command.registeredArguments.map((argument, n) => ({
       what: `The ${argument.name()}`,

@@ -6,11 +6,11 @@ import {
   parseAddress,
   parseDay,
   parseDuration,
+  parseInteger,
   parsePercent,
   parseSize,
-  parseWhole,
-  typedDuration,
-  typedSize,
+  toDurationFlag,
+  toSizeFlag,
 } from "./units.ts";
 
 test("parses durations in s, m, h and d", () => {
@@ -47,10 +47,10 @@ for (const text of ["", "0", "1.5", "-1", "1m", "1T", "1.024M", "999999999G", "4
 }
 
 test("parses integers within their bounds", async () => {
-  assert.equal(parseWhole("16", "--seats", 2, 16), 16);
-  assert.equal(parseWhole("10 000 000", "--fuel", 1, 1e9), 10_000_000);
+  assert.equal(parseInteger("16", "--seats", 2, 16), 16);
+  assert.equal(parseInteger("10 000 000", "--fuel", 1, 1e9), 10_000_000);
   for (const text of ["1", "17", "0x3", "3.5", "", "3 %", "1e1", "1.000"])
-    await assertCode(() => parseWhole(text, "--seats", 2, 16), "USAGE_NUMBER");
+    await assertCode(() => parseInteger(text, "--seats", 2, 16), "USAGE_NUMBER");
 });
 
 test("converts percentages to basis points exactly", async () => {
@@ -73,10 +73,10 @@ test("accepts single-case or checksummed addresses, and returns them checksummed
 
 test("suggested durations and sizes parse back to the same value", () => {
   for (const seconds of [1, 90, 600, 5_400, 7_200])
-    assert.equal(parseDuration(typedDuration(seconds), "--wait"), seconds);
-  assert.deepEqual([600, 5_400, 7_200].map(typedDuration), ["10m", "90m", "2h"]);
+    assert.equal(parseDuration(toDurationFlag(seconds), "--wait"), seconds);
+  assert.deepEqual([600, 5_400, 7_200].map(toDurationFlag), ["10m", "90m", "2h"]);
   for (const size of [1_000, 2 ** 20, 2 ** 29, 2 ** 31])
-    assert.equal(parseSize(typedSize(size), "--memory", 2 ** 32), size);
+    assert.equal(parseSize(toSizeFlag(size), "--memory", 2 ** 32), size);
 });
 
 test("formats durations in a suitable unit", () => {

@@ -2,7 +2,7 @@ import { type Address, FatalError, numberReadings, readDay, readNumber, withoutS
 import { getAddress, isAddress } from "viem";
 
 /** Nothing in the market lasts longer, and sums of such durations can't lose precision. */
-const LONGEST_S = 10 * 365 * 86_400;
+const MAX_DURATION_S = 10 * 365 * 86_400;
 
 /**
  * Parses a duration such as `90s`, `15m`, `1.5h` or `1d` into seconds. `what` names the value in errors.
@@ -15,7 +15,7 @@ export function parseDuration(text: string, what: string): number {
   };
   const seconds = parseMeasure(text, { s: 1, m: 60, h: 3_600, d: 86_400 }, refuse);
   if (seconds === undefined) return refuse("isn't a number with s, m, h or d. For example, write 30m.");
-  return seconds > LONGEST_S ? refuse("is longer than ten years. Shorten it.") : seconds;
+  return seconds > MAX_DURATION_S ? refuse("is longer than ten years. Shorten it.") : seconds;
 }
 
 /**
@@ -23,14 +23,14 @@ export function parseDuration(text: string, what: string): number {
  *
  * @throws FatalError `USAGE_SIZE`
  */
-export function parseSize(text: string, what: string, most: number): number {
+export function parseSize(text: string, what: string, max: number): number {
   const refuse = (why: string): never => {
     throw new FatalError("USAGE_SIZE", `${what} can't be taken as a size: "${text}" ${why}`);
   };
   const bytes = parseMeasure(text, { "": 1, k: 1024, K: 1024, M: 1024 ** 2, G: 1024 ** 3 }, refuse);
   if (bytes === undefined) return refuse("isn't a number of bytes, or one with k, M or G. For example, write 64M.");
-  if (bytes >= 1 && bytes <= most) return bytes;
-  return refuse(`is not between 1 byte and ${most / 1024 ** 2}M. Choose a size in that range.`);
+  if (bytes >= 1 && bytes <= max) return bytes;
+  return refuse(`is not between 1 byte and ${max / 1024 ** 2}M. Choose a size in that range.`);
 }
 
 /** Parses a number with a unit into the smallest unit. Undefined for an unknown unit or a fractional result. */
@@ -49,13 +49,13 @@ function parseMeasure(
 }
 
 /** Formats whole seconds in a form that {@link parseDuration} accepts. */
-export function typedDuration(seconds: number): string {
+export function toDurationFlag(seconds: number): string {
   if (seconds % 3_600 === 0) return `${seconds / 3_600}h`;
   return seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
 }
 
 /** Formats bytes in a form that {@link parseSize} accepts, rounded down to whole MiB from 1 MiB up. */
-export function typedSize(bytes: number): string {
+export function toSizeFlag(bytes: number): string {
   if (bytes % 1024 ** 3 === 0) return `${bytes / 1024 ** 3}G`;
   return bytes < 1024 ** 2 ? String(bytes) : `${Math.floor(bytes / 1024 ** 2)}M`;
 }
@@ -65,13 +65,13 @@ export function typedSize(bytes: number): string {
  *
  * @throws FatalError `USAGE_NUMBER`
  */
-export function parseWhole(text: string, what: string, least: number, most: number): number {
+export function parseInteger(text: string, what: string, min: number, max: number): number {
   const { value, problem } = readNumber(text, "");
   if (problem !== undefined && /\d/.test(text))
     throw new FatalError("USAGE_NUMBER", `${what} can't be taken as a number: "${text}" ${problem}`);
   const number = Number(value);
-  if (problem === undefined && Number.isInteger(number) && number >= least && number <= most) return number;
-  throw new FatalError("USAGE_NUMBER", `${what} "${text}" is not a whole number from ${least} to ${most}.`);
+  if (problem === undefined && Number.isInteger(number) && number >= min && number <= max) return number;
+  throw new FatalError("USAGE_NUMBER", `${what} "${text}" is not a whole number from ${min} to ${max}.`);
 }
 
 /**
@@ -79,14 +79,14 @@ export function parseWhole(text: string, what: string, least: number, most: numb
  *
  * @throws FatalError `USAGE_PERCENT`
  */
-export function parsePercent(text: string, what: string, most: number): number {
+export function parsePercent(text: string, what: string, max: number): number {
   const { value, problem } = readNumber(text, "%");
   if (problem !== undefined)
     throw new FatalError("USAGE_PERCENT", `${what} can't be taken as a percentage: "${text}" ${problem}`);
-  if (/^\d+(\.\d{1,2})?$/.test(value) && Number(value) <= most) return Math.round(Number(value) * 100);
+  if (/^\d+(\.\d{1,2})?$/.test(value) && Number(value) <= max) return Math.round(Number(value) * 100);
   throw new FatalError(
     "USAGE_PERCENT",
-    `${what} "${text}" is not a percentage from 0 to ${most} with at most two decimals. For example, write 12.5.`,
+    `${what} "${text}" is not a percentage from 0 to ${max} with at most two decimals. For example, write 12.5.`,
   );
 }
 

@@ -3,17 +3,17 @@ import { type Address, FatalError, type Hex, RetryableError } from "@quorate/cor
 import type { Receipt } from "@quorate/proofs";
 import { numberToHex } from "viem";
 import { isLocal, type Network } from "./config.ts";
-import { type Context, queryMarketOf } from "./context.ts";
+import { type Context, requireQueryMarket } from "./context.ts";
 import { readJsonFile } from "./json-file.ts";
 import { connect } from "./node-clients.ts";
 import { loadQueries } from "./queries.ts";
-import { type PapersOptions, papersOf } from "./statement-options.ts";
+import { type IdentityOptions, parseIdentityDocument } from "./statement-options.ts";
 import { parseAddress, parseDuration } from "./units.ts";
 
 /** The parts of a network that verifying a receipt needs. */
-type Site = Pick<Network, "chainId" | "rpc" | "agreement" | "verifiers" | "verificationKeys">;
+type TrustedMarket = Pick<Network, "chainId" | "rpc" | "agreement" | "verifiers" | "verificationKeys">;
 
-type VerifyOptions = PapersOptions & {
+type VerifyOptions = IdentityOptions & {
   readonly as?: string;
   readonly provider: readonly string[];
   readonly expect?: string;
@@ -30,7 +30,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const { output } = context;
   const { proofs, sdk } = await loadQueries();
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
-  const papers = papersOf(options);
+  const papers = parseIdentityDocument(options);
   if ((options.challenge === undefined) !== (options.signature === undefined)) {
     throw new FatalError("USAGE_CHALLENGE", "--challenge and --signature go together. Give both or neither.");
   }
@@ -40,7 +40,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       "--signature is not hex. Copy what quorate query receipt --challenge printed.",
     );
   }
-  const { network, market } = siteOf(context, receipt, options);
+  const { network, market } = resolveTrustedMarket(context, receipt, options);
   const accepted = {
     market,
     chainId: network.chainId,
@@ -108,14 +108,14 @@ export async function verify(context: Context, file: string, options: VerifyOpti
 }
 
 /** The trusted market and its RPC endpoints, from the network or, if none is configured, from the options. */
-function siteOf(
+function resolveTrustedMarket(
   context: Context,
   { chainId, market: named }: Receipt,
   { market, rpc = [], offline }: VerifyOptions,
-): { readonly network: Site; readonly market: Address } {
+): { readonly network: TrustedMarket; readonly market: Address } {
   const isConfigured = Object.keys(context.config.networks).length > 0;
   if (market === undefined && rpc.length === 0 && (isConfigured || context.options.network !== undefined))
-    return { network: context.network().network, market: queryMarketOf(context) };
+    return { network: context.network().network, market: requireQueryMarket(context) };
   const trusted = market === undefined ? undefined : parseAddress(market, "--market");
   // Offline, only the proof is checked, whichever market it was for.
   if (offline === true) return { network: { chainId, rpc }, market: trusted ?? named };

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { parseFile } from "./json-file.ts";
 import type { Output } from "./output.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomicSync } from "./write-whole.ts";
 
-const fileOf = (home: string): string => join(home, "workers.json");
+const getFilePath = (home: string): string => join(home, "workers.json");
 
 /** The database that queues work between this folder's servers and their workers, if there is one. */
 export function readWorkers(home: string): string | undefined {
-  const file = fileOf(home);
+  const file = getFilePath(home);
   if (!existsSync(file)) return undefined;
   try {
     const { database } = parseFile(file) as { readonly database?: unknown };
@@ -22,8 +22,8 @@ export function readWorkers(home: string): string | undefined {
 
 /** Saves the workers' database URL in a private file. Undefined removes it. */
 export function writeWorkers(home: string, database: string | undefined): void {
-  if (database === undefined) rmSync(fileOf(home), { force: true });
-  else writeWhole(fileOf(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
+  if (database === undefined) rmSync(getFilePath(home), { force: true });
+  else writeFileAtomicSync(getFilePath(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
 }
 
 /** Validates a database URL, without repeating it in the error. */

@@ -11,7 +11,7 @@ import { createKeystore, loadPolicyFile } from "@quorate/service";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { readConfig } from "./config.ts";
 import { createContext } from "./context.ts";
-import { findDomainSettings } from "./domain-files.ts";
+import { findDataProviderSettings } from "./domain-files.ts";
 import { readJsonFile, readTextFile } from "./json-file.ts";
 import { createOutput } from "./output.ts";
 import { readPassphrase } from "./passphrase.ts";
@@ -70,7 +70,7 @@ const kinds: Readonly<Record<string, readonly [file: string, json: object, read:
   "settings of a data provider": [
     "domain/domain.json",
     { version: 1, provider: testAddress(1), agentKey: "agent", name: "Löhne", offers: [] },
-    () => findDomainSettings(folder),
+    () => findDataProviderSettings(folder),
   ],
 };
 

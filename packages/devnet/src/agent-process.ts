@@ -14,7 +14,7 @@ import type { LocalAgentConfig } from "./market.ts";
 const [file = "", corruptRuns = "0", trial] = process.argv.slice(2);
 const config = JSON.parse(readFileSync(file, "utf8")) as LocalAgentConfig;
 const logger = createLogger({ level: "info", stream: process.stdout });
-const spoilt = Number(corruptRuns);
+const corrupted = Number(corruptRuns);
 
 process.exitCode = await runService(
   (signal) =>
@@ -22,12 +22,12 @@ process.exitCode = await runService(
       logger,
       isHostTried: trial === "tried",
       onReady: (_agent, { healthUrl }) => console.log(`ready ${healthUrl ?? ""}`),
-      ...(spoilt === 0
+      ...(corrupted === 0
         ? {}
         : {
             sandbox: corruptSandbox(
               { supports, run: (pkg, options) => runIsolated(pkg, { isolation: config.isolation, ...options }) },
-              spoilt,
+              corrupted,
               join(config.dataDir, "spoilt-runs"),
             ),
           }),

@@ -3,7 +3,7 @@ import { isQuorateError, untilAborted } from "@quorate/core";
 /** The event that a process sends when a command fails. */
 export type FailedEvent = { readonly type: "failed"; readonly code: string; readonly message: string };
 
-export function failureOf(error: unknown): FailedEvent {
+export function toFailedEvent(error: unknown): FailedEvent {
   return {
     type: "failed",
     code: isQuorateError(error) ? error.code : "UNEXPECTED",
@@ -28,7 +28,7 @@ export async function serveCommands<Command, Event extends { readonly type: stri
       .then(() => run(command))
       .catch((error: unknown) => {
         console.error(error);
-        return failureOf(error);
+        return toFailedEvent(error);
       })
       .then((event) => void owner.send?.(event));
   });
@@ -39,7 +39,7 @@ export async function serveCommands<Command, Event extends { readonly type: stri
 }
 
 /** Serializes a process's settings, with bigints as `{"$bigint": "…"}`. */
-export function writeSettings(settings: object): string {
+export function serializeSettings(settings: object): string {
   const text = JSON.stringify(
     settings,
     (_key, value) => (typeof value === "bigint" ? { $bigint: value.toString() } : value),
@@ -48,7 +48,7 @@ export function writeSettings(settings: object): string {
   return `${text}\n`;
 }
 
-/** Parses what {@link writeSettings} produced. */
+/** Parses what {@link serializeSettings} produced. */
 export function parseSettings<T>(text: string): T {
   return JSON.parse(text, (_key, value) =>
     typeof value === "object" && value !== null && typeof value.$bigint === "string" ? BigInt(value.$bigint) : value,

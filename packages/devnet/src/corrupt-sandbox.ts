@@ -14,9 +14,9 @@ export function corruptSandbox(sandbox: SandboxPort, runs: number, counterFile: 
     supports: (requirements) => sandbox.supports(requirements),
     async run(pkg, options) {
       const result = await sandbox.run(pkg, options);
-      const spoilt = existsSync(counterFile) ? Number(readFileSync(counterFile, "utf8")) : 0;
-      if (result.kind !== "ok" || spoilt >= runs) return result;
-      writeFileAtomicSync(counterFile, String(spoilt + 1));
+      const corrupted = existsSync(counterFile) ? Number(readFileSync(counterFile, "utf8")) : 0;
+      if (result.kind !== "ok" || corrupted >= runs) return result;
+      writeFileAtomicSync(counterFile, String(corrupted + 1));
       const output = Uint8Array.from(result.output);
       if (output.length > 0) output[output.length - 1] = (output.at(-1) as number) ^ 1;
       return { ...result, output };

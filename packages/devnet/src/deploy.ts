@@ -76,7 +76,7 @@ function rpcProvider(url: string): RpcProvider {
  */
 export async function deployMarket(rpcUrl: string, deploymentDir: string): Promise<Deployment> {
   const { chainId, fromBlock, account, deployModule } = await createDeployer(rpcUrl, deploymentDir);
-  const { jobMarket } = await deployModule(jobMarketModule, { JobMarket: windowsOn(chainId) });
+  const { jobMarket } = await deployModule(jobMarketModule, { JobMarket: getWindowLimits(chainId) });
   const tokens: Record<string, Address> = {};
   for (const { name, symbol } of TEST_TOKENS) {
     const parameters = { TestToken: { name, symbol, decimals: DECIMALS } };
@@ -106,7 +106,7 @@ export type QueryDeployment = {
  */
 export async function deployQueryMarket(rpcUrl: string, deploymentDir: string): Promise<QueryDeployment> {
   const { chainId, deployModule } = await createDeployer(rpcUrl, deploymentDir);
-  const { queryMarket } = await deployModule(queryMarketModule, { QueryMarket: windowsOn(chainId) });
+  const { queryMarket } = await deployModule(queryMarketModule, { QueryMarket: getWindowLimits(chainId) });
   const { sealedAnswerVerifier, scorecardVerifier } = await deployModule(developmentVerifiersModule, {});
   return {
     market: queryMarket as Address,
@@ -154,7 +154,7 @@ type Deployer = {
 };
 
 /** On a chain that the market considers real, it rejects windows under five minutes. */
-const windowsOn = (chainId: number): { readonly minWindow: number; readonly maxWindow: number } => ({
+const getWindowLimits = (chainId: number): { readonly minWindow: number; readonly maxWindow: number } => ({
   minWindow: chainId === 31_337 ? localWindows.min : 300,
   maxWindow: localWindows.max,
 });

@@ -10,9 +10,9 @@ import { assertCode, buildManifest, buildRequest, testAddress, testHash, until }
 import { corruptSandbox } from "./corrupt-sandbox.ts";
 import { startLocalMarket } from "./market.ts";
 import { createNarrator, formatMoney } from "./narrator.ts";
-import { moneyOf, type ObservedJob, summarizeJob } from "./observer.ts";
+import { getMoneyFlow, type ObservedJob, summarizeJob } from "./observer.ts";
 import { siblingModule, startActor, waitForLine } from "./processes.ts";
-import { stories } from "./stories.ts";
+import { scenarios } from "./stories.ts";
 
 const pkg: Package = { manifest: buildManifest(), files: new Map() };
 
@@ -24,7 +24,7 @@ function honestSandbox(output: string): SandboxPort {
   };
 }
 
-async function outputOf(sandbox: SandboxPort): Promise<string> {
+async function getOutput(sandbox: SandboxPort): Promise<string> {
   const result = await sandbox.run(pkg, { signal: new AbortController().signal });
   assert.equal(result.kind, "ok");
   return new TextDecoder().decode((result as { output: Uint8Array }).output);
@@ -39,16 +39,16 @@ function temporaryFolder(context: { after(clean: () => void): void }): string {
 test("the wrapper corrupts exactly the given number of results, even across a restart", async (context) => {
   const counter = join(temporaryFolder(context), "spoilt");
   const first = corruptSandbox(honestSandbox("42\n"), 2, counter);
-  assert.notEqual(await outputOf(first), "42\n");
+  assert.notEqual(await getOutput(first), "42\n");
   const restarted = corruptSandbox(honestSandbox("42\n"), 2, counter);
-  assert.notEqual(await outputOf(restarted), "42\n");
-  assert.equal(await outputOf(restarted), "42\n");
+  assert.notEqual(await getOutput(restarted), "42\n");
+  assert.equal(await getOutput(restarted), "42\n");
 });
 
 test("a corrupted result has the same length as the correct one", async (context) => {
   const counter = join(temporaryFolder(context), "spoilt");
-  const spoilt = await outputOf(corruptSandbox(honestSandbox("42\n"), 1, counter));
-  assert.equal(spoilt.length, 3);
+  const corrupted = await getOutput(corruptSandbox(honestSandbox("42\n"), 1, counter));
+  assert.equal(corrupted.length, 3);
 });
 
 function observedJob(): ObservedJob {
@@ -93,7 +93,7 @@ function observedJob(): ObservedJob {
 test("a job's money adds up: escrow and forfeited bonds equal payouts, settlement fee, refund and burn", () => {
   const { facts } = observedJob();
   assert.ok(facts.settled);
-  const flow = moneyOf({ ...facts, settled: facts.settled });
+  const flow = getMoneyFlow({ ...facts, settled: facts.settled });
   assert.deepEqual(flow, {
     escrow: 405n,
     lateBonds: 200n,
@@ -134,12 +134,12 @@ test("the narrative names who was paid what, and what became of bonds", () => {
 });
 
 test("every scenario has expected verdicts, and enough offers for its panel", () => {
-  for (const { name, wishes, verdicts, offers } of stories) {
+  for (const { name, wishes, verdicts, offers } of scenarios) {
     const places = (wishes.seats ?? 0) + (wishes.spares ?? 0) + (wishes.shadows ?? 0);
     assert.equal(Object.keys(verdicts).length, places, name);
     assert.ok(places <= offers, name);
   }
-  assert.equal(new Set(stories.map(({ name }) => name)).size, stories.length);
+  assert.equal(new Set(scenarios.map(({ name }) => name)).size, scenarios.length);
 });
 
 test("stopping an actor stops its children, and keeps its log", async (context) => {

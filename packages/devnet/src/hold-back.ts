@@ -1,7 +1,10 @@
-export type Out = NodeJS.WritableStream & { readonly isTTY?: boolean };
+export type OutputStream = NodeJS.WritableStream & { readonly isTTY?: boolean };
 
 /** Buffers output until `release` is called, so that two sets of scenarios can run at once without interleaving. */
-export function holdBack(out: Out): { readonly out: Pick<Out, "write" | "isTTY">; release(): void } {
+export function bufferOutput(out: OutputStream): {
+  readonly out: Pick<OutputStream, "write" | "isTTY">;
+  release(): void;
+} {
   let held: string[] | undefined = [];
   return {
     out: {

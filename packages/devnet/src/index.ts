@@ -1,5 +1,14 @@
 export { sumOfBalances, unaccountedMoney } from "./balances.ts";
 export { type Deployment, deployMarket, localWindows } from "./deploy.ts";
+export {
+  type Mishap,
+  moneyOf,
+  type RequesterTells,
+  runStories,
+  type StoriesSummary,
+  type Story,
+  stories,
+} from "./deprecated.ts";
 export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
 export {
   type LocalAgentConfig,
@@ -13,10 +22,10 @@ export {
 } from "./market.ts";
 export { createNarrator, formatMoney, type Narrator } from "./narrator.ts";
 export {
+  getMoneyFlow,
   type JobSummary,
   type JobTransaction,
   type MoneyFlow,
-  moneyOf,
   type ObservedJob,
   observeJobs,
   summarizeJob,
@@ -26,6 +35,6 @@ export { type Actor, siblingModule, startActor, waitForLine } from "./processes.
 export { connectRequester } from "./requester-client.ts";
 export type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
 export { type RunDevnetOptions, runDevnet } from "./run-devnet.ts";
-export { runStories, type StoriesSummary } from "./run-stories.ts";
-export { type Mishap, type Story, stories, WALL_TIME_MS } from "./stories.ts";
-export { listenToRequester, type RequesterTells } from "./tells.ts";
+export { runScenarios, type ScenariosSummary } from "./run-stories.ts";
+export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./stories.ts";
+export { listenToRequester, type RequesterEventQueue } from "./tells.ts";

@@ -8,7 +8,7 @@ import { createWalletClient, defineChain, http, type PublicClient, type WalletCl
 import { generatePrivateKey } from "viem/accounts";
 
 /** Creates a key in the CLI's layout: `keys/<name>.json`, with a passphrase file in the same state folder. */
-export async function makeKey(home: string, name: string): Promise<KeyAccount> {
+export async function createKey(home: string, name: string): Promise<KeyAccount> {
   mkdirSync(join(home, "keys"), { recursive: true, mode: 0o700 });
   const passphraseFile = join(home, "passphrase");
   if (!existsSync(passphraseFile)) {
@@ -24,7 +24,7 @@ export async function makeKey(home: string, name: string): Promise<KeyAccount> {
 }
 
 /** Creates a signing client for a market on the local chain. */
-export function marketClient({
+export function createSigningClient({
   rpc,
   client,
   chainId,

@@ -10,12 +10,12 @@ import { encodeProfile, signProfile } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
 import { type Deployment, deployMarket } from "./deploy.ts";
 import { createFaucet } from "./faucet.ts";
-import { makeKey, marketClient } from "./keys.ts";
+import { createKey, createSigningClient } from "./keys.ts";
 import { BUDGET, DEPOSIT, dollars, type Organization, organizations } from "./organizations.ts";
 import {
   type Actor,
-  type Casualty,
-  casualtiesOf,
+  type CrashedActor,
+  findCrashedActors,
   type Restartable,
   siblingModule,
   startActor,
@@ -83,7 +83,7 @@ export type LocalMarket = {
   /** An account's name, or its shortened address. */
   nameOf(account: Address): string;
   /** The processes that exited unexpectedly, each with the end of its log. */
-  casualties(): readonly Casualty[];
+  casualties(): readonly CrashedActor[];
   /** Stops every process. */
   stop(): Promise<void>;
 };
@@ -91,11 +91,11 @@ export type LocalMarket = {
 const START_TIMEOUT_MS = 60_000;
 
 /** Ether for each key's gas. */
-const ETHER = "10";
+const GAS_ETHER = "10";
 
-const AUTHORIZATION_S = 365 * 86_400;
+const AUTHORIZATION_LIFETIME_S = 365 * 86_400;
 
-const PROFILE_S = 30 * 86_400;
+const PROFILE_LIFETIME_S = 30 * 86_400;
 
 /**
  * Starts a local market: the chain, contracts, two relays, five providers and a requester. Each actor is a separate
@@ -163,24 +163,29 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     const tokens = Object.values(deployment.tokens);
     const faucet = createFaucet(client, ...tokens);
     const requesterHome = join(folder, "requester");
-    const requesterKeys = await makeKey(requesterHome, "requester");
+    const requesterKeys = await createKey(requesterHome, "requester");
     const keys = await Promise.all(
       organizations.map(async (organization) => {
         const home = join(folder, organization.slug);
-        return { organization, home, provider: await makeKey(home, "provider"), agent: await makeKey(home, "agent") };
+        return {
+          organization,
+          home,
+          provider: await createKey(home, "provider"),
+          agent: await createKey(home, "agent"),
+        };
       }),
     );
     await faucet.fund([
-      { account: requesterKeys.address, ether: ETHER, tokens: dollars(BUDGET) },
+      { account: requesterKeys.address, ether: GAS_ETHER, tokens: dollars(BUDGET) },
       ...keys.flatMap(({ provider, agent }) => [
-        { account: provider.address, ether: ETHER, tokens: dollars(DEPOSIT) },
-        { account: agent.address, ether: ETHER },
+        { account: provider.address, ether: GAS_ETHER, tokens: dollars(DEPOSIT) },
+        { account: agent.address, ether: GAS_ETHER },
       ]),
     ]);
     const { timestamp } = await client.getBlock();
     await Promise.all(
       keys.map(async ({ provider, agent }) => {
-        const market = marketClient({ rpc, client, ...deployment, account: provider });
+        const market = createSigningClient({ rpc, client, ...deployment, account: provider });
         for (const token of tokens) {
           await depositWithPermit(market, { token, amount: dollars(DEPOSIT) });
           await authorizeAgent(market, {
@@ -188,12 +193,12 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
             token,
             maxBondPerSeat: dollars(200),
             minCommitWindow: 10,
-            validUntil: Number(timestamp) + AUTHORIZATION_S,
+            validUntil: Number(timestamp) + AUTHORIZATION_LIFETIME_S,
           });
         }
       }),
     );
-    await depositWithPermit(marketClient({ rpc, client, ...deployment, account: requesterKeys }), {
+    await depositWithPermit(createSigningClient({ rpc, client, ...deployment, account: requesterKeys }), {
       token: deployment.token,
       amount: dollars(BUDGET),
     });
@@ -293,7 +298,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       foundingProviders,
       requester: { address: requesterKeys.address, home: requesterHome, process: requester },
       nameOf: (account) => names.get(account.toLowerCase()) ?? `${account.slice(0, 8)}…${account.slice(-4)}`,
-      casualties: () => casualtiesOf(actors),
+      casualties: () => findCrashedActors(actors),
       stop,
     };
   } catch (error) {
@@ -366,7 +371,7 @@ async function agentConfig(input: {
         prices: tokens.map((token) => ({ token, from: dollars(organization.price) })),
       },
       createdAt,
-      expiry: createdAt + PROFILE_S,
+      expiry: createdAt + PROFILE_LIFETIME_S,
     },
     provider,
     { chainId, market },

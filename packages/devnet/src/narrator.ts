@@ -2,11 +2,11 @@ import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/
 import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
 import pc from "picocolors";
 import { formatUnits } from "viem";
-import type { Out } from "./hold-back.ts";
-import { type MoneyFlow, moneyOf, type ObservedJob } from "./observer.ts";
+import type { OutputStream } from "./hold-back.ts";
+import { getMoneyFlow, type MoneyFlow, type ObservedJob } from "./observer.ts";
 import { DECIMALS } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
-import type { Story } from "./stories.ts";
+import type { Scenario } from "./stories.ts";
 
 /** Prints what happens on the local market. */
 export type Narrator = {
@@ -19,7 +19,7 @@ export type Narrator = {
   /** The heading of a scenario that isn't a job. */
   chapter(title: string, explanation: string): void;
   /** The heading of a job scenario. */
-  begin(story: Story, number: number, of: number): void;
+  begin(scenario: Scenario, number: number, of: number): void;
   /** What the requester did or saw. */
   tell(event: RequesterEvent): void;
   /** A fault that was injected on purpose. */
@@ -29,30 +29,30 @@ export type Narrator = {
 };
 
 export function createNarrator(
-  out: Pick<Out, "write" | "isTTY">,
-  nameOfAccount: (account: Address) => string,
+  out: Pick<OutputStream, "write" | "isTTY">,
+  getAccountName: (account: Address) => string,
 ): Narrator {
-  const colours = pc.createColors(out.isTTY === true);
+  const colors = pc.createColors(out.isTTY === true);
   const line = (text = ""): void => void out.write(`${text}\n`);
   const money = (amount: bigint | string): string => formatMoney(BigInt(amount));
-  const item = (label: string, text: string): void => line(`  ${colours.dim(label.padEnd(12))}${text}`);
+  const item = (label: string, text: string): void => line(`  ${colors.dim(label.padEnd(12))}${text}`);
   const chapter = (title: string, explanation: string): void => {
     line();
-    line(colours.bold(title));
+    line(colors.bold(title));
     for (const text of wrap(explanation, 100)) line(`  ${text}`);
   };
   let panel = new Map<string, string>();
 
   return {
-    step: (text) => line(`${colours.green("•")} ${text}`),
+    step: (text) => line(`${colors.green("•")} ${text}`),
     say: line,
     item,
     chapter,
-    begin(story, number, of) {
+    begin(scenario, number, of) {
       panel = new Map();
-      chapter(`Job ${number} of ${of}: ${story.title}`, story.explanation);
+      chapter(`Job ${number} of ${of}: ${scenario.title}`, scenario.explanation);
     },
-    mishap: (text) => item("mishap", colours.yellow(text)),
+    mishap: (text) => item("mishap", colors.yellow(text)),
     tell(event) {
       switch (event.type) {
         case "packed":
@@ -67,15 +67,15 @@ export function createNarrator(
         case "offer":
           item(
             "offer",
-            `${nameOfAccount(event.provider).padEnd(16)} ${money(event.price).padStart(8)}  ${event.accepted ? "" : "refused: "}${event.reasons.join("; ")}`,
+            `${getAccountName(event.provider).padEnd(16)} ${money(event.price).padStart(8)}  ${event.accepted ? "" : "refused: "}${event.reasons.join("; ")}`,
           );
           break;
         case "selected":
           for (const { provider, role, price } of event.chosen) {
-            item("chosen", `${nameOfAccount(provider).padEnd(16)} ${money(price).padStart(8)}  as ${role}`);
+            item("chosen", `${getAccountName(provider).padEnd(16)} ${money(price).padStart(8)}  as ${role}`);
           }
           for (const { provider, reasons } of event.refused)
-            item("not chosen", `${nameOfAccount(provider).padEnd(16)}           ${reasons.join("; ")}`);
+            item("not chosen", `${getAccountName(provider).padEnd(16)}           ${reasons.join("; ")}`);
           break;
         case "opened":
           item(
@@ -86,18 +86,18 @@ export function createNarrator(
         case "progress":
           for (const { provider, state } of event.panel) {
             if (panel.get(provider) !== state && state !== "waiting" && state !== "standby")
-              item(labels[state] ?? "seat", `${nameOfAccount(provider)} ${words[state] ?? state}`);
+              item(labels[state] ?? "seat", `${getAccountName(provider)} ${words[state] ?? state}`);
             panel.set(provider, state);
           }
           break;
         case "result":
           item(
             "result",
-            `${event.bytes.toLocaleString("en")} bytes from ${nameOfAccount(event.from)}, checked against the chain and ${event.ok ? "right" : colours.red("WRONG")}: ${event.summary}`,
+            `${event.bytes.toLocaleString("en")} bytes from ${getAccountName(event.from)}, checked against the chain and ${event.ok ? "right" : colors.red("WRONG")}: ${event.summary}`,
           );
           break;
         case "failed":
-          item("failed", colours.red(`${event.code}: ${event.message}`));
+          item("failed", colors.red(`${event.code}: ${event.message}`));
           break;
         case "ready":
         case "settled":
@@ -111,25 +111,25 @@ export function createNarrator(
       if (settled === undefined) return;
       item(
         "settled",
-        `${colours.bold(nameOf(JobStatus, settled.status))} by ${nameOfAccount(settled.carrier)}, in ${transactions.length} transactions, ${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
+        `${colors.bold(nameOf(JobStatus, settled.status))} by ${getAccountName(settled.carrier)}, in ${transactions.length} transactions, ${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
       );
       facts.terms.places.forEach(({ provider, price }, place) => {
         const result = settled.results[place];
         if (result === undefined) return;
         const verdict = nameOf(Verdict, result.verdict);
-        const colour =
+        const color =
           verdict === "Aligned" || verdict === "Standby"
-            ? colours.green
+            ? colors.green
             : verdict === "Fault" || verdict === "Late"
-              ? colours.red
-              : colours.yellow;
+              ? colors.red
+              : colors.yellow;
         item(
           "",
-          `${nameOfAccount(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ${colour(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
+          `${getAccountName(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ${color(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
         );
       });
-      const flow = moneyOf({ ...facts, settled });
-      for (const text of moneyLines(flow, nameOfAccount(settled.carrier))) item("money", text);
+      const flow = getMoneyFlow({ ...facts, settled });
+      for (const text of moneyLines(flow, getAccountName(settled.carrier))) item("money", text);
     },
   };
 

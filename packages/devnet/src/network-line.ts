@@ -3,7 +3,7 @@ import type { Address } from "viem";
 import type { LocalMarket } from "./market.ts";
 
 /** The `quorate network add` command that connects a user's own state folder to the local market. */
-export function networkLine(
+export function buildNetworkCommand(
   {
     rpc,
     deployment,

@@ -138,7 +138,7 @@ export type MoneyFlow = {
 };
 
 /** Accounts for a settled job's escrow and forfeited bonds. */
-export function moneyOf(facts: JobFacts & { readonly settled: NonNullable<JobFacts["settled"]> }): MoneyFlow {
+export function getMoneyFlow(facts: JobFacts & { readonly settled: NonNullable<JobFacts["settled"]> }): MoneyFlow {
   const { terms, settled, openings } = facts;
   const sumBonds = (fate: BondFate): bigint =>
     BigInt(settled.results.filter(({ verdict }) => getBondFate(verdict, openings.length > 0) === fate).length) *

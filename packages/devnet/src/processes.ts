@@ -154,14 +154,14 @@ export function startRestartable(
 }
 
 /** A process that exited unexpectedly. */
-export type Casualty = {
+export type CrashedActor = {
   readonly name: string;
   /** The end of its log. */
   readonly log: string;
 };
 
 /** Finds the actors that exited unexpectedly. */
-export function casualtiesOf(actors: readonly Actor[]): readonly Casualty[] {
+export function findCrashedActors(actors: readonly Actor[]): readonly CrashedActor[] {
   return actors
     .filter((actor) => !actor.alive())
     .map(({ name, logFile }) => ({ name, log: readFileSync(logFile, "utf8").slice(-1_500) }));

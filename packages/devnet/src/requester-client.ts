@@ -7,7 +7,7 @@ import { fileRunStore } from "@quorate/sdk/node";
 import { loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
-import { marketClient } from "./keys.ts";
+import { createSigningClient } from "./keys.ts";
 import type { RequesterConfig } from "./requester-events.ts";
 
 /** Creates the local requester's client, with the key and trust policy from its state folder. */
@@ -22,7 +22,7 @@ export async function connectJobClient(config: RequesterConfig, keyStore: Reques
   const client = createPublicClient({ transport: http(config.rpc), pollingInterval: 500 }) as PublicClient;
   const trust: unknown = JSON.parse(readFileSync(join(config.home, "trust.json"), "utf8"));
   return createJobClient({
-    client: marketClient({ ...config, client, account }),
+    client: createSigningClient({ ...config, client, account }),
     relays: createRelayClient({
       urls: [...config.relays],
       domain: { chainId: config.chainId, market: config.market },

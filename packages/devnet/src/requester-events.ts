@@ -1,6 +1,6 @@
 import type { Address, Hex } from "@quorate/core";
 import type { FailedEvent } from "./channel.ts";
-import type { Story } from "./stories.ts";
+import type { Scenario } from "./stories.ts";
 
 /** An event from the requester's process. Amounts are decimal strings in base units. */
 export type RequesterEvent =
@@ -43,7 +43,7 @@ export type RequesterEvent =
   | FailedEvent;
 
 /** A command for the requester's process. */
-export type RequesterCommand = { readonly type: "run"; readonly story: Story };
+export type RequesterCommand = { readonly type: "run"; readonly story: Scenario };
 
 /** Settings of the requester's process. */
 export type RequesterConfig = {

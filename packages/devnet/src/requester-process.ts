@@ -11,11 +11,11 @@ import { type JobClient, type RunEvent, runJob } from "@quorate/sdk/jobs";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { createLogger, runService } from "@quorate/service";
 import { bytesToHex, hexToBytes } from "viem";
-import { failureOf } from "./channel.ts";
+import { toFailedEvent } from "./channel.ts";
 import { findProgram } from "./programs/index.ts";
 import { connectJobClient } from "./requester-client.ts";
 import type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
-import { type Story, WALL_TIME_MS } from "./stories.ts";
+import { type Scenario, WALL_TIME_MS } from "./stories.ts";
 
 const config = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as RequesterConfig;
 
@@ -25,9 +25,9 @@ process.exitCode = await runService(
     const jobs: Promise<void>[] = [];
     process.channel?.ref();
     process.on("message", (command: RequesterCommand) => {
-      jobs.push(run(client, command.story, signal).catch(tellFailure));
+      jobs.push(run(client, command.story, signal).catch(emitFailure));
     });
-    tell({ type: "ready" });
+    emit({ type: "ready" });
     await untilAborted(signal);
     await Promise.allSettled(jobs);
     process.channel?.unref();
@@ -35,37 +35,37 @@ process.exitCode = await runService(
   { logger: createLogger({ level: "info", stream: process.stdout }), exit: (code) => process.exit(code) },
 );
 
-function tell(event: RequesterEvent): void {
+function emit(event: RequesterEvent): void {
   process.send?.(event);
 }
 
-function tellFailure(error: unknown): void {
+function emitFailure(error: unknown): void {
   console.error(error);
-  tell(failureOf(error));
+  emit(toFailedEvent(error));
 }
 
-async function run(base: JobClient, story: Story, signal: AbortSignal): Promise<void> {
-  const program = findProgram(story.program);
+async function run(base: JobClient, scenario: Scenario, signal: AbortSignal): Promise<void> {
+  const program = findProgram(scenario.program);
   const { manifest: own, files } = await program.build();
   const manifest = { ...own, limits: { ...own.limits, wallTimeMs: WALL_TIME_MS } };
-  const { mishap } = story;
+  const { mishap } = scenario;
   const client: JobClient = {
     ...base,
     makePackage(parameters) {
       const prepared = makePackage(parameters);
       const { blocks, cid } = prepared.encrypted;
       const bytes = blocks.reduce((sum, block) => sum + block.bytes.length, 0);
-      tell({ type: "packed", files: [...files.keys()], bytes, blocks: blocks.length, cid });
+      emit({ type: "packed", files: [...files.keys()], bytes, blocks: blocks.length, cid });
       return prepared;
     },
   };
   const { jobId, from, bytes } = await runJob(
     client,
-    { package: { manifest, files }, options: { ...story.wishes, token: config.token }, label: story.title },
+    { package: { manifest, files }, options: { ...scenario.wishes, token: config.token }, label: scenario.title },
     {
       signal,
-      minOffers: story.offers,
-      onEvent: tellEvent,
+      minOffers: scenario.offers,
+      onEvent: forwardEvent,
       async confirm({ jobId, selection }) {
         if (mishap?.kind === "garbage-key")
           await sealGarbage(client.keyStore, jobId, selection, config.organizations[mishap.organization] as Hex);
@@ -73,28 +73,28 @@ async function run(base: JobClient, story: Story, signal: AbortSignal): Promise<
       },
     },
   );
-  tell({ type: "result", jobId, from, bytes: bytes.length, ...(await program.check(bytes)) });
+  emit({ type: "result", jobId, from, bytes: bytes.length, ...(await program.check(bytes)) });
 }
 
 /** Forwards an SDK event as JSON. */
-function tellEvent(event: RunEvent): void {
-  if (event.type === "requested") tell({ type: "requested", jobId: event.jobId });
+function forwardEvent(event: RunEvent): void {
+  if (event.type === "requested") emit({ type: "requested", jobId: event.jobId });
   else if (event.type === "offer" && event.offer.kind === "offer") {
     const { offer, judgement } = event.offer;
     const { accepted, reasons } = judgement;
-    tell({ type: "offer", provider: offer.provider, price: String(offer.price), accepted, reasons });
+    emit({ type: "offer", provider: offer.provider, price: String(offer.price), accepted, reasons });
   } else if (event.type === "selected") {
     const { chosen, refused } = event.selection;
-    tell({
+    emit({
       type: "selected",
       chosen: chosen.map(({ offer, role }) => ({ provider: offer.provider, role, price: String(offer.price) })),
       refused: refused.map(({ offer, reasons }) => ({ provider: offer.provider, reasons })),
     });
-  } else if (event.type === "opened") tell({ type: "opened", jobId: event.jobId, escrow: String(event.opened.escrow) });
+  } else if (event.type === "opened") emit({ type: "opened", jobId: event.jobId, escrow: String(event.opened.escrow) });
   else if (event.type === "status") {
     const panel = event.view.panel.map(({ provider, role, state }) => ({ provider, role, state }));
-    tell({ type: "progress", status: event.view.statusName, panel });
-  } else if (event.type === "settled") tell({ type: "settled", jobId: event.jobId, status: "settled" });
+    emit({ type: "progress", status: event.view.statusName, panel });
+  } else if (event.type === "settled") emit({ type: "settled", jobId: event.jobId, status: "settled" });
 }
 
 /**

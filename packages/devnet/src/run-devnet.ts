@@ -1,18 +1,18 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, isQuorateError, shellWord } from "@quorate/core";
-import { holdBack, type Out } from "./hold-back.ts";
+import { bufferOutput, type OutputStream } from "./hold-back.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
-import { networkLine } from "./network-line.ts";
-import type { Casualty } from "./processes.ts";
-import type { QuerySide } from "./queries/query-side.ts";
+import { buildNetworkCommand } from "./network-line.ts";
+import type { CrashedActor } from "./processes.ts";
+import type { QueryServices } from "./queries/query-side.ts";
 import type { QueriesSummary } from "./queries/run-query-stories.ts";
-import { runStories, type StoriesSummary } from "./run-stories.ts";
-import { startWebSide, type WebSide } from "./web-side.ts";
+import { runScenarios, type ScenariosSummary } from "./run-stories.ts";
+import { startWebApp, type WebApp } from "./web-side.ts";
 
 /** The outcome of the job and query scenarios. */
-export type DevnetSummary = StoriesSummary & Partial<QueriesSummary>;
+export type DevnetSummary = ScenariosSummary & Partial<QueriesSummary>;
 
 export type RunDevnetOptions = {
   /** The folder for all its files. */
@@ -26,7 +26,7 @@ export type RunDevnetOptions = {
   /** Whether to run the demo scenarios. */
   readonly withStories: boolean;
   /** Where the narrative goes. */
-  readonly out: Out;
+  readonly out: OutputStream;
   /** Injects faults. Default: none. */
   readonly rig?: MarketRig;
 };
@@ -36,14 +36,14 @@ export type RunDevnetOptions = {
  * processes are always stopped.
  *
  * @returns The scenarios' summary, or undefined without scenarios.
- * @throws What {@link startLocalMarket} and {@link runStories} throw. If the market stays up, a scenario's failure is
+ * @throws What {@link startLocalMarket} and {@link runScenarios} throw. If the market stays up, a scenario's failure is
  *   thrown at the end.
  */
 export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal): Promise<DevnetSummary | undefined> {
   const { out } = options;
   let nameOf = (account: Address): string => account;
-  const nameOfAccount = (account: Address): string => nameOf(account);
-  const narrator = createNarrator(out, nameOfAccount);
+  const getAccountName = (account: Address): string => nameOf(account);
+  const narrator = createNarrator(out, getAccountName);
   const began = performance.now();
   // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
   const market = await startLocalMarket({
@@ -52,8 +52,8 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     signal,
     onStep: narrator.step,
   });
-  let side: QuerySide | undefined;
-  let web: WebSide | undefined;
+  let services: QueryServices | undefined;
+  let web: WebApp | undefined;
   try {
     nameOf = market.nameOf;
     narrator.step(
@@ -61,9 +61,9 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     );
     let failure: unknown;
     // Someone may already be using the market, so a failed scenario doesn't stop it.
-    const told = async <T>(stories: Promise<T>): Promise<T | undefined> => {
+    const told = async <T>(scenarios: Promise<T>): Promise<T | undefined> => {
       try {
-        return await stories;
+        return await scenarios;
       } catch (error) {
         if (options.once || signal.aborted || !isQuorateError(error)) throw error;
         failure ??= error;
@@ -82,19 +82,19 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         end.throwIfAborted();
         tell.step(text);
       };
-      side = await queries.startQuerySide(market, options.port + FIRST_DOMAIN_PORT, PEOPLE, onStep);
-      addQueryMarket(market, side.site.market);
+      services = await queries.startQueryServices(market, options.port + FIRST_DATA_PROVIDER_PORT, PEOPLE, onStep);
+      addQueryMarket(market, services.site.market);
       if (!options.withStories) return undefined;
-      const players = await queries.startQueryPlayers(market, side, onStep);
-      return told(queries.runQueryStories({ ...side, ...players }, tell, end));
+      const players = await queries.startQueryActors(market, services, onStep);
+      return told(queries.runQueryScenarios({ ...services, ...players }, tell, end));
     };
     let summary: DevnetSummary | undefined;
     if (options.withStories) {
       // Jobs mostly wait for blocks, so the queries run meanwhile and are printed afterward.
-      const later = holdBack(out);
-      const [jobs, questions] = await together(signal, (end) => [
-        told(runStories(market, narrator, end)).finally(later.release),
-        startQuestions(createNarrator(later.out, nameOfAccount), end),
+      const later = bufferOutput(out);
+      const [jobs, questions] = await runBoth(signal, (end) => [
+        told(runScenarios(market, narrator, end)).finally(later.release),
+        startQuestions(createNarrator(later.out, getAccountName), end),
       ]);
       if (jobs !== undefined) summary = { ...jobs, ...questions };
     } else {
@@ -102,25 +102,25 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     }
     if (!options.once) {
       narrator.say("");
-      const served = await startWebSide(market, side, options.port + WEB_PORT);
+      const served = await startWebApp(market, services, options.port + WEB_PORT);
       if (typeof served === "string") narrator.step(`skipping the web app: ${served}`);
       else web = served;
       narrator.step("the market stays up. Press Ctrl-C to stop everything");
       narrator.say(`  chain        ${market.rpc} (chain id ${market.deployment.chainId})`);
       narrator.say(`  market       ${market.deployment.market}`);
-      if (side !== undefined) narrator.say(`  questions    ${side.site.market}`);
+      if (services !== undefined) narrator.say(`  questions    ${services.site.market}`);
       for (const [symbol, token] of Object.entries(market.deployment.tokens))
         narrator.say(`  ${symbol.padEnd(11)}  ${token}`);
       for (const { url } of market.relays) narrator.say(`  relay        ${url}`);
       for (const { name, provider } of market.providers) narrator.say(`  provider     ${provider} (${name})`);
-      for (const { name, url, address } of Object.values(side?.providers ?? {})) {
+      for (const { name, url, address } of Object.values(services?.providers ?? {})) {
         narrator.say(`  domain       ${url} (${name}, ${address})`);
       }
-      for (const { name, code, file } of side?.visitors ?? []) {
+      for (const { name, code, file } of services?.visitors ?? []) {
         narrator.say(`  enrolment    ${code} for ${name}, whose ID details are in ${file}`);
       }
-      if (queries !== undefined && side !== undefined) {
-        const { settings, file } = queries.writeSiteSettings(market, side, web?.url);
+      if (queries !== undefined && services !== undefined) {
+        const { settings, file } = queries.writeSiteSettings(market, services, web?.url);
         narrator.say(`  accepts      ${JSON.stringify(settings.accepts)}`);
         narrator.say(`  your site    ${file} has these settings and a question to ask, for a site that checks proofs`);
       }
@@ -130,9 +130,9 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       narrator.say(
         `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ${shellWord(join(market.requester.home, "passphrase"))} account show`,
       );
-      narrator.say(`  your own key ${command} ${networkLine(market, side?.site.market)}`);
-      await stayUp(
-        () => [...market.casualties(), ...(side?.casualties() ?? []), ...(web?.casualties() ?? [])],
+      narrator.say(`  your own key ${command} ${buildNetworkCommand(market, services?.site.market)}`);
+      await waitForShutdown(
+        () => [...market.casualties(), ...(services?.casualties() ?? []), ...(web?.casualties() ?? [])],
         signal,
         narrator.say,
       );
@@ -142,13 +142,13 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   } finally {
     narrator.step("stopping everything");
     await web?.stop();
-    await side?.stop();
+    await services?.stop();
     await market.stop();
   }
 }
 
 /** Runs both to completion. If one fails, the other is stopped before the error is rethrown. */
-async function together<A, B>(
+async function runBoth<A, B>(
   signal: AbortSignal,
   start: (end: AbortSignal) => readonly [Promise<A>, Promise<B>],
 ): Promise<readonly [A, B]> {
@@ -175,7 +175,7 @@ function addQueryMarket({ folder, requester }: LocalMarket, queryMarket: Address
 /** The payroll's size, large enough that the guessing attack has many candidates. */
 const PEOPLE = 1_000;
 /** The chain takes the first port, and the two relays the next ones. */
-const FIRST_DOMAIN_PORT = 3;
+const FIRST_DATA_PROVIDER_PORT = 3;
 /** After the data providers. */
 const WEB_PORT = 5;
 
@@ -189,11 +189,11 @@ async function loadQueries(): Promise<typeof import("./queries/index.ts") | unde
   }
 }
 
-const LOOK_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** Waits for the signal, and reports any process that exits meanwhile. */
-async function stayUp(
-  casualties: () => readonly Casualty[],
+async function waitForShutdown(
+  casualties: () => readonly CrashedActor[],
   signal: AbortSignal,
   say: (text: string) => void,
 ): Promise<void> {
@@ -205,7 +205,7 @@ async function stayUp(
       say(`  ${name} stopped unexpectedly. Its log ends with:\n${log}`);
     }
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, LOOK_MS);
+      const timer = setTimeout(resolve, POLL_INTERVAL_MS);
       signal.addEventListener(
         "abort",
         () => {

@@ -3,20 +3,20 @@ import { getQuarantine, getStanding } from "@quorate/sdk";
 import { unaccountedMoney } from "./balances.ts";
 import type { LocalMarket, Provider } from "./market.ts";
 import type { Narrator } from "./narrator.ts";
-import { type JobSummary, moneyOf, type ObservedJob, observeJobs, summarizeJob } from "./observer.ts";
+import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "./observer.ts";
 import { dollars } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
-import { type Story, stories } from "./stories.ts";
-import { listenToRequester, type RequesterTells } from "./tells.ts";
+import { type Scenario, scenarios } from "./stories.ts";
+import { listenToRequester, type RequesterEventQueue } from "./tells.ts";
 
 /** The outcome of the job scenarios. */
-export type StoriesSummary = {
+export type ScenariosSummary = {
   readonly jobs: readonly JobSummary[];
   /** Money that appeared or vanished, in base units. It's "0" unless something is wrong. */
   readonly conservation: string;
 };
 
-const STORY_TIMEOUT_MS = 240_000;
+const SCENARIO_TIMEOUT_MS = 240_000;
 const CLAIM_TIMEOUT_MS = 180_000;
 
 /**
@@ -25,23 +25,23 @@ const CLAIM_TIMEOUT_MS = 180_000;
  * @returns A summary that an independent observer read from the chain.
  * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
-export async function runStories(
+export async function runScenarios(
   market: LocalMarket,
   narrator: Narrator,
   signal: AbortSignal,
-): Promise<StoriesSummary> {
+): Promise<ScenariosSummary> {
   const { client, deployment } = market;
   const requester = listenToRequester(market);
   await requester.until("ready", 60_000, signal);
   const summaries: JobSummary[] = [];
-  for (const [index, story] of stories.entries()) {
-    narrator.begin(story, index + 1, stories.length);
-    const result = await runStory(market, requester, story, narrator, signal);
+  for (const [index, scenario] of scenarios.entries()) {
+    narrator.begin(scenario, index + 1, scenarios.length);
+    const result = await runScenario(market, requester, scenario, narrator, signal);
     const job = await observe(market, result.jobId);
-    narrator.end(job, story.name);
+    narrator.end(job, scenario.name);
     narrator.tell(result);
-    checkStory(market, story, job);
-    summaries.push(summarizeJob(story.name, job));
+    checkScenario(market, scenario, job);
+    summaries.push(summarizeJob(scenario.name, job));
   }
   await expectReinstated(market, narrator, signal);
   const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
@@ -49,14 +49,15 @@ export async function runStories(
   return { jobs: summaries, conservation: unaccounted.toString() };
 }
 
-async function runStory(
+async function runScenario(
   market: LocalMarket,
-  requester: RequesterTells,
-  story: Story,
+  requester: RequesterEventQueue,
+  scenario: Scenario,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<Extract<RequesterEvent, { type: "result" }>> {
-  const silent = story.mishap?.kind === "goes-silent" ? providerOf(market, story.mishap.organization) : undefined;
+  const silent =
+    scenario.mishap?.kind === "goes-silent" ? getProvider(market, scenario.mishap.organization) : undefined;
   let mishap: Promise<void> | undefined;
   const stopListening = requester.listen((event) => {
     // The result is printed after the settlement that it's checked against.
@@ -66,14 +67,14 @@ async function runStory(
       mishap = silent.kill();
     }
   });
-  if (story.mishap?.kind === "garbage-key") {
-    narrator.mishap(`the customer sends ${providerOf(market, story.mishap.organization).name} a broken key`);
+  if (scenario.mishap?.kind === "garbage-key") {
+    narrator.mishap(`the customer sends ${getProvider(market, scenario.mishap.organization).name} a broken key`);
   }
   try {
-    requester.send({ type: "run", story });
-    await requester.until("settled", STORY_TIMEOUT_MS, signal);
-    const result = await requester.until("result", STORY_TIMEOUT_MS, signal);
-    expect(result.ok, story.name, `the result is wrong: ${result.summary}`);
+    requester.send({ type: "run", story: scenario });
+    await requester.until("settled", SCENARIO_TIMEOUT_MS, signal);
+    const result = await requester.until("result", SCENARIO_TIMEOUT_MS, signal);
+    expect(result.ok, scenario.name, `the result is wrong: ${result.summary}`);
     return result;
   } finally {
     stopListening();
@@ -92,9 +93,9 @@ async function observe({ client, deployment }: LocalMarket, jobId: Hex): Promise
   return job;
 }
 
-function checkStory(market: LocalMarket, story: Story, { facts, transactions }: ObservedJob): void {
+function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transactions }: ObservedJob): void {
   const { settled } = facts;
-  expect(settled !== undefined, story.name, "the job is not settled");
+  expect(settled !== undefined, scenario.name, "the job is not settled");
   if (settled === undefined) return;
   const found = Object.fromEntries(
     facts.terms.places.map(({ provider }, place) => [
@@ -105,20 +106,20 @@ function checkStory(market: LocalMarket, story: Story, { facts, transactions }: 
   );
   const sorted = (record: Readonly<Record<string, string>>): string => JSON.stringify(Object.entries(record).sort());
   expect(
-    sorted(found) === sorted(story.verdicts),
-    story.name,
-    `verdicts are ${JSON.stringify(found)}, expected ${JSON.stringify(story.verdicts)}`,
+    sorted(found) === sorted(scenario.verdicts),
+    scenario.name,
+    `verdicts are ${JSON.stringify(found)}, expected ${JSON.stringify(scenario.verdicts)}`,
   );
   const { length: count } = transactions;
   expect(
-    story.transactions === undefined || story.transactions === count,
-    story.name,
-    `it took ${count} transactions, expected ${story.transactions}: ${transactions.map(({ events }) => events.join("+")).join(", ")}`,
+    scenario.transactions === undefined || scenario.transactions === count,
+    scenario.name,
+    `it took ${count} transactions, expected ${scenario.transactions}: ${transactions.map(({ events }) => events.join("+")).join(", ")}`,
   );
-  const { escrow, lateBonds, paid, carrierFee, refunded, burnt } = moneyOf({ ...facts, settled });
+  const { escrow, lateBonds, paid, carrierFee, refunded, burnt: burned } = getMoneyFlow({ ...facts, settled });
   expect(
-    escrow + lateBonds === paid + carrierFee + refunded + burnt,
-    story.name,
+    escrow + lateBonds === paid + carrierFee + refunded + burned,
+    scenario.name,
     "the money of the job does not add up",
   );
 }
@@ -146,16 +147,16 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
   narrator.step(`${provider.name} is off probation and has its bond of $${dollars(200) / dollars(1)} back`);
 }
 
-function providerOf(market: LocalMarket, slug: string): Provider {
+function getProvider(market: LocalMarket, slug: string): Provider {
   const provider = market.providers.find((candidate) => candidate.slug === slug);
   if (provider === undefined) throw new FatalError("EXPECTATION_FAILED", `No organization is called ${slug}.`);
   return provider;
 }
 
-function expect(condition: boolean, story: string, message: string): void {
+function expect(condition: boolean, scenario: string, message: string): void {
   if (!condition)
     throw new FatalError(
       "EXPECTATION_FAILED",
-      `${story}: ${message}. See the logs of the processes in the market's folder.`,
+      `${scenario}: ${message}. See the logs of the processes in the market's folder.`,
     );
 }

@@ -3,7 +3,7 @@ import type { JobWishes } from "@quorate/sdk";
 import { dollars } from "./organizations.ts";
 
 /** A fault that the local market injects into a job. */
-export type Mishap =
+export type Fault =
   /** The provider's process is killed right after the award, and restarted after the job. */
   | { readonly kind: "goes-silent"; readonly organization: string }
   /** The requester's client seals garbage to this provider instead of the package key. */
@@ -13,7 +13,7 @@ export type Mishap =
 export const WALL_TIME_MS = 20_000;
 
 /** A job scenario: what is requested, what goes wrong, and the expected outcome. */
-export type Story = {
+export type Scenario = {
   /** Name in the summary. */
   readonly name: string;
   /** A one-line title. */
@@ -25,7 +25,7 @@ export type Story = {
   readonly wishes: Omit<JobWishes, "token">;
   /** The providers that make offers. The panel is chosen once all of them have. */
   readonly offers: number;
-  readonly mishap?: Mishap;
+  readonly mishap?: Fault;
   /** The number of transactions that the job must take, if it's deterministic. */
   readonly transactions?: number;
   /** The expected verdict by provider. Providers that aren't listed must not be on the panel. */
@@ -54,7 +54,7 @@ const reinstatement = {
 } as const;
 
 /** The job scenarios, in order. */
-export const stories: readonly Story[] = [
+export const scenarios: readonly Scenario[] = [
   {
     name: "caught",
     title: "Two of three providers must agree, and one of them lies",
@@ -92,7 +92,7 @@ export const stories: readonly Story[] = [
     verdicts: { ember: "Aligned", aurora: "Aligned", borealis: "Reported" },
   },
   ...[1, 2, 3].map(
-    (turn): Story => ({
+    (turn): Scenario => ({
       ...reinstatement,
       name: `shadow-${turn}`,
       explanation:

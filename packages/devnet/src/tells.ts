@@ -4,7 +4,7 @@ import type { Actor } from "./processes.ts";
 import type { RequesterCommand, RequesterEvent } from "./requester-events.ts";
 
 /** A process's events, queued until they're read. */
-export type Tells<Command extends object, Event extends { readonly type: string }> = {
+export type EventQueue<Command extends object, Event extends { readonly type: string }> = {
   send(command: Command): void;
   listen(listener: (event: Event) => void): () => void;
   until<T extends Event["type"]>(
@@ -22,7 +22,7 @@ export type Tells<Command extends object, Event extends { readonly type: string 
 export function listenTo<Command extends object, Event extends { readonly type: string }>(
   actor: Actor,
   name: string,
-): Tells<Command, Event> {
+): EventQueue<Command, Event> {
   const waiting: Event[] = [];
   const listeners = new Set<(event: Event) => void>();
   let wake: () => void = () => {};
@@ -71,9 +71,9 @@ export function listenTo<Command extends object, Event extends { readonly type: 
 }
 
 /** The events from a local market's requester. */
-export type RequesterTells = Tells<RequesterCommand, RequesterEvent>;
+export type RequesterEventQueue = EventQueue<RequesterCommand, RequesterEvent>;
 
 /** Listens to a local market's requester. */
-export function listenToRequester(market: LocalMarket): RequesterTells {
+export function listenToRequester(market: LocalMarket): RequesterEventQueue {
   return listenTo(market.requester.process, "The requester");
 }

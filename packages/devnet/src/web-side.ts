@@ -2,13 +2,20 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LocalMarket } from "./market.ts";
 import { DECIMALS } from "./organizations.ts";
-import { type Actor, type Casualty, casualtiesOf, siblingModule, startActor, waitForServer } from "./processes.ts";
-import type { QuerySide } from "./queries/query-side.ts";
+import {
+  type Actor,
+  type CrashedActor,
+  findCrashedActors,
+  siblingModule,
+  startActor,
+  waitForServer,
+} from "./processes.ts";
+import type { QueryServices } from "./queries/query-side.ts";
 
 /** The running web app. */
-export type WebSide = {
+export type WebApp = {
   readonly url: string;
-  casualties(): readonly Casualty[];
+  casualties(): readonly CrashedActor[];
   stop(): Promise<void>;
 };
 
@@ -20,12 +27,12 @@ const START_TIMEOUT_MS = 60_000;
  * @returns The running app, or the reason if its package is missing or not built.
  * @throws FatalError `ACTOR_NOT_READY`, `PORT_IN_USE`.
  */
-export async function startWebSide(
+export async function startWebApp(
   market: LocalMarket,
-  side: QuerySide | undefined,
+  services: QueryServices | undefined,
   port: number,
-): Promise<WebSide | string> {
-  const missing = await whyMissing();
+): Promise<WebApp | string> {
+  const missing = await explainMissingApp();
   if (missing !== undefined) return missing;
   const { deployment, folder, relays, rpc } = market;
   const config = {
@@ -36,13 +43,13 @@ export async function startWebSide(
         chainId: deployment.chainId,
         rpc: [rpc],
         market: deployment.market,
-        ...(side === undefined
+        ...(services === undefined
           ? {}
-          : { queryMarket: side.site.market, verifiers: side.site.verifiers, demo: side.demo }),
+          : { queryMarket: services.site.market, verifiers: services.site.verifiers, demo: services.demo }),
         tokens: Object.entries(deployment.tokens).map(([symbol, address]) => ({ address, symbol, decimals: DECIMALS })),
         relays: relays.map(({ url }) => url),
         foundingProviders: market.foundingProviders ?? [],
-        domains: Object.values(side?.providers ?? {}).map(({ url }) => url),
+        domains: Object.values(services?.providers ?? {}).map(({ url }) => url),
         fromBlock: deployment.fromBlock,
         confirmations: 1,
       },
@@ -64,14 +71,14 @@ export async function startWebSide(
   try {
     const [actor] = actors as [Actor];
     const url = await waitForServer(actor, "listening ", port, START_TIMEOUT_MS);
-    return { url, casualties: () => casualtiesOf(actors), stop };
+    return { url, casualties: () => findCrashedActors(actors), stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function whyMissing(): Promise<string | undefined> {
+async function explainMissingApp(): Promise<string | undefined> {
   try {
     const { siteFolder } = await import("@quorate/web");
     return existsSync(join(siteFolder, "index.html"))

@@ -114,7 +114,7 @@ export async function runHere(
   const printed = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
   const into = (chunks: Buffer[]) => ({ isTTY, write: (text: string | Uint8Array) => chunks.push(Buffer.from(text)) });
   const code = await run(["--home", home, "--passphrase-file", file, ...args], (json) =>
-    createOutput({ json, stdout: into(printed.stdout), stderr: into(printed.stderr), colours: false }),
+    createOutput({ json, stdout: into(printed.stdout), stderr: into(printed.stderr), colors: false }),
   ).finally(() => rmSync(file));
   return { code, stdout: Buffer.concat(printed.stdout), stderr: Buffer.concat(printed.stderr).toString("utf8") };
 }

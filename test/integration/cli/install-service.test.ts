@@ -9,7 +9,7 @@ import { assertCode, testAddress } from "@quorate/testkit";
 import { createContext } from "../../../packages/cli/src/context.ts";
 import { install } from "../../../packages/cli/src/install-service.ts";
 import { createOutput } from "../../../packages/cli/src/output.ts";
-import { unitText } from "../../../packages/cli/src/service-unit.ts";
+import { renderUnit } from "../../../packages/cli/src/service-unit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate services "));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -31,7 +31,7 @@ function verify(name: string, text: string, ...options: string[]): void {
 }
 
 test("a unit of the system runs as the folder's owner, sees its passphrase alone, and writes to its folder only", () => {
-  const text = unitText({ ...unit, passphraseFile: join(folder, "pass phrase"), uid: 1_000 });
+  const text = renderUnit({ ...unit, passphraseFile: join(folder, "pass phrase"), uid: 1_000 });
   const written = `${folder}/the \\"best\\" 100%% of $HOME`;
   for (const line of [
     `ExecStart=/usr/bin/env --home "${written.replace("$", "$$$$")}" --passphrase-file "\${CREDENTIALS_DIRECTORY}/passphrase"`,
@@ -48,14 +48,14 @@ test("a unit of the system runs as the folder's owner, sees its passphrase alone
 });
 
 test("a unit of the user's own needs no rights of root", () => {
-  const text = unitText({ ...unit, passphraseFile: join(folder, "pass phrase") });
+  const text = renderUnit({ ...unit, passphraseFile: join(folder, "pass phrase") });
   assert.ok(text.includes(` --passphrase-file "${folder}/pass phrase"\n`), text);
   assert.doesNotMatch(text, /User=|Protect|network-online/);
   verify("quorate-mine.service", text, "--user");
 });
 
 test("a path that would begin another setting is refused", async () => {
-  await assertCode(() => unitText({ ...unit, folders: ["/home/a\nUser=root"], uid: 1_000 }), "USAGE_SERVICE");
+  await assertCode(() => renderUnit({ ...unit, folders: ["/home/a\nUser=root"], uid: 1_000 }), "USAGE_SERVICE");
 });
 
 test("a service is installed with its passphrase beside it, and what is there is replaced only when told", async () => {

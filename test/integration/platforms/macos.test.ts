@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { availableIsolations, checkHost } from "@quorate/sandbox/node";
-import { noteRunning, readRunning } from "../../../packages/cli/src/provider-files.ts";
+import { readRunning, recordRunning } from "../../../packages/cli/src/provider-files.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { pretendPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 
@@ -38,7 +38,7 @@ test("a process that has reused a killed agent's ID isn't taken for the agent", 
     assert.deepEqual([file, ...args], ["/bin/ps", "-o", "lstart=", "-p", String(process.pid)]);
     return started;
   });
-  noteRunning(home, "http://127.0.0.1:9");
+  recordRunning(home, "http://127.0.0.1:9");
   assert.equal(readRunning(home)?.pid, process.pid);
   started = "Tue Mar  3 10:00:00 2026\n";
   assert.equal(readRunning(home), undefined);

@@ -6,7 +6,7 @@ import type { FileReport } from "@quorate/sdk/node";
 import { Command } from "commander";
 import { withPackageOptions } from "../../../packages/cli/src/job/options.ts";
 import { FLAG_SPELLING } from "../../../packages/cli/src/job-files.ts";
-import { readingOf } from "../../../packages/cli/src/table-options.ts";
+import { parseTableOptions } from "../../../packages/cli/src/table-options.ts";
 import { withPreparedTables } from "../../../packages/sdk/src/load/ready-tables.ts";
 
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
@@ -44,7 +44,7 @@ export async function preview(
     ["table.csv", typeof file === "string" ? utf8(file) : file],
   ]);
   try {
-    const table = { ...readingOf(options), columns: settingsOf(options.column ?? []) };
+    const table = { ...parseTableOptions(options), columns: settingsOf(options.column ?? []) };
     const pkg = await withPreparedTables({ manifest, files }, program, { table }, { spelling: FLAG_SPELLING });
     const sent = pkg.files.get("table.csv") as Uint8Array;
     // Most variants of a table reach the program as the same bytes.

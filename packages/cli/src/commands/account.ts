@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action, lazyAction } from "../action.ts";
 import { rememberKey, writeConfig } from "../config.ts";
-import { keyAddress, keyFile, keyNames, newKeyFile, readableKeys } from "../key-files.ts";
+import { keyFile, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "../key-files.ts";
 
 const funds = () => import("../funds.ts");
 
@@ -51,7 +51,7 @@ export function accountCommand(command: Command): void {
     .description("list your keys")
     .action(
       action(async ({ config, home, output }) => {
-        const keys = readableKeys(home, output.warn);
+        const keys = listReadableKeys(home, output.warn);
         output.result(
           { default: config.account, keys },
           keys.length === 0
@@ -66,13 +66,13 @@ export function accountCommand(command: Command): void {
     .description("choose the default key")
     .action(
       action(async ({ config, home, output }, name: string) => {
-        if (!keyNames(home).includes(name)) {
+        if (!listKeyNames(home).includes(name)) {
           throw new FatalError(
             "CONFIG_UNKNOWN_ACCOUNT",
-            `There is no key "${name}". Known: ${keyNames(home).join(", ") || "none"}. Use one of them, or make it with quorate account new ${name}.`,
+            `There is no key "${name}". Known: ${listKeyNames(home).join(", ") || "none"}. Use one of them, or make it with quorate account new ${name}.`,
           );
         }
-        const address = keyAddress(home, name);
+        const address = readKeyAddress(home, name);
         writeConfig(home, { ...config, account: name });
         output.result({ account: name }, [`Commands now sign with ${name} (${address}).`]);
       }),

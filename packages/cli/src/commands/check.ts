@@ -16,7 +16,14 @@ import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { type OutOptions, requirePlace, requireRoom, saveFiles, saveResult, withOut } from "../job/save-result.ts";
+import {
+  type OutOptions,
+  requireDestination,
+  requireWritableFile,
+  saveFiles,
+  saveResult,
+  withOutOptions,
+} from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
 import { readTrust } from "../trust-file.ts";
 
@@ -36,11 +43,11 @@ type CheckOptions = OutOptions & {
 /** Certificates can contain the whole program and its data. */
 const MAX_CERTIFICATE_BYTES = 256 * 1_048_576;
 /** A longer result would push the verdict off the screen. */
-const MOST_SHOWN = 10_000;
+const MAX_SHOWN_BYTES = 10_000;
 
 /** `quorate check`: verifies a certificate. It needs no key, account or job. */
 export function checkCommand(command: Command): void {
-  withOut(command)
+  withOutOptions(command)
     .argument("<file>", "certificate as a file or link, or the ID of a public job")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "nodes of its chain (default: your network's)")
@@ -59,7 +66,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { output, signal } = context;
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
-  const [{ readTextFile }, { previewApart }, { SHARED, writeWhole }, { badge }, { withInterpreter }] =
+  const [{ readTextFile }, { previewApart }, { SHARED, writeFileAtomicSync }, { badge }, { withInterpreter }] =
     await Promise.all([
       import("../json-file.ts"),
       import("../preview.ts"),
@@ -67,9 +74,9 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
       import("../badge.ts"),
       import("@quorate/runtimes"),
     ]);
-  requireRoom(options);
+  requireDestination(options);
   const required = await parseRequirements(options);
-  if (options.badge !== undefined) requirePlace(options.badge);
+  if (options.badge !== undefined) requireWritableFile(options.badge);
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
   if (/^0x[0-9a-f]*$/i.test(file) && file.length < 66 && !existsSync(file))
@@ -81,7 +88,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
           ? await readLink(file, signal)
           : readTextFile(file, "certificate", MAX_CERTIFICATE_BYTES),
       );
-  const { market, rpc } = await trusted(context, certificate, options);
+  const { market, rpc } = await resolveTrustedMarket(context, certificate, options);
   if (options.again === true) output.progress("running the program again here");
   const checked = await checkCertificate(certificate, {
     accepts: { chainId: certificate.chainId, market, ...required },
@@ -120,7 +127,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   }
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
-    writeWhole(options.badge, badge({ sentence, caveats }, settlement), SHARED);
+    writeFileAtomicSync(options.badge, badge({ sentence, caveats }, settlement), SHARED);
   }
   const found = { verdict, sentence, caveats, program, facts, title: title?.text, jobId, result, settlement, steps };
   output.result({ ...found, draw: checked.draw?.words, blocks, file: options.out }, [
@@ -136,7 +143,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     ),
     ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
     "",
-    options.out === undefined ? shown(result, pkg) : `The result is in ${options.out}.`,
+    options.out === undefined ? formatResult(result, pkg) : `The result is in ${options.out}.`,
     // A result can push the first line off the screen.
     "",
     `The verdict again: ${sentence}`,
@@ -177,8 +184,8 @@ async function parseRequirements({
 
 /** Anyone can build the certificate of a public job. */
 async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate> {
-  const { requesterOf } = await import("../requester.ts");
-  const requester = await requesterOf(context, { signs: false, watches: jobId });
+  const { getRequester } = await import("../requester.ts");
+  const requester = await getRequester(context, { signs: false, watches: jobId });
   try {
     return await requester.certify(jobId, { shows: "everything", signal: context.signal });
   } catch (error) {
@@ -198,7 +205,7 @@ async function readLink(link: string, signal: AbortSignal): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-function shown(result: Uint8Array, pkg: Package | undefined): string {
+function formatResult(result: Uint8Array, pkg: Package | undefined): string {
   const save = "Save it with --out.";
   const tasks = pkg?.manifest.tasks;
   if (tasks !== undefined) {
@@ -208,7 +215,7 @@ function shown(result: Uint8Array, pkg: Package | undefined): string {
   const { output, files } = readProgramResult(result);
   const names = files.size === 0 ? "" : `The program wrote ${[...files.keys()].join(", ")}. ${save}`;
   if (names !== "" && output.length === 0) return names;
-  if (output.length > MOST_SHOWN) return `The result has ${result.length} bytes. ${save}`;
+  if (output.length > MAX_SHOWN_BYTES) return `The result has ${result.length} bytes. ${save}`;
   try {
     const text = quoteLines(new TextDecoder("utf-8", { fatal: true }).decode(output));
     return `The result:\n${text}\n${names}`.trimEnd();
@@ -223,7 +230,7 @@ function quoteLines(text: string): string {
 }
 
 /** The market that the user trusts, and RPC endpoints for its chain. */
-async function trusted(
+async function resolveTrustedMarket(
   { config, options: { network: typed } }: Context,
   { chainId, market }: Certificate,
   options: CheckOptions,

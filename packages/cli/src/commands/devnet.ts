@@ -7,7 +7,7 @@ import { addRenamedOption } from "../deprecated-flags.ts";
 import { requirePart } from "../parts.ts";
 import { parsePorts } from "../ports.ts";
 import { chooseToken } from "../token.ts";
-import { parseAddress, parseWhole } from "../units.ts";
+import { parseAddress, parseInteger } from "../units.ts";
 
 type DevnetOptions = {
   readonly port: string;
@@ -29,7 +29,7 @@ export function devnetCommand(command: Command): void {
   addRenamedOption(start, new Option("--no-demo", "skip the demo scenarios"), "--no-stories", "demo").action(
     action(async ({ output, signal }, options: DevnetOptions) => {
       const port = parsePorts(options.port, "--port", 6);
-      const blockTimeMs = parseWhole(options.blockTime, "--block-time", 1_000, 60_000);
+      const blockTimeMs = parseInteger(options.blockTime, "--block-time", 1_000, 60_000);
       requirePart("market");
       // Imported lazily, because it pulls in Hardhat.
       const { runDevnet } = await import("@quorate/devnet");

@@ -9,21 +9,28 @@ import { initDomain } from "@quorate/domain";
 import { keyAccountFrom } from "@quorate/service";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../context.ts";
-import { domainData, writeDomainSettings } from "../domain-files.ts";
+import { dataProviderDataFolder, writeDataProviderSettings } from "../domain-files.ts";
 import { createOutput } from "../output.ts";
 import { importRecords } from "./domain-import.ts";
 import { writeMapping } from "./domain-mapping.ts";
 
 /** Creates a data provider without records, and captures its commands' output. */
-async function office(t: TestContext) {
+async function createDataProviderFixture(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-import-"));
   t.after(() => rmSync(home, { recursive: true }));
   const account = keyAccountFrom(testHash(1));
   const provider = testAddress(1);
   const attributes = [{ name: "income", unit: "EUR", scale: 2, signed: false, description: "" }];
   const definition = { version: 1, name: "payroll", history: false, attributes, scorecards: [] };
-  writeDomainSettings(home, { version: 1, provider, agentKey: "agent", name: "Works", offers: [] });
-  await initDomain({ dataDir: domainData(home), account, chainId: 1, market: testAddress(2), provider, definition });
+  writeDataProviderSettings(home, { version: 1, provider, agentKey: "agent", name: "Works", offers: [] });
+  await initDomain({
+    dataDir: dataProviderDataFolder(home),
+    account,
+    chainId: 1,
+    market: testAddress(2),
+    provider,
+    definition,
+  });
   const printed = { shown: "", logged: "" };
   const output = createOutput({
     json: false,
@@ -41,7 +48,7 @@ async function office(t: TestContext) {
 }
 
 /** A fake terminal that answers each prompt with the next line. */
-function typing(t: TestContext): string[] {
+function createFakeTerminal(t: TestContext): string[] {
   const lines: string[] = [];
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
@@ -54,7 +61,7 @@ function typing(t: TestContext): string[] {
 }
 
 test("a dry run shows what was parsed and stores nothing; answers are saved for the next import", async (t) => {
-  const { home, file, printed, take } = await office(t);
+  const { home, file, printed, take } = await createDataProviderFixture(t);
   const mapping = join(home, "columns.jsonc");
   const record =
     '"attribute": "income", "value": { "column": "income" }, "validFrom": { "column": "from" }, "validUntil": "2099-12-31", "budget": 5';
@@ -77,7 +84,7 @@ test("a dry run shows what was parsed and stores nothing; answers are saved for 
 });
 
 test("proposes a mapping and saves it once confirmed, so the next import takes one step", async (t) => {
-  const { file, printed, take } = await office(t);
+  const { file, printed, take } = await createDataProviderFixture(t);
   t.mock.getter(process, "stdin", () => new PassThrough());
   const datev = (pay: string): Buffer =>
     Buffer.from(
@@ -113,7 +120,7 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
 });
 
 test("mapping writes a file that import accepts, also for a US payroll", async (t) => {
-  const { home, file, context, printed, take } = await office(t);
+  const { home, file, context, printed, take } = await createDataProviderFixture(t);
   const rows = [
     "Employee ID,Employee Name,DOB,Passport No.,Annual Gross,Effective From,Effective To",
     '1001,"Sample, Ada",05/17/1990,X123456,"104,500.50",01/01/2026,12/31/2026',
@@ -137,8 +144,8 @@ for (const [format, text] of Object.entries({
   JSON: '[{"id":"E1","name":"M\x9fller","born":"03/04/1990","passport":"X1","income":"58.200"}]',
 }))
   test(`asks once in a terminal about what is ambiguous in a ${format} file`, async (t) => {
-    const { file, printed, take } = await office(t);
-    const lines = typing(t);
+    const { file, printed, take } = await createDataProviderFixture(t);
+    const lines = createFakeTerminal(t);
     writeFileSync(file, Buffer.from(text, "latin1"));
     lines.push("9", "2", "1", "2", "n");
     await assert.rejects(take(), { code: "USAGE_CONFIRM" });
@@ -152,7 +159,7 @@ for (const [format, text] of Object.entries({
   });
 
 test("rejects an end date at midnight with a time zone in a script, and the advice preserves the last day", async (t) => {
-  const { file, take } = await office(t);
+  const { file, take } = await createDataProviderFixture(t);
   writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01T00:00:00Z,2099-06-30T00:00:00Z\n");
   await assert.rejects(take({ yes: true }), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
   await assert.rejects(take({ timestamps: "day" }), /--timestamps day isn't valid/);
@@ -165,8 +172,8 @@ test("rejects an end date at midnight with a time zone in a script, and the advi
 });
 
 test("asks once in a terminal for the meaning and time zone of timestamps", async (t) => {
-  const { file, printed, take } = await office(t);
-  const lines = typing(t);
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
   writeFileSync(file, '[{"id":"E1","income":5,"from":"2025-12-31T23:00:00.000Z","until":"2099-06-29T22:00:00.000Z"}]');
   lines.push("1", "Berlin", "Europe/Berlin", "y");
   assert.match(await take(), /1 added/);
@@ -178,7 +185,7 @@ test("asks once in a terminal for the meaning and time zone of timestamps", asyn
 });
 
 test("reports what was read to a script before storing anything, without printing values", async (t) => {
-  const { file, printed, take } = await office(t);
+  const { file, printed, take } = await createDataProviderFixture(t);
   writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
   assert.match(await take({ yes: true }), /2 added/);
   const read =
@@ -191,14 +198,14 @@ test("reports what was read to a script before storing anything, without printin
 });
 
 test("rejects a possible totals row in a script, and asks about it every time in a terminal", async (t) => {
-  const { file, printed, take } = await office(t);
+  const { file, printed, take } = await createDataProviderFixture(t);
   writeFileSync(file, "id,income\nE1,10\nE2,20\nTotal,7\n");
   await assert.rejects(
     take({ yes: true }),
     /Is line 4 a total, or data\? Say which with --skip-lines 4 or --keep-lines 4/,
   );
   assert.match(await take({ yes: true, skipLines: ["4"] }), /Rows: 2\./);
-  const lines = typing(t);
+  const lines = createFakeTerminal(t);
   lines.push("2", "y");
   assert.match(await take(), /Rows: 3\./);
   assert.match(printed.logged, /line 4 counted as you said/);

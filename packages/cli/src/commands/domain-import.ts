@@ -8,16 +8,28 @@ import { type Answers, describeReport, withAnswer } from "@quorate/tables";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { accessOf, loadDomain } from "../domain-access.ts";
-import { domainFolder } from "../domain-files.ts";
+import { getDataAccess, loadDataProvider } from "../domain-access.ts";
+import { dataProviderFolder } from "../domain-files.ts";
 import { confirm } from "../job/panel.ts";
 import { readTextFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { type Decided, decidedOf, type SourceOptions, sourceOf, withSourceOptions } from "../records-source.ts";
+import {
+  type FormatChoices,
+  parseFormatChoices,
+  resolveSource,
+  type SourceOptions,
+  withSourceOptions,
+} from "../records-source.ts";
 import { createAsk } from "../table-doubts.ts";
-import { answersTo } from "../table-options.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
-import { PROPOSAL_OPTIONS, type ProposalOptions, propose, SOON_MS, withProposalOptions } from "./domain-mapping.ts";
+import { listAnswerOptions } from "../table-options.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
+import {
+  EXPIRY_WARNING_MS,
+  PROPOSAL_OPTIONS,
+  type ProposalOptions,
+  propose,
+  withProposalOptions,
+} from "./domain-mapping.ts";
 
 type ImportOptions = SourceOptions &
   ProposalOptions & {
@@ -66,24 +78,26 @@ export async function importRecords(context: Context, path: string, options: Imp
   const proposal = PROPOSAL_OPTIONS.find((name) => options[name] !== undefined);
   if (own !== undefined && proposal !== undefined)
     throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
-  let source = sourceOf(path, options);
-  const domain = await loadDomain();
+  let source = resolveSource(path, options);
+  const domain = await loadDataProvider();
   if (options.timeZone !== undefined && !domain.isTimeZone(options.timeZone))
     throw new FatalError(
       "USAGE_FORMAT",
       `--time-zone ${options.timeZone} isn't valid. Use a name such as Europe/Berlin.`,
     );
-  const access = await accessOf(context);
+  const access = await getDataAccess(context);
   const { datasets, questions } = await domain.domainStatus(access);
-  const dataset = datasetOf(datasets, options.dataset);
+  const dataset = selectDataset(datasets, options.dataset);
   const { definition } = dataset;
-  const answers = decidedOf(options);
+  const answers = parseFormatChoices(options);
   const ask = options.dryRun === true ? undefined : createAsk(context, options);
   const isAsking = ask !== undefined;
   /** Prompts until nothing in the file is ambiguous. */
-  const settle = async <T extends Pick<ImportInspection, "doubts">>(look: () => Promise<T>): Promise<T> => {
+  const resolveAmbiguities = async <T extends Pick<ImportInspection, "doubts">>(
+    summarize: () => Promise<T>,
+  ): Promise<T> => {
     for (;;) {
-      const seen = await look();
+      const seen = await summarize();
       const [doubt] = seen.doubts;
       if (ask === undefined || doubt === undefined) return seen;
       const value = doubt.option === "timeZone" ? await askTimeZone(context, doubt) : await ask(path, doubt);
@@ -93,12 +107,13 @@ export async function importRecords(context: Context, path: string, options: Imp
     }
   };
 
-  const file = options.mapping ?? join(domainFolder(context.home), `mapping-${dataset.dataset.slice(2, 10)}.jsonc`);
+  const file =
+    options.mapping ?? join(dataProviderFolder(context.home), `mapping-${dataset.dataset.slice(2, 10)}.jsonc`);
   const isProposed = own === undefined && (proposal !== undefined || !existsSync(file));
   let text: string;
   if (isProposed) {
-    const attribute = options.attribute ?? onlyAttributeOf(definition);
-    if (isAsking) await settle(async () => ({ doubts: await domain.readDoubts(source) }));
+    const attribute = options.attribute ?? getOnlyAttribute(definition);
+    if (isAsking) await resolveAmbiguities(async () => ({ doubts: await domain.readDoubts(source) }));
     const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
     const proposed = await propose(context, path, { ...options, ...said, attribute });
     for (const line of describeMapping(proposed)) output.step(line);
@@ -112,7 +127,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   const written = domain.parseImportMapping(text);
   const mapping = (): ImportMapping => ({ ...written, ...answers }) as ImportMapping;
   for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
-    if (typeof end === "string" && Date.parse(end) < Date.now() + SOON_MS)
+    if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
       output.warn(
         `These records are valid until ${end}. For questions about later days, change "validUntil" in ${file}.`,
       );
@@ -132,11 +147,11 @@ export async function importRecords(context: Context, path: string, options: Imp
   };
 
   /** Summarizes the source without anything that must stay out of logs. */
-  const look = async (): Promise<ImportInspection> => {
+  const summarize = async (): Promise<ImportInspection> => {
     output.progress("looking through the records");
-    const preview = await settle(() => domain.inspectRecords({ source, mapping: mapping(), definition }, signal)).catch(
-      advise,
-    );
+    const preview = await resolveAmbiguities(() =>
+      domain.inspectRecords({ source, mapping: mapping(), definition }, signal),
+    ).catch(advise);
     if (preview.read !== undefined) {
       // A database URL may contain a password.
       const name = source.format === "postgres" ? "query" : path;
@@ -147,7 +162,7 @@ export async function importRecords(context: Context, path: string, options: Imp
   };
 
   if (isAsking || options.dryRun === true) {
-    const preview = await look();
+    const preview = await summarize();
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Stderr ends up in logs, so the preview goes where the result would have gone.
@@ -156,18 +171,18 @@ export async function importRecords(context: Context, path: string, options: Imp
       });
       output.result({ ...preview, report }, [
         ...describe(preview),
-        `Would be stored: ${countsOf(report)}`,
-        ...peopleIn(report),
+        `Would be stored: ${describeCounts(report)}`,
+        ...describePeople(report),
         "Nothing was stored.",
       ]);
       return;
     }
     for (const line of describe(preview)) output.step(line);
     const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
-    for (const line of [countsOf(trial), ...peopleIn(trial)]) output.step(line);
+    for (const line of [describeCounts(trial), ...describePeople(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
     // A database query has no rows to skip, so in a script it runs only once.
-  } else if (source.format === "csv" || source.format === "json") await look();
+  } else if (source.format === "csv" || source.format === "json") await summarize();
   output.progress("importing records");
   const report = await domain
     .importRecords(
@@ -183,11 +198,11 @@ export async function importRecords(context: Context, path: string, options: Imp
   // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
-  const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof Decided] !== value);
-  if (isProposed || learned.length > 0) keep(context, file, text, Object.fromEntries(learned));
+  const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof FormatChoices] !== value);
+  if (isProposed || learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
   output.result(report, [
-    countsOf(report),
-    ...peopleIn(report),
+    describeCounts(report),
+    ...describePeople(report),
     ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
     ...((report.leftOut?.length ?? 0) > 10 ? ["More lines were left out. --json lists all of them."] : []),
     ...(report.subjects === 0
@@ -206,7 +221,7 @@ export async function importRecords(context: Context, path: string, options: Imp
 
 type Dataset = StateSummary["datasets"][number];
 
-function datasetOf(datasets: readonly Dataset[], named: string | undefined): Dataset {
+function selectDataset(datasets: readonly Dataset[], named: string | undefined): Dataset {
   const [found, ...others] = datasets.filter(
     ({ dataset, name }) => named === undefined || named === name || named.toLowerCase() === dataset,
   );
@@ -215,7 +230,7 @@ function datasetOf(datasets: readonly Dataset[], named: string | undefined): Dat
   throw new FatalError("DATASET_UNKNOWN", `Choose one of your datasets with --dataset: ${known}.`);
 }
 
-function onlyAttributeOf({ attributes }: Dataset["definition"]): string {
+function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
   const [name, ...others] = new Set(attributes.map((attribute) => attribute.name));
   if (name !== undefined && others.length === 0) return name;
   throw new FatalError(
@@ -245,21 +260,26 @@ function describeMapping({ subject, papers, records }: ImportMapping): readonly 
 }
 
 /** Describes the changes to people, and which of them need review. */
-function peopleIn({ newPapers = [], toEnrol = [], similar = [], notes = [] }: ImportReport): readonly string[] {
+function describePeople({
+  newPapers = [],
+  toEnrol: toEnroll = [],
+  similar = [],
+  notes = [],
+}: ImportReport): readonly string[] {
   const wordsOf = (part: string): string => part.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return [
     ...newPapers.map(({ reference, parts }) => `New ID details of ${reference}: ${parts.map(wordsOf).join(", ")}`),
-    ...(toEnrol.length === 0
+    ...(toEnroll.length === 0
       ? []
       : [
-          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate data-provider register: ${toEnrol.join(", ")}`,
+          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...notes,
   ];
 }
 
-function countsOf(report: {
+function describeCounts(report: {
   readonly rows: number;
   readonly added: number;
   readonly corrected: number;
@@ -314,7 +334,9 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportInspec
       lines.push(`${column}: ${invalid} ${invalid === 1 ? "cell isn't" : "cells aren't"} clearly a number`);
   }
   for (const doubt of doubts)
-    lines.push(`${doubt.question} ${doubt.option === "timeZone" ? "Name it with --time-zone." : answersTo(doubt)}`);
+    lines.push(
+      `${doubt.question} ${doubt.option === "timeZone" ? "Name it with --time-zone." : listAnswerOptions(doubt)}`,
+    );
   return lines;
 }
 
@@ -324,7 +346,7 @@ async function askTimeZone(
   { question, text }: ImportInspection["doubts"][number],
 ): Promise<string> {
   output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
-  const { isTimeZone } = await loadDomain();
+  const { isTimeZone } = await loadDataProvider();
   for (;;) {
     const prompt = "Time zone, such as Europe/Berlin, or UTC for the days as written: ";
     const typed = (await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal)).trim();
@@ -333,12 +355,12 @@ async function askTimeZone(
 }
 
 /** Saves the mapping and the file's format for the next import. The records are stored even if this fails. */
-function keep({ output }: Context, file: string, text: string, answers: Decided): void {
+function saveMapping({ output }: Context, file: string, text: string, answers: FormatChoices): void {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
   const names = Object.keys(answers).join(", ");
   const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
   try {
-    writeWhole(file, names === "" ? text : withMembers(text, answers), SHARED);
+    writeFileAtomicSync(file, names === "" ? text : withMembers(text, answers), SHARED);
     output.step(`saved ${what} for next time: ${file}`);
   } catch {
     output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);

@@ -3,8 +3,8 @@ import type { ImportMapping } from "@quorate/domain";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { loadDomain } from "../domain-access.ts";
-import { decidedOf, type SourceOptions, sourceOf, withSourceOptions } from "../records-source.ts";
+import { loadDataProvider } from "../domain-access.ts";
+import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "../records-source.ts";
 import { parseDay } from "../units.ts";
 
 /** Options that shape a proposed mapping. */
@@ -13,7 +13,7 @@ export const PROPOSAL_OPTIONS = ["attribute", "preset", "from", "until", "times"
 export type ProposalOptions = { readonly [O in (typeof PROPOSAL_OPTIONS)[number]]?: string };
 
 /** Records that expire this soon are probably a mistake. */
-export const SOON_MS: number = 60 * 86_400_000;
+export const EXPIRY_WARNING_MS: number = 60 * 86_400_000;
 
 export function mappingCommand(command: Command): void {
   const mapping = command
@@ -56,26 +56,26 @@ export async function propose(
   path: string,
   options: SourceOptions & ProposalOptions & { readonly attribute: string },
 ): Promise<ImportMapping> {
-  const { presets, proposeMapping, readColumns } = await loadDomain();
+  const { presets, proposeMapping, readColumns } = await loadDataProvider();
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
     throw new FatalError(
       "USAGE_FORMAT",
       `--preset ${options.preset} isn't valid. Use one of ${Object.keys(presets).join(", ")}.`,
     );
   const year = new Date().getFullYear();
-  const lastYear = new Date(Date.now() + SOON_MS).getFullYear();
-  const { preset, mapping } = proposeMapping(await readColumns(sourceOf(path, options)), {
+  const lastYear = new Date(Date.now() + EXPIRY_WARNING_MS).getFullYear();
+  const { preset, mapping } = proposeMapping(await readColumns(resolveSource(path, options)), {
     attribute: options.attribute,
     preset: options.preset as keyof typeof presets | undefined,
-    times: options.times === undefined ? undefined : timesOf(options.times),
+    times: options.times === undefined ? undefined : parseTimes(options.times),
     validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
     validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
   });
   output.step(`recognized the column names (preset: ${preset})`);
-  return { ...decidedOf(options), ...mapping } as ImportMapping;
+  return { ...parseFormatChoices(options), ...mapping } as ImportMapping;
 }
 
-function timesOf(typed: string): number {
+function parseTimes(typed: string): number {
   const { value, problem } = readNumber(typed);
   if (problem !== undefined || Number(value) <= 0)
     throw new FatalError("USAGE_FORMAT", `--times ${typed} ${problem ?? "isn't above 0."}`);

@@ -18,30 +18,30 @@ import { type Address, type Hex, isAddressEqual, keccak256, zeroAddress } from "
 import { action } from "../action.ts";
 import { chooseKeys, chooseProver, type ProverSettings } from "../choose-prover.ts";
 import type { Context } from "../context.ts";
-import { loadDomain } from "../domain-access.ts";
+import { loadDataProvider } from "../domain-access.ts";
 import {
-  type DomainSettings,
-  domainConfigOf,
-  domainData,
-  domainFolder,
-  findDomainSettings,
+  buildDataProviderConfig,
+  type DataProviderSettings,
+  dataProviderDataFolder,
+  dataProviderFolder,
+  findDataProviderSettings,
   type OfferSettings,
-  readDomainSettings,
-  writeDomainSettings,
+  readDataProviderSettings,
+  writeDataProviderSettings,
 } from "../domain-files.ts";
-import { ask, begin, type GuidedOptions, withGuide } from "../guided.ts";
+import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../guided.ts";
 import { readJsonFile } from "../json-file.ts";
-import { keyAddress, keyNames } from "../key-files.ts";
+import { listKeyNames, readKeyAddress } from "../key-files.ts";
 import { parsePort } from "../ports.ts";
-import { loadQueries, verifiersOf } from "../queries.ts";
-import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
-import { gasLevelOf, isRevoked, levelOf, supply } from "../supply.ts";
-import { chooseToken, type Token, usualAmounts } from "../token.ts";
+import { getAcceptedVerifiers, loadQueries } from "../queries.ts";
+import { findClockProblems, findRpcProblems, requireNoProblem } from "../setup-checks.ts";
+import { fundServer, getGasTarget, isRevoked, parseTarget } from "../supply.ts";
+import { chooseToken, getDefaultAmounts, type Token } from "../token.ts";
 import { parseAddress, parseDuration } from "../units.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
 /** `data-provider init` renews the signed profile. */
-const PROFILE_S = 180 * 86_400;
+const PROFILE_LIFETIME_S = 180 * 86_400;
 
 /** Gas that the server reserves per answer, at twice the current price. */
 const ANSWER_GAS = 720_000n;
@@ -76,18 +76,18 @@ type SetupOptions = Omit<InitOptions, "name"> & GuidedOptions & { readonly name?
 
 /** Registers `data-provider setup` and `init`. */
 export function setupCommands(command: Command): void {
-  withGuide(withDomainOptions(command.command("setup [definition]")))
+  withGuidedOptions(withDataProviderOptions(command.command("setup [definition]")))
     .description("become a data provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that people see")
     .option("--query-market <address>", "market for questions, if the chain has no known one")
     .action(action(setup));
-  withDomainOptions(command.command("init <definition>"))
+  withDataProviderOptions(command.command("init <definition>"))
     .description("describe your data, and make your server's key")
     .requiredOption("--name <text>", "name that people see")
     .action(action(init));
 }
 
-function withDomainOptions(command: Command): Command {
+function withDataProviderOptions(command: Command): Command {
   return command
     .option(
       "--verifier <circuit=address...>",
@@ -111,8 +111,8 @@ function withDomainOptions(command: Command): Command {
 
 async function init(context: Context, file: string, options: InitOptions): Promise<void> {
   const listed = Object.entries(context.network().network.verifierAddresses ?? {}).map((each) => each.join("="));
-  const { files, chores } = await makeDomain(context, file, { verifier: listed, ...options });
-  const made = { ...files, transactions: await send(context, chores) };
+  const { files, transactionsToSend } = await createDataProvider(context, file, { verifier: listed, ...options });
+  const made = { ...files, transactions: await sendAll(context, transactionsToSend) };
   context.output.result(made, [
     `Data provider ${made.provider}, agent ${made.agent}.`,
     `Dataset ${made.dataset}, registered on chain.`,
@@ -124,12 +124,12 @@ async function init(context: Context, file: string, options: InitOptions): Promi
 /** Sets up everything a data provider needs to answer queries, except the records. */
 async function setup(typed: Context, named: string | undefined, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
-  const known = findDomainSettings(home);
-  const kept = existsSync(keptDefinition(home)) ? keptDefinition(home) : undefined;
+  const known = findDataProviderSettings(home);
+  const kept = existsSync(getSavedDefinitionPath(home)) ? getSavedDefinitionPath(home) : undefined;
   const file =
     named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate data-provider setup FILE"));
   const definition = await readDefinition(file);
-  const context = await begin(typed, options, known?.provider, "domain");
+  const context = await beginSetup(typed, options, known?.provider, "domain");
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
   const verifier = await askVerifiers(
     context,
@@ -143,20 +143,30 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
       ? {
           price:
             options.price ??
-            (await ask(context, `Your price for an answer, in ${symbol}`, "--price", usualAmounts({ symbol }).price)),
+            (await ask(
+              context,
+              `Your price for an answer, in ${symbol}`,
+              "--price",
+              getDefaultAmounts({ symbol }).price,
+            )),
         }
       : {};
-  const { files, chores } = await makeDomain(context, file, { ...options, name, verifier, ...price });
+  const { files, transactionsToSend } = await createDataProvider(context, file, {
+    ...options,
+    name,
+    verifier,
+    ...price,
+  });
   const { provider, agent, dataset } = files;
-  (await loadDomain()).parseDomainConfig(domainConfigOf(context));
-  const problems = (await Promise.all([nodeProblems(context), clockProblems(context)])).flat();
+  (await loadDataProvider()).parseDomainConfig(buildDataProviderConfig(context));
+  const problems = (await Promise.all([findRpcProblems(context), findClockProblems(context)])).flat();
   for (const problem of problems) output.warn(`${problem}.`);
   const token = await chooseToken(context, options.token);
   const reader = await context.queryReader();
-  const offers = readDomainSettings(context.home).offers.filter((offer) =>
+  const offers = readDataProviderSettings(context.home).offers.filter((offer) =>
     isAddressEqual(offer.token as Address, token.address),
   );
-  const bond = offers.reduce((most, offer) => (BigInt(offer.bond) > most ? BigInt(offer.bond) : most), 0n);
+  const bond = offers.reduce((max, offer) => (BigInt(offer.bond) > max ? BigInt(offer.bond) : max), 0n);
   const found = await getAuthorization(reader, { provider, agent, token: token.address });
   if (isRevoked(found, Number((await reader.public.getBlock()).timestamp))) {
     throw new FatalError(
@@ -165,20 +175,20 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
     );
   }
   const gasPrice = await reader.public.getGasPrice();
-  await supply(
+  await fundServer(
     context,
     { reader, signer: () => context.querySigner() },
     provider,
     {
       agent,
       token,
-      bond: levelOf(options.deposit, "--deposit", token, [1n, bond * 10n]),
-      gas: gasLevelOf(reader.chainId, options.gas, ANSWER_GAS * gasPrice),
-      also: chores.map(({ words }) => words),
+      bond: parseTarget(options.deposit, "--deposit", token, [1n, bond * 10n]),
+      gas: getGasTarget(reader.chainId, options.gas, ANSWER_GAS * gasPrice),
+      also: transactionsToSend.map(({ description: words }) => words),
     },
     options,
   );
-  const transactions = await send(context, chores);
+  const transactions = await sendAll(context, transactionsToSend);
   requireNoProblem("Your data provider can't answer yet", problems);
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
@@ -188,8 +198,8 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
 }
 
 /** The dataset definition from the last setup, so that it needn't be given again. */
-function keptDefinition(home: string): string {
-  return join(domainFolder(home), "last-definition.json");
+function getSavedDefinitionPath(home: string): string {
+  return join(dataProviderFolder(home), "last-definition.json");
 }
 
 async function readDefinition(file: string): Promise<DatasetDefinition> {
@@ -205,7 +215,7 @@ async function askVerifiers(
   offers: readonly OfferSettings[],
 ): Promise<readonly string[]> {
   const all = [...named];
-  for (const [circuit, isNeeded] of Object.entries(circuitsOf(definition))) {
+  for (const [circuit, isNeeded] of Object.entries(getNeededCircuits(definition))) {
     if (!isNeeded || named.some((text) => text.startsWith(`${circuit}=`))) continue;
     const address =
       offers.findLast((offer) => offer.circuit === circuit)?.verifier ??
@@ -217,20 +227,20 @@ async function askVerifiers(
 }
 
 /** A transaction that still has to be sent. */
-type Chore = { readonly words: string; send(): Promise<{ readonly hash: Hex }> };
+type PlannedTransaction = { readonly description: string; send(): Promise<{ readonly hash: Hex }> };
 
-function send(context: Context, chores: readonly Chore[]): Promise<readonly Hex[]> {
+function sendAll(context: Context, transactionsToSend: readonly PlannedTransaction[]): Promise<readonly Hex[]> {
   return context.sending(async () => {
     const hashes: Hex[] = [];
-    for (const chore of chores) {
-      context.output.progress(`waiting for the chain to ${chore.words}`);
-      hashes.push((await chore.send()).hash);
+    for (const transaction of transactionsToSend) {
+      context.output.progress(`waiting for the chain to ${transaction.description}`);
+      hashes.push((await transaction.send()).hash);
     }
     return hashes;
   });
 }
 
-type DomainFiles = {
+type DataProviderFiles = {
   readonly provider: Address;
   readonly agent: Address;
   readonly dataset: Hex;
@@ -238,20 +248,20 @@ type DomainFiles = {
 };
 
 /** Writes a data provider's files, and returns the transactions still to be sent. Safe to interrupt and rerun. */
-async function makeDomain(
+async function createDataProvider(
   context: Context,
   file: string,
   options: InitOptions,
-): Promise<{ readonly files: DomainFiles; readonly chores: readonly Chore[] }> {
+): Promise<{ readonly files: DataProviderFiles; readonly transactionsToSend: readonly PlannedTransaction[] }> {
   const { home, output, signal } = context;
-  const { initDomain, signDomainProfile } = await loadDomain();
+  const { initDomain, signDomainProfile } = await loadDataProvider();
   const definition = await readDefinition(file);
   const token = await chooseToken(context, options.token);
   const lifetime = parseDuration(options.valid, "--valid");
   const grace = parseDuration(options.grace, "--grace");
   const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
-  const given = offersOf(options, definition, token);
-  const known = findDomainSettings(home);
+  const given = parseOffers(options, definition, token);
+  const known = findDataProviderSettings(home);
   const client = await context.querySigner();
   const provider = client.account.address;
   if (known !== undefined && !isAddressEqual(known.provider, provider)) {
@@ -273,29 +283,29 @@ async function makeDomain(
       `The agent's key is ${agentKey}, and no other key can decrypt its data. Leave out --agent-key.`,
     );
   }
-  if (!keyNames(home).includes(agentKey)) {
+  if (!listKeyNames(home).includes(agentKey)) {
     await context.createKey(agentKey);
     output.step(`made the agent's key ${agentKey}`);
   }
-  const agent = keyAddress(home, agentKey);
+  const agent = readKeyAddress(home, agentKey);
   const { chainId, market } = client;
   const definitionHash = (await loadQueries()).proofs.definitionHash(definition);
   const dataset = datasetIdOf(provider, definitionHash);
   const account = await context.account(agentKey);
   try {
-    await initDomain({ dataDir: domainData(home), account, chainId, market, provider, definition });
+    await initDomain({ dataDir: dataProviderDataFolder(home), account, chainId, market, provider, definition });
   } catch (error) {
     // A running agent locks the database, which only needs writing for a new dataset.
     const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
     if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
   }
-  const offers = offersWith(known?.offers ?? [], dataset, given, options);
-  const named = { name: options.name, agent, lifetimeS: PROFILE_S };
+  const offers = mergeOffers(known?.offers ?? [], dataset, given, options);
+  const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };
   const profile = await signDomainProfile(named, client.account, { chainId, market });
-  const settings: DomainSettings = {
+  const settings: DataProviderSettings = {
     ...known,
-    listen: listenOf(context, known?.listen, options),
-    health: healthOf(context, known?.health, options),
+    listen: resolveListenAddress(context, known?.listen, options),
+    health: resolveHealthAddress(context, known?.health, options),
     prover,
     version: 1,
     provider,
@@ -304,25 +314,28 @@ async function makeDomain(
     profile: encodeProfile(profile),
     offers,
   };
-  const settingsFile = writeDomainSettings(home, settings);
-  writeWhole(keptDefinition(home), `${JSON.stringify(definition, null, 2)}\n`);
+  const settingsFile = writeDataProviderSettings(home, settings);
+  writeFileAtomicSync(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);
 
-  const chores: Chore[] = [];
+  const transactionsToSend: PlannedTransaction[] = [];
   const registered = await readDataset(client, { dataset });
   if (isAddressEqual(registered.provider, zeroAddress)) {
     const what = { definition: definitionHash, grace, publisher: agent, signal };
-    chores.push({ words: "register your dataset", send: () => registerDataset(client, what) });
+    transactionsToSend.push({ description: "register your dataset", send: () => registerDataset(client, what) });
   } else if (!isAddressEqual(registered.publisher, agent)) {
     const what = { dataset, publisher: agent, signal };
-    chores.push({ words: "let the agent publish your dataset", send: () => setPublisher(client, what) });
+    transactionsToSend.push({
+      description: "let the agent publish your dataset",
+      send: () => setPublisher(client, what),
+    });
   }
-  const signing = await authorize(client, agent, token, settings.offers, lifetime, reserve, signal);
-  if (signing !== undefined) chores.push(signing);
-  return { files: { provider, agent, dataset, settings: settingsFile }, chores };
+  const signing = await planAuthorization(client, agent, token, settings.offers, lifetime, reserve, signal);
+  if (signing !== undefined) transactionsToSend.push(signing);
+  return { files: { provider, agent, dataset, settings: settingsFile }, transactionsToSend };
 }
 
 /** The transaction that lets the agent sign quotes with the offered bonds, unless it already can. */
-async function authorize(
+async function planAuthorization(
   client: MarketClient & { readonly account: { readonly address: Address } },
   agent: Address,
   token: Token,
@@ -330,9 +343,9 @@ async function authorize(
   lifetime: number,
   reserve: bigint | undefined,
   signal: AbortSignal,
-): Promise<Chore | undefined> {
+): Promise<PlannedTransaction | undefined> {
   const mine = offers.filter((offer) => isAddressEqual(offer.token as Address, token.address));
-  const maxBondPerSeat = mine.reduce((most, { bond }) => (BigInt(bond) > most ? BigInt(bond) : most), 0n);
+  const maxBondPerSeat = mine.reduce((max, { bond }) => (BigInt(bond) > max ? BigInt(bond) : max), 0n);
   const minCommitWindow = Math.min(...mine.map(({ window }) => window), 2 ** 32 - 1);
   const { timestamp } = await client.public.getBlock();
   const now = Number(timestamp);
@@ -345,7 +358,7 @@ async function authorize(
     const which = { provider: client.account.address, agent, token: token.address };
     if (reserve === undefined || (await getAgentReserve(client, which)) === reserve) return undefined;
     return {
-      words: `keep ${token.format(reserve)} in reserve`,
+      description: `keep ${token.format(reserve)} in reserve`,
       send: () => setAgentReserve(client, { agent, token: token.address, reserve, signal }),
     };
   }
@@ -358,10 +371,10 @@ async function authorize(
     ...(reserve === undefined ? {} : { reserve }),
     signal,
   };
-  return { words: `let the agent ${agent} sign for you`, send: () => authorizeAgent(client, what) };
+  return { description: `let the agent ${agent} sign for you`, send: () => authorizeAgent(client, what) };
 }
 
-function healthOf({ output }: Context, known: unknown, { healthPort }: InitOptions): unknown {
+function resolveHealthAddress({ output }: Context, known: unknown, { healthPort }: InitOptions): unknown {
   if (healthPort === undefined) return known ?? { host: defaults.host, port: 0 };
   return {
     host: defaults.host,
@@ -371,7 +384,7 @@ function healthOf({ output }: Context, known: unknown, { healthPort }: InitOptio
 }
 
 /** The saved listen address, overridden by the options. */
-function listenOf(
+function resolveListenAddress(
   { output }: Context,
   known: unknown,
   { host, port }: InitOptions,
@@ -388,7 +401,7 @@ function listenOf(
  * Merges a dataset's offers into the existing ones. Existing offers may have been edited, so only given options change
  * them.
  */
-function offersWith(
+function mergeOffers(
   known: readonly OfferSettings[],
   dataset: Hex,
   given: readonly Omit<OfferSettings, "dataset">[],
@@ -414,16 +427,20 @@ function offersWith(
   });
 }
 
-function circuitsOf({ attributes, scorecards }: DatasetDefinition): Readonly<Record<string, boolean>> {
+function getNeededCircuits({ attributes, scorecards }: DatasetDefinition): Readonly<Record<string, boolean>> {
   return { "sealed-answer": attributes.length > 0, scorecard: scorecards.length > 0 };
 }
 
 /** One offer for each circuit that the definition needs and that has a verifier. */
-function offersOf(options: InitOptions, definition: DatasetDefinition, token: Token): Omit<OfferSettings, "dataset">[] {
-  const price = token.parse(options.price ?? usualAmounts(token).price, "--price").toString();
-  const bond = token.parse(options.bond ?? usualAmounts(token).price, "--bond").toString();
+function parseOffers(
+  options: InitOptions,
+  definition: DatasetDefinition,
+  token: Token,
+): Omit<OfferSettings, "dataset">[] {
+  const price = token.parse(options.price ?? getDefaultAmounts(token).price, "--price").toString();
+  const bond = token.parse(options.bond ?? getDefaultAmounts(token).price, "--bond").toString();
   const window = parseDuration(options.window ?? defaults.window, "--window");
-  const needed = circuitsOf(definition);
+  const needed = getNeededCircuits(definition);
   const named = (options.verifier ?? []).map((text) => {
     const at = text.indexOf("=");
     const circuit = text.slice(0, Math.max(at, 0));
@@ -457,7 +474,7 @@ async function requireVerifier(
   verifier: Address,
 ): Promise<Hex> {
   const code = await client.public.getCode({ address: verifier });
-  const known = await verifiersOf(context.network().network);
+  const known = await getAcceptedVerifiers(context.network().network);
   const found = keccak256(code ?? "0x");
   if (known[circuit as keyof typeof known].some((hash) => hash === found)) return found;
   throw new FatalError(

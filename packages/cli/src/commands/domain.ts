@@ -4,47 +4,47 @@ import type { Command } from "commander";
 import { numberToHex } from "viem";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { accessOf, loadDomain } from "../domain-access.ts";
-import { domainConfigOf, readDomainSettings } from "../domain-files.ts";
+import { getDataAccess, loadDataProvider } from "../domain-access.ts";
+import { buildDataProviderConfig, readDataProviderSettings } from "../domain-files.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { warnUnlessReady } from "../read-health.ts";
-import { type PapersOptions, papersOf, withPapersOptions } from "../statement-options.ts";
+import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../statement-options.ts";
 import { parseDay, parseDuration } from "../units.ts";
 import { importCommand } from "./domain-import.ts";
 import { mappingCommand } from "./domain-mapping.ts";
 import { setupCommands } from "./domain-setup.ts";
 
-type RegisterOptions = PapersOptions & {
+type RegisterOptions = IdentityOptions & {
   readonly codeLife: string;
   readonly correct?: boolean;
   readonly new?: boolean;
 };
 
 /** `quorate data-provider`: answers queries about an organization's records. */
-export function domainCommand(command: Command): void {
+export function dataProviderCommand(command: Command): void {
   setupCommands(command);
   mappingCommand(command);
   importCommand(command);
 
-  withPapersOptions(command.command("register <reference>"))
+  withIdentityOptions(command.command("register <reference>"))
     .description("register a person who showed you an ID, and make their code")
     .option("--code-life <duration>", "how long the code is valid", "7d")
     .option("--correct", "correct the ID details: they have a new ID, or there was a typo")
     .option("--new", "it's another person, though a reference looks similar")
     .action(
       action(async (context, reference: string, options: RegisterOptions) => {
-        const papers = papersOf(options);
+        const papers = parseIdentityDocument(options);
         const codeLifeS = parseDuration(options.codeLife, "--code-life");
-        const { registerSubject } = await loadDomain();
+        const { registerSubject } = await loadDataProvider();
         const { code, expiry, person, isNew, isEnrolled } = await registerSubject({
-          ...(await accessOf(context)),
+          ...(await getDataAccess(context)),
           reference,
           papers,
           correct: options.correct,
           isNew: options.new,
           codeLifeS,
         });
-        const { provider, listen } = readDomainSettings(context.home);
+        const { provider, listen } = readDataProviderSettings(context.home);
         const { host = "127.0.0.1", port = 7_500 } = (listen ?? {}) as { host?: string; port?: number };
         const local = host === "127.0.0.1" && port !== 0 ? ` On this computer, that's http://${host}:${port}.` : "";
         context.output.result({ reference, code, expiry, person, isNew, isEnrolled }, [
@@ -66,8 +66,8 @@ export function domainCommand(command: Command): void {
     .description("correct a mistyped reference. The person's records, key and code stay")
     .action(
       action(async (context, reference: string, to: string) => {
-        const { renameSubject } = await loadDomain();
-        await renameSubject({ ...(await accessOf(context)), reference, to });
+        const { renameSubject } = await loadDataProvider();
+        await renameSubject({ ...(await getDataAccess(context)), reference, to });
         context.output.result({ reference: to, before: reference }, [
           `"${reference}" is "${to}" now. Nothing changes for this person. Correct the reference in your own system, too.`,
         ]);
@@ -79,9 +79,9 @@ export function domainCommand(command: Command): void {
     .description("publish changes. A running server does it by itself")
     .action(
       action(async (context) => {
-        const { publishOnce } = await loadDomain();
-        const account = await context.account(readDomainSettings(context.home).agentKey);
-        const published = await publishOnce(domainConfigOf(context), context.signal, {
+        const { publishOnce } = await loadDataProvider();
+        const account = await context.account(readDataProviderSettings(context.home).agentKey);
+        const published = await publishOnce(buildDataProviderConfig(context), context.signal, {
           account,
           logger: context.logger,
         }).catch((error: unknown) => {
@@ -109,7 +109,7 @@ export function domainCommand(command: Command): void {
     .action(action(start));
   installCommand(command).action(
     action((context, options: InstallOptions) =>
-      install(context, { name: "domain", key: readDomainSettings(context.home).agentKey }, options),
+      install(context, { name: "domain", key: readDataProviderSettings(context.home).agentKey }, options),
     ),
   );
 
@@ -118,19 +118,19 @@ export function domainCommand(command: Command): void {
     .description("show records, people, questions, and what needs your attention")
     .action(
       action(async (context) => {
-        const { domainStatus } = await loadDomain();
-        const status = await domainStatus(await accessOf(context));
-        const { datasets, subjects, enrolled, sharing, toEnrol, questions } = status;
+        const { domainStatus } = await loadDataProvider();
+        const status = await domainStatus(await getDataAccess(context));
+        const { datasets, subjects, enrolled, sharing, toEnrol: toEnroll, questions } = status;
         context.output.result(status, [
           ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
           `${subjects} people, ${enrolled} enrolled`,
           `Questions: ${Object.entries(questions)
             .map(([phase, count]) => `${count} ${phase}`)
             .join(", ")}`,
-          ...(toEnrol.length === 0
+          ...(toEnroll.length === 0
             ? []
             : [
-                `Their ID details became somebody else's, so nobody can ask about them: ${toEnrol.join(", ")}. If that was a mistake, import the right ones with --correct. If not, register them again and hand out the new codes.`,
+                `Their ID details became somebody else's, so nobody can ask about them: ${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. If not, register them again and hand out the new codes.`,
               ]),
           ...sharing.map(
             (group) =>
@@ -152,8 +152,8 @@ export function domainCommand(command: Command): void {
           options.since === undefined
             ? undefined
             : new Date(`${parseDay(options.since, "--since")}T00:00:00`).getTime() / 1_000;
-        const { auditLog } = await loadDomain();
-        const entries = await auditLog({ ...(await accessOf(context)), reference: options.subject, since });
+        const { auditLog } = await loadDataProvider();
+        const entries = await auditLog({ ...(await getDataAccess(context)), reference: options.subject, since });
         context.output.result(
           { entries },
           entries.length === 0
@@ -169,9 +169,9 @@ export function domainCommand(command: Command): void {
 
 async function start(context: Context): Promise<void> {
   const { output, signal } = context;
-  const { agentKey } = readDomainSettings(context.home);
-  const { runDomain } = await loadDomain();
-  await runDomain(domainConfigOf(context), signal, {
+  const { agentKey } = readDataProviderSettings(context.home);
+  const { runDomain } = await loadDataProvider();
+  await runDomain(buildDataProviderConfig(context), signal, {
     account: await context.account(agentKey),
     logger: createLogger({ level: "info", stream: process.stderr }),
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),

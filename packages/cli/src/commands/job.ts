@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { lazyAction } from "../action.ts";
 import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
-import { withOut } from "../job/save-result.ts";
+import { withOutOptions } from "../job/save-result.ts";
 import { withSecondPanelOptions } from "../job/second-panel.ts";
 
 const steps = () => import("../job/actions.ts");
@@ -11,7 +11,7 @@ const VERBOSE = ["--verbose", "show every offer, address and transaction"] as co
 
 /** `quorate job`: from a program to a verified result. */
 export function jobCommand(command: Command): void {
-  withOut(withPackageOptions(command.command("preview <program>")))
+  withOutOptions(withPackageOptions(command.command("preview <program>")))
     .description("try a program here for free, just as providers will run it")
     .action(lazyAction(async () => (await import("../job/result.ts")).previewJob));
 
@@ -21,7 +21,7 @@ export function jobCommand(command: Command): void {
     .action(lazyAction(async () => (await runs()).requestJob));
 
   withSecondPanelOptions(
-    withOut(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
+    withOutOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
   )
     .description("do it all in one go: try, request, pay, wait, get the result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
@@ -31,7 +31,7 @@ export function jobCommand(command: Command): void {
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).runProgram));
 
-  withOut(command.command("resume <job>"))
+  withOutOptions(command.command("resume <job>"))
     .description("continue a stopped job run, up to its result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("-y, --yes", "pay without asking first")
@@ -64,7 +64,7 @@ export function jobCommand(command: Command): void {
     .option(...VERBOSE)
     .action(lazyAction(async () => (await steps()).watchJob));
 
-  withOut(command.command("result <job>"))
+  withOutOptions(command.command("result <job>"))
     .description("get the result and check it against the chain")
     .option(
       "--wait <duration>",

@@ -6,8 +6,8 @@ import { lockState } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { loadDomain } from "../domain-access.ts";
-import { domainData } from "../domain-files.ts";
+import { loadDataProvider } from "../domain-access.ts";
+import { dataProviderDataFolder } from "../domain-files.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
 import { hasProvider } from "../provider-files.ts";
 import { parseDatabase, readWorkers, warnOfSharedDatabase } from "../workers-file.ts";
@@ -52,7 +52,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       "USAGE_MIGRATE",
       "--blocks is for a relay, and there's none here. Name its folder with --data.",
     );
-  const bucket = blocks === undefined ? undefined : bucketOf(blocks);
+  const bucket = blocks === undefined ? undefined : parseBucket(blocks);
   // Nothing is moved while any of the servers is running.
   for (const { folder, files } of servers)
     if (existsSync(folder)) for (const file of files) lockState(join(folder, file)).close();
@@ -87,10 +87,10 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
 }
 
 async function findServers(home: string, data: string | undefined): Promise<readonly Server[]> {
-  const [agent, domain, relay] = await Promise.all([loadAgent(), loadDomain(), import("@quorate/relay")]);
+  const [agent, domain, relay] = await Promise.all([loadAgent(), loadDataProvider(), import("@quorate/relay")]);
   const all: readonly Server[] = [
     { server: "provider", ...agent.agentHoldings(resolve(data ?? dataFolder(home))) },
-    { server: "data provider", ...domain.domainHoldings(resolve(data ?? domainData(home))) },
+    { server: "data provider", ...domain.domainHoldings(resolve(data ?? dataProviderDataFolder(home))) },
     { server: "relay", ...relay.relayHoldings(resolve(data ?? join(home, "relay"))) },
   ];
   const found = all.filter(
@@ -105,7 +105,7 @@ async function findServers(home: string, data: string | undefined): Promise<read
   );
 }
 
-function bucketOf(url: string): Bucket {
+function parseBucket(url: string): Bucket {
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_REGION: region } = process.env;
   if (!/^https?:\/\/[^@?#]+$/.test(url) || !URL.canParse(url))
     throw new FatalError("USAGE_MIGRATE", "--blocks isn't valid: write it like https://s3.example.com/bucket.");

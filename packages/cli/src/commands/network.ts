@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import { writeConfig } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import type { DeployOptions } from "../network/plan.ts";
 import type { NetworkOptions } from "../network/settings.ts";
 
@@ -98,7 +98,7 @@ export function networkCommand(command: Command): void {
     .action(
       action(async (typed, name: string | undefined) => {
         const { deployRegistry } = await import("../network/draw-registry.ts");
-        const context = on(typed, name);
+        const context = switchNetwork(typed, name);
         const registry = await deployRegistry(context);
         context.output.result(registry, [`The draw registry is at ${registry.address}.`]);
       }),
@@ -111,11 +111,13 @@ export function networkCommand(command: Command): void {
     .option("--web", "print the web app's config.json instead")
     .action(
       action(async (typed, name: string | undefined, options: { publicRpc?: string[]; web?: boolean }) => {
-        const { networkFileOf, requireUrls, webConfigOf } = await import("../network/file.ts");
-        const context = on(typed, name);
+        const { buildNetworkFile, requireUrls, buildWebConfig } = await import("../network/file.ts");
+        const context = switchNetwork(typed, name);
         const { publicRpc, web } = options;
         requireUrls(publicRpc, "--public-rpc");
-        const file = web ? await webConfigOf(context, publicRpc) : networkFileOf(context.network().network, publicRpc);
+        const file = web
+          ? await buildWebConfig(context, publicRpc)
+          : buildNetworkFile(context.network().network, publicRpc);
         context.output.result(file, JSON.stringify(file, null, 2).split("\n"));
       }),
     );
@@ -126,12 +128,12 @@ export function networkCommand(command: Command): void {
     .option("--rpc <url...>", "nodes to ask (default: the network's)")
     .action(
       action(async (context, name: string | undefined, { rpc }: Pick<NetworkOptions, "rpc">) => {
-        const { doubtOf, verifyBytecode } = await import("../network/verify.ts");
+        const { describeUnconfirmed, verifyBytecode } = await import("../network/verify.ts");
         const { requireUrls } = await import("../network/file.ts");
         requireUrls(rpc, "--rpc");
-        const network = { ...on(context, name).network().network, ...given({ rpc }) };
+        const network = { ...switchNetwork(context, name).network().network, ...omitUndefined({ rpc }) };
         const findings = await verifyBytecode(context, network);
-        const doubt = doubtOf(network, findings);
+        const doubt = describeUnconfirmed(network, findings);
         if (doubt !== undefined) throw new FatalError("BYTECODE_UNCHECKED", `${doubt}`);
         const hashes = Object.entries(network.verifiers ?? {}).map(
           ([circuit, all]) => `  ${circuit}  ${all.join(" ")}`,
@@ -150,8 +152,8 @@ export function networkCommand(command: Command): void {
 const PUBLIC_RPC = "nodes to name in the file. Anybody will see and use them (default: none)";
 
 /** The command's context, switched to the given network. */
-function on(context: Context, network: string | undefined): Context {
-  return createContext({ ...context.options, ...given({ network }) }, context.output, context.signal);
+function switchNetwork(context: Context, network: string | undefined): Context {
+  return createContext({ ...context.options, ...omitUndefined({ network }) }, context.output, context.signal);
 }
 
 function withChain(command: Command): Command {

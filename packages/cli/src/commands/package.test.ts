@@ -19,7 +19,7 @@ import { runPackage } from "@quorate/sandbox";
 import { createOutput } from "../output.ts";
 import { run } from "../program.ts";
 import { examples, findProject } from "../project.ts";
-import { packageOf } from "../ready-program.ts";
+import { loadPackage } from "../ready-program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate package "));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -46,7 +46,7 @@ function write(name: string, files: Readonly<Record<string, string | object>>): 
 for (const name of readdirSync(examples)) {
   test(`the example ${name} gives its expected result on the providers' engine`, async () => {
     const path = join(examples, name);
-    const result = await runPackage(await packageOf(path, {}, folder));
+    const result = await runPackage(await loadPackage(path, {}, folder));
     assert.ok(result.kind === "ok", JSON.stringify(result));
     const expected = readFileSync(join(path, findProject(path)?.expected ?? ""), "utf8");
     assert.equal(Buffer.from(result.output).toString(), expected);

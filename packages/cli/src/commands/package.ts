@@ -6,9 +6,9 @@ import type { Command } from "commander";
 import { action } from "../action.ts";
 import { previewJob } from "../job/result.ts";
 import { showPrices } from "../job/terms.ts";
-import { refuseUnusable } from "../preview.ts";
-import { examples, findProject, insideOf, PROJECT_FILE, type Project } from "../project.ts";
-import { packageOf } from "../ready-program.ts";
+import { checkStartup } from "../preview.ts";
+import { examples, findProject, PROJECT_FILE, type Project, resolveInside } from "../project.ts";
+import { loadPackage } from "../ready-program.ts";
 import { chooseToken } from "../token.ts";
 
 /** `quorate package`: creates, builds and tests projects, which hold a program, its data and its limits. */
@@ -78,7 +78,7 @@ export function packageCommand(command: Command): void {
         if (project === undefined) throw noProject(folder);
         const result = await previewJob(context, folder, options);
         if (project.expected === undefined) return;
-        const expected = insideOf(folder, project.expected, true);
+        const expected = resolveInside(folder, project.expected, true);
         const isThere = existsSync(expected);
         if (!isThere || !readFileSync(expected).equals(result)) {
           const found = isThere ? `The result differs from ${expected}.` : `There is no ${expected} yet.`;
@@ -98,8 +98,8 @@ export function packageCommand(command: Command): void {
       action(async (context, path: string = ".") => {
         const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
         if (isFolder && findProject(path) === undefined) throw noProject(path);
-        const pkg = await packageOf(path, {}, context.home, true);
-        await refuseUnusable(pkg, context.signal);
+        const pkg = await loadPackage(path, {}, context.home, true);
+        await checkStartup(pkg, context.signal);
         const { engine, limits } = pkg.manifest;
         const files = ownFiles(pkg).map((name) => {
           const bytes = pkg.files.get(name) as Uint8Array;
@@ -122,7 +122,7 @@ export function packageCommand(command: Command): void {
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, path: string = ".", { token }: { readonly token?: string }) => {
-        const pkg = await packageOf(path, {}, context.home, true);
+        const pkg = await loadPackage(path, {}, context.home, true);
         await showPrices(context, pkg, await chooseToken(context, token));
       }),
     );

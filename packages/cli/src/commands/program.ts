@@ -5,8 +5,8 @@ import type { Command } from "commander";
 import { isAddressEqual } from "viem";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { findAnyProgram, keepProgram, ownPrograms, removeProgram } from "../own-programs.ts";
-import { relaysOf } from "../relay-client.ts";
+import { findAnyProgram, listAddedPrograms, removeProgram, saveProgram } from "../own-programs.ts";
+import { getRelayClient } from "../relay-client.ts";
 
 /** `quorate program`: ready programs and programs published by others. */
 export function programCommand(command: Command): void {
@@ -15,9 +15,9 @@ export function programCommand(command: Command): void {
     .description("list ready programs, and the ones you added")
     .action(
       action(async ({ output, home }) => {
-        const own = await ownPrograms(home);
+        const own = await listAddedPrograms(home);
         const width = Math.max(...[...newestPrograms, ...own].map(({ name }) => name.length));
-        output.result({ programs: [...newestPrograms, ...own].map(facts) }, [
+        output.result({ programs: [...newestPrograms, ...own].map(toJsonView) }, [
           ...newestPrograms.map(({ name, title, version }) => `${name.padEnd(width)}  ${title} ${version}`),
           ...own.map(({ name, title, version, author }) => `${name.padEnd(width)}  ${title} ${version}, by ${author}`),
           "",
@@ -37,11 +37,11 @@ export function programCommand(command: Command): void {
           throw new FatalError("USAGE_PROGRAM", `You have no program ${name}. See: quorate program list`);
         }
         if (options.source !== true) {
-          output.result(facts(program), describe(program));
+          output.result(toJsonView(program), describe(program));
           return;
         }
         const source = await program.source();
-        if (output.json) output.result({ ...facts(program), source }, []);
+        if (output.json) output.result({ ...toJsonView(program), source }, []);
         else output.raw(utf8(source));
       }),
     );
@@ -68,10 +68,10 @@ export function programCommand(command: Command): void {
         const source = readTextFile(file, "program");
         const signer = await context.account();
         const program = await signProgram(about, source, signer);
-        await keepProgram(context.home, program);
-        const relays = await publishProgram(relaysOf(context), program, signer, { signal: context.signal });
+        await saveProgram(context.home, program);
+        const relays = await publishProgram(getRelayClient(context), program, signer, { signal: context.signal });
         const { name, version, author } = program;
-        context.output.result({ ...facts(program), relays }, [
+        context.output.result({ ...toJsonView(program), relays }, [
           `${name}@${version} is published, SHA-256 ${program.sha256}. Relays keep it for 45 days, so publish it again before then.`,
           `Others get it with: quorate program add ${name}@${version} --author ${author}`,
         ]);
@@ -85,8 +85,8 @@ export function programCommand(command: Command): void {
     .action(
       action(async (context, text: string, options: { readonly author?: string }) => {
         const program = await findPublished(context, text, options.author);
-        await keepProgram(context.home, program);
-        context.output.result(facts(program), [
+        await saveProgram(context.home, program);
+        context.output.result(toJsonView(program), [
           ...describe(program),
           `It's by ${program.author}. Nobody has reviewed it. Read it with quorate program show ${program.name} --source`,
         ]);
@@ -118,7 +118,7 @@ async function findPublished(context: Context, text: string, author: string | un
     if (isWanted(program)) return program;
     throw new FatalError("USAGE_PROGRAM", `${text} is by ${program.author}, not by ${wanted}. It wasn't added.`);
   }
-  const found = (await findPrograms(relaysOf(context), name, { signal: context.signal })).filter(
+  const found = (await findPrograms(getRelayClient(context), name, { signal: context.signal })).filter(
     (program) => (version === undefined || program.version === version) && isWanted(program),
   );
   const [newest] = found;
@@ -143,7 +143,7 @@ async function findPublished(context: Context, text: string, author: string | un
   return newest;
 }
 
-function facts(program: Program | PublishedProgram): Omit<Program, "source"> {
+function toJsonView(program: Program | PublishedProgram): Omit<Program, "source"> {
   const { source: _source, ...known } = program;
   if (!("file" in known)) return known;
   const { file: _file, ...rest } = known;

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
-import { withGuide } from "../guided.ts";
+import { withGuidedOptions } from "../guided.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { chooseJobId } from "../kept-jobs.ts";
-import { payIn } from "../pay-in.ts";
-import { sayResumed } from "../pay-once.ts";
+import { depositOnce } from "../pay-in.ts";
+import { reportResumed } from "../pay-once.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "../provider/agent-config.ts";
 import { agentCommand, requireProviderKey } from "../provider/agents.ts";
 import { earnings } from "../provider/earnings.ts";
@@ -15,17 +15,17 @@ import { init } from "../provider/init.ts";
 import { list } from "../provider/list.ts";
 import { start, stop } from "../provider/run.ts";
 import { setup } from "../provider/setup.ts";
-import { answerOf, status } from "../provider/status.ts";
+import { status, withRpcTimeout } from "../provider/status.ts";
 import { wouldTake } from "../provider/would-take.ts";
 import { readProvider } from "../provider-files.ts";
 import { chooseToken, readToken } from "../token.ts";
 
 /** How many journal entries are searched for a job ID prefix. */
-const MANY = 100_000;
+const MAX_SEARCHED_JOBS = 100_000;
 
 /** `quorate provider`: runs jobs for payment. */
 export function providerCommand(command: Command): void {
-  withGuide(command.command("setup"))
+  withGuidedOptions(command.command("setup"))
     .description("become a provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that customers see")
     .option("--price <amount>", "your price for a job")
@@ -53,11 +53,11 @@ export function providerCommand(command: Command): void {
         const value = token.parse(amount, "The deposit");
         requireProviderKey(context);
         const client = await context.signer();
-        const paid = await payIn(context, client, token, value, client.account.address);
+        const paid = await depositOnce(context, client, token, value, client.account.address);
         context.output.result({ ...paid, amount: value }, [
           `Deposited ${token.format(value)} for bonds.`,
           `Transaction ${paid.hash}`,
-          ...sayResumed(paid),
+          ...reportResumed(paid),
         ]);
       }),
     );
@@ -97,7 +97,9 @@ export function providerCommand(command: Command): void {
         await warnOfOldCopy(context);
         const { listKnownJobs, readExplanation } = await loadAgent();
         const data = dataFolder(home);
-        const known = existsSync(join(data, "agent.db")) ? listKnownJobs(data, MANY).map(({ jobId }) => jobId) : [];
+        const known = existsSync(join(data, "agent.db"))
+          ? listKnownJobs(data, MAX_SEARCHED_JOBS).map(({ jobId }) => jobId)
+          : [];
         const jobId = chooseJobId(known, job, "the agent's journal");
         const explanation = known.includes(jobId) ? readExplanation(data, provider, jobId) : undefined;
         if (explanation === undefined) {
@@ -111,7 +113,7 @@ export function providerCommand(command: Command): void {
         const token =
           output.json || address === undefined
             ? undefined
-            : await answerOf(readToken(context, address)).catch(() => undefined);
+            : await withRpcTimeout(readToken(context, address)).catch(() => undefined);
         const { summary, lines } = readExplanation(data, provider, jobId, token?.format) ?? explanation;
         output.result(explanation, [
           summary,

@@ -2,26 +2,26 @@ import { type Address, FatalError, type Hex, isQuorateError, type Quote, Retryab
 import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { action } from "../action.ts";
-import { type Context, queryMarketOf } from "../context.ts";
+import { type Context, requireQueryMarket } from "../context.ts";
 import { Interrupted } from "../exit-codes.ts";
 import { readJsonFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { datasetAt, findQueryId, getQueryClient, loadQueries } from "../queries.ts";
+import { findQueryId, getQueryClient, loadDataset, loadQueries } from "../queries.ts";
 import {
-  type PapersOptions,
-  papersOf,
+  type IdentityOptions,
+  parseIdentityDocument,
+  parseStatementOptions,
   type StatementOptions,
-  statementOf,
-  withPapersOptions,
+  withIdentityOptions,
   withStatementOptions,
 } from "../statement-options.ts";
 import { chooseToken, readToken, type Token } from "../token.ts";
 import { formatDuration, parseDuration } from "../units.ts";
 import { verify } from "../verify-receipt.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
 type AskOptions = StatementOptions &
-  PapersOptions & {
+  IdentityOptions & {
     readonly url?: string;
     readonly dataset?: string;
     readonly subject?: string;
@@ -36,7 +36,7 @@ type AskOptions = StatementOptions &
 
 /** `quorate query`: from a statement about a person to a receipt. */
 export function queryCommand(command: Command): void {
-  withPapersOptions(withStatementOptions(command.command("ask [query]")))
+  withIdentityOptions(withStatementOptions(command.command("ask [query]")))
     .description("write a question and ask the person. With their --consent, pay and ask the provider")
     .option("--url <url>", "web address of the data provider")
     .option("--dataset <id>", "dataset, if the provider has several")
@@ -112,7 +112,7 @@ export function queryCommand(command: Command): void {
                 message: proofs.challengeMessage(receipt, options.challenge),
               });
         const json = proofs.receiptToJson(receipt);
-        if (options.out !== undefined) writeWhole(options.out, `${JSON.stringify(json, null, 2)}\n`);
+        if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
         const said = signature === undefined ? [] : [`Signature of the challenge: ${signature}`];
         context.output.result(
           { queryId, file: options.out, receipt: json, signature },
@@ -126,7 +126,7 @@ export function queryCommand(command: Command): void {
       }),
     );
 
-  withPapersOptions(command.command("verify <file>"))
+  withIdentityOptions(command.command("verify <file>"))
     .description("check a receipt that someone shows you")
     .requiredOption("--provider <address...>", "data providers you trust")
     .option(
@@ -161,13 +161,13 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       `${option} has ${text.length} characters. Write at most ${sdk.MAX_QUERY_LABEL}.`,
     );
   }
-  const papers = papersOf(options);
+  const papers = parseIdentityDocument(options);
   const { network } = context.network();
-  const site = { chainId: network.chainId, market: queryMarketOf(context) };
+  const site = { chainId: network.chainId, market: requireQueryMarket(context) };
   const card = fromFile(subject, "card", (json) => sdk.parseSubjectCard(json, site));
-  const dataset = await datasetAt(context, url, options.dataset ?? card.dataset);
+  const dataset = await loadDataset(context, url, options.dataset ?? card.dataset);
   const now = Math.floor(Date.now() / 1_000);
-  const statement = statementOf(options, (input) => sdk.buildStatement(input, dataset.definition, now));
+  const statement = parseStatementOptions(options, (input) => sdk.buildStatement(input, dataset.definition, now));
   output.step(`the question: whether ${proofs.describeStatement(statement)}`);
   const client = await getQueryClient(context, { signs: true });
   const named =
@@ -188,7 +188,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       );
     });
   const { queryId, request: json } = prepared;
-  if (options.out !== undefined) writeWhole(options.out, `${JSON.stringify(json, null, 2)}\n`);
+  if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const token = await readToken(context, prepared.offer.token);
   output.step(`prepared: ${prepared.statement}. An answer costs ${token.format(prepared.offer.price)}`);
   output.result(
@@ -226,7 +226,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       ? undefined
       : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId));
   const client = await getQueryClient(context, { signs: true });
-  const asked = await comingBack(context, `ask ${queryId} --yes`, () =>
+  const asked = await withResumeHint(context, `ask ${queryId} --yes`, () =>
     sdk.startQuery(
       client,
       { queryId, consent },
@@ -277,7 +277,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
       ? undefined
       : setTimeout(() => limit.abort(pending), Math.min(waitSeconds * 1_000, 2 ** 31 - 1));
   try {
-    const result = await comingBack(context, `answer ${queryId}`, () =>
+    const result = await withResumeHint(context, `answer ${queryId}`, () =>
       sdk.finishQuery(client, queryId, {
         signal: AbortSignal.any([context.signal, limit.signal]),
         withoutProof,
@@ -346,7 +346,7 @@ function describeView(view: QueryView, next: readonly string[]): string[] {
 }
 
 /** After Ctrl-C, says how to resume. */
-async function comingBack<T>(context: Context, command: string, body: () => Promise<T>): Promise<T> {
+async function withResumeHint<T>(context: Context, command: string, body: () => Promise<T>): Promise<T> {
   try {
     return await body();
   } catch (error) {

@@ -9,7 +9,7 @@ import { createContext } from "../context.ts";
 import { createOutput } from "../output.ts";
 import { run } from "../program.ts";
 import { readRelaySettings } from "../relay-files.ts";
-import { nodeProblems } from "../setup-checks.ts";
+import { findRpcProblems } from "../setup-checks.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate setup "));
 const market = testAddress(1);
@@ -72,7 +72,10 @@ test("checks the chain ID of every RPC endpoint", async () => {
   const sink = { write: () => true };
   const output = createOutput({ json: true, stdout: sink, stderr: sink });
   const context = createContext({ home: join(folder, "c"), json: true }, output, new AbortController().signal);
-  assert.match((await nodeProblems(context, 2)).join("\n"), /serves chain 1, not 12345.*\nYou have 1 of the 2 working/);
+  assert.match(
+    (await findRpcProblems(context, 2)).join("\n"),
+    /serves chain 1, not 12345.*\nYou have 1 of the 2 working/,
+  );
 });
 
 test("warns about a port that fetch blocks", async () => {

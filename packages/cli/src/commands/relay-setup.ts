@@ -5,13 +5,13 @@ import type { RelayConfig } from "@quorate/relay";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { given } from "../given.ts";
-import { ask, type GuidedOptions, onNetwork, withNetwork } from "../guided.ts";
+import { omitUndefined } from "../given.ts";
+import { ask, ensureNetwork, type GuidedOptions, withNetworkOptions } from "../guided.ts";
 import { parsePort } from "../ports.ts";
 import { readRelaySettings, relaySettingsFile } from "../relay-files.ts";
-import { clockProblems, requireNoProblem } from "../setup-checks.ts";
-import { parseWhole } from "../units.ts";
-import { writeWhole } from "../write-whole.ts";
+import { findClockProblems, requireNoProblem } from "../setup-checks.ts";
+import { parseInteger } from "../units.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
 type SetupOptions = Pick<GuidedOptions, "rpc" | "market"> & {
   readonly host?: string;
@@ -22,7 +22,7 @@ type SetupOptions = Pick<GuidedOptions, "rpc" | "market"> & {
 
 /** `quorate relay setup`: saves the settings, so that `relay start` needs no options. */
 export function setupCommand(command: Command): void {
-  withNetwork(command.command("setup"))
+  withNetworkOptions(command.command("setup"))
     .description("set up a relay, step by step. Run it again to see what's missing")
     .option("--host <address>", "address to listen on (default: 127.0.0.1, or no change)")
     .option("--port <number>", "port to listen on (default: 7400, or no change)")
@@ -33,7 +33,7 @@ export function setupCommand(command: Command): void {
 
 async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
-  const context = await onNetwork(typed, options, "relay");
+  const context = await ensureNetwork(typed, options, "relay");
   const { name, network } = context.network();
   const known = readRelaySettings(home, undefined);
   const answer = async (said: string | undefined, kept: unknown, question: string, option: string, usual: string) =>
@@ -46,9 +46,9 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const proxies = "Proxies in front of it, such as one for TLS";
   const settings = {
     ...known,
-    ...given({ host: options.host, dataDir: options.data && resolve(options.data) }),
+    ...omitUndefined({ host: options.host, dataDir: options.data && resolve(options.data) }),
     port,
-    trustProxy: parseWhole(
+    trustProxy: parseInteger(
       await answer(options.proxies, known.trustProxy, proxies, "--proxies", "0"),
       "--proxies",
       0,
@@ -60,15 +60,15 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const config = parseRelayConfig({ markets, dataDir: join(home, "relay"), ...settings });
   const url = await tryRelay(config);
   const file = relaySettingsFile(home);
-  writeWhole(file, `${JSON.stringify(settings, null, 2)}\n`);
+  writeFileAtomicSync(file, `${JSON.stringify(settings, null, 2)}\n`);
   const { bavail, bsize } = statfsSync(config.dataDir);
-  const [free, most] = [bavail * bsize, config.limits.blockBytes + config.limits.messageBytes];
+  const [free, max] = [bavail * bsize, config.limits.blockBytes + config.limits.messageBytes];
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
-  if (free < most)
+  if (free < max)
     output.warn(
-      `The relay may keep ${size(most)}, and its disk has ${size(free)} free. Make room, or lower limits.blockBytes in ${file}.`,
+      `The relay may keep ${size(max)}, and its disk has ${size(free)} free. Make room, or lower limits.blockBytes in ${file}.`,
     );
-  requireNoProblem("Your relay can't take messages yet", await clockProblems(context));
+  requireNoProblem("Your relay can't take messages yet", await findClockProblems(context));
   output.result({ settings: file, url, running: url === undefined }, [
     `Your relay can take messages for the network ${name}${url === undefined ? "" : ` at ${url}`}. It needs no key and no money.`,
     `Its settings: ${file}`,

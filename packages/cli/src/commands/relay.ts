@@ -4,7 +4,7 @@ import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { parsePort } from "../ports.ts";
 import { readRelaySettings } from "../relay-files.ts";
@@ -33,7 +33,7 @@ export function relayCommand(command: Command): void {
       const folder = resolve(
         data ?? (readRelaySettings(context.home, config).dataDir as string | undefined) ?? join(context.home, "relay"),
       );
-      const settings = given({ host, port, data: folder, config: config && resolve(config) });
+      const settings = omitUndefined({ host, port, data: folder, config: config && resolve(config) });
       const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
       return install(context, { name: "relay", options: words, folder }, options);
     }),

@@ -7,13 +7,18 @@ import { action } from "../action.ts";
 import type { Context } from "../context.ts";
 import { readJsonFile } from "../json-file.ts";
 import { askTerminal } from "../passphrase.ts";
-import { datasetAt, loadQueries } from "../queries.ts";
-import { type PapersOptions, papersOf, withPapersOptions } from "../statement-options.ts";
-import { chooseDomain, type KnownDomain, rememberDomain, subjectOf } from "../subject-files.ts";
+import { loadDataset, loadQueries } from "../queries.ts";
+import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../statement-options.ts";
+import {
+  chooseDataProvider,
+  getSubjectClient,
+  type KnownDataProvider,
+  rememberDataProvider,
+} from "../subject-files.ts";
 import { parseAddress, parseDuration } from "../units.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
-type DomainOptions = { readonly provider?: string; readonly url?: string; readonly dataset?: string };
+type DataProviderOptions = { readonly provider?: string; readonly url?: string; readonly dataset?: string };
 
 /** `quorate subject`: for the person whom the records are about. */
 export function subjectCommand(command: Command): void {
@@ -35,21 +40,21 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withDomainOptions(command.command("card"))
+  withDataProviderOptions(command.command("card"))
     .description("make a card for anyone who may ask about you. It only says where your records are")
     .option("--out <file>", "file for the card (default: standard output)")
     .action(
-      action(async (context, options: DomainOptions & { out?: string }) => {
-        const domain = await domainOf(context, options);
+      action(async (context, options: DataProviderOptions & { out?: string }) => {
+        const domain = await resolveDataProvider(context, options);
         const { proofs } = await loadQueries();
-        const subject = await subjectOf(context, domain);
+        const subject = await getSubjectClient(context, domain);
         const card = await subject.card();
         if ((await subject.states()).length === 0)
           context.output.warn(
             `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ${context.next("subject enroll CODE")}`,
           );
         const text = JSON.stringify(proofs.toJson(card), null, 2);
-        if (options.out !== undefined) writeWhole(options.out, `${text}\n`);
+        if (options.out !== undefined) writeFileAtomicSync(options.out, `${text}\n`);
         context.output.result(
           card,
           options.out === undefined
@@ -59,15 +64,15 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withPapersOptions(withDomainOptions(command.command("enroll <code>").alias("enrol")))
+  withIdentityOptions(withDataProviderOptions(command.command("enroll <code>").alias("enrol")))
     .description("link your records to your key, with the code from the data provider")
     .action(
-      action(async (context, code: string, options: DomainOptions & PapersOptions) => {
-        const papers = papersOf(options);
+      action(async (context, code: string, options: DataProviderOptions & IdentityOptions) => {
+        const papers = parseIdentityDocument(options);
         const { sdk } = await loadQueries();
         const read = sdk.readEnrolmentCode(code);
-        const domain = await domainOf(context, options);
-        const subject = await subjectOf(context, domain);
+        const domain = await resolveDataProvider(context, options);
+        const subject = await getSubjectClient(context, domain);
         const enrolled = await context.sending(() => subject.enrol({ code: read, papers }));
         context.output.result({ provider: domain.provider, ...enrolled }, [
           `Enrolled with ${domain.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
@@ -76,13 +81,13 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withDomainOptions(command.command("record"))
+  withDataProviderOptions(command.command("record"))
     .description("show your records, checked against the chain")
     .option("--accept", "accept changes to your records")
     .action(
-      action(async (context, options: DomainOptions & { accept?: boolean }) => {
+      action(async (context, options: DataProviderOptions & { accept?: boolean }) => {
         const { proofs } = await loadQueries();
-        const subject = await subjectOf(context, await domainOf(context, options));
+        const subject = await getSubjectClient(context, await resolveDataProvider(context, options));
         const records = await context.sending(async () => {
           const shown = await subject.records();
           const changed = options.accept === true ? shown.filter(({ state }) => state === "changed") : [];
@@ -90,7 +95,7 @@ export function subjectCommand(command: Command): void {
           return changed.length === 0 ? shown : subject.records();
         });
         context.output.result(
-          { records: records.map((view) => viewOf(view, proofs)) },
+          { records: records.map((view) => toRecordView(view, proofs)) },
           records.length === 0
             ? ["The provider has no records about you."]
             : records.flatMap((view) => describeRecord(view, proofs)),
@@ -98,18 +103,18 @@ export function subjectCommand(command: Command): void {
       }),
     );
 
-  withDomainOptions(command.command("consent <request>"))
+  withDataProviderOptions(command.command("consent <request>"))
     .description("see what a question would reveal about you, and agree or not")
     .option("--valid <duration>", "how long your consent is valid (default: as long as the question)")
     .option("--out <file>", "file for the consent (default: standard output)")
     .option("-y, --yes", "agree without being asked again")
     .action(action(consent));
 
-  withDomainOptions(command.command("audit"))
+  withDataProviderOptions(command.command("audit"))
     .description("list who asked about you")
     .action(
-      action(async (context, options: DomainOptions) => {
-        const entries = await (await subjectOf(context, await domainOf(context, options))).audit();
+      action(async (context, options: DataProviderOptions) => {
+        const entries = await (await getSubjectClient(context, await resolveDataProvider(context, options))).audit();
         context.output.result(
           { entries },
           entries.length === 0
@@ -123,7 +128,7 @@ export function subjectCommand(command: Command): void {
     );
 }
 
-function withDomainOptions(command: Command): Command {
+function withDataProviderOptions(command: Command): Command {
   return command
     .option("--provider <address>", "data provider, the first time or if you have several")
     .option("--url <url>", "its web address, the first time or when it changed")
@@ -131,9 +136,12 @@ function withDomainOptions(command: Command): Command {
 }
 
 /** The data provider selected by the options. It's remembered once its URL is given. */
-async function domainOf(context: Context, { provider, url, dataset }: DomainOptions): Promise<KnownDomain> {
+async function resolveDataProvider(
+  context: Context,
+  { provider, url, dataset }: DataProviderOptions,
+): Promise<KnownDataProvider> {
   if (url === undefined) {
-    const known = chooseDomain(context, provider);
+    const known = chooseDataProvider(context, provider);
     return dataset === undefined ? known : { ...known, dataset: dataset.toLowerCase() };
   }
   if (provider === undefined) {
@@ -143,7 +151,7 @@ async function domainOf(context: Context, { provider, url, dataset }: DomainOpti
     );
   }
   const address = parseAddress(provider, "--provider");
-  const found = await datasetAt(context, url, dataset);
+  const found = await loadDataset(context, url, dataset);
   if (found.provider.toLowerCase() !== address.toLowerCase()) {
     throw new FatalError(
       "USAGE_DOMAIN",
@@ -151,22 +159,22 @@ async function domainOf(context: Context, { provider, url, dataset }: DomainOpti
     );
   }
   const domain = { provider: address, url, dataset: found.dataset };
-  rememberDomain(context, domain);
+  rememberDataProvider(context, domain);
   return domain;
 }
 
 async function consent(
   context: Context,
   file: string,
-  options: DomainOptions & { valid?: string; out?: string; yes?: boolean },
+  options: DataProviderOptions & { valid?: string; out?: string; yes?: boolean },
 ): Promise<void> {
   const { output } = context;
   const { proofs, sdk } = await loadQueries();
   const request = readJsonFile(file, "consent request", proofs.parseConsentRequest);
   const unconfirmed = new FatalError("USAGE_CONFIRM", "You can't take back a consent. Add --yes to confirm.");
   if (options.yes !== true && output.json) throw unconfirmed;
-  const domain = await domainOf(context, { ...options, provider: options.provider ?? request.provider });
-  const subject = await subjectOf(context, { ...domain, dataset: request.dataset });
+  const domain = await resolveDataProvider(context, { ...options, provider: options.provider ?? request.provider });
+  const subject = await getSubjectClient(context, { ...domain, dataset: request.dataset });
   const review = await subject.review(request);
   if (!output.json) for (const line of describeReview(review)) output.step(line);
   for (const warning of review.warnings) output.warn(warning.text);
@@ -182,7 +190,7 @@ async function consent(
     options.valid === undefined ? undefined : Math.floor(Date.now() / 1_000) + parseDuration(options.valid, "--valid");
   const given = await context.sending(() => subject.consent(request, review, { notAfter }));
   const json = sdk.consentFileOf(given);
-  if (options.out !== undefined) writeWhole(options.out, `${JSON.stringify(json, null, 2)}\n`);
+  if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const { words, warnings, answer: truth } = review;
   output.result(
     { ...json, file: options.out, answer: truth, words, warnings },
@@ -214,13 +222,13 @@ const states: Readonly<Record<OwnRecordView["state"], string>> = {
   changed: "CHANGED",
 };
 
-function viewOf({ name, record, used, leaf, state, changes }: OwnRecordView, proofs: Proofs): unknown {
+function toRecordView({ name, record, used, leaf, state, changes }: OwnRecordView, proofs: Proofs): unknown {
   const { validFrom, validUntil, budget } = record;
-  return { name, values: valuesOf(record, proofs), validFrom, validUntil, budget, used, leaf, state, changes };
+  return { name, values: formatValues(record, proofs), validFrom, validUntil, budget, used, leaf, state, changes };
 }
 
 /** Formatted values, by attribute or field name. */
-function valuesOf(record: OwnRecordView["record"], { describeValue }: Proofs): Record<string, string> {
+function formatValues(record: OwnRecordView["record"], { describeValue }: Proofs): Record<string, string> {
   if (record.kind === "attribute") {
     return { [record.attribute.name]: describeValue(record.value, record.attribute) };
   }
@@ -234,7 +242,7 @@ function describeRecord(view: OwnRecordView, proofs: Proofs): string[] {
   const day = (time: number): string => new Date(time * 1_000).toISOString().slice(0, 10);
   return [
     name,
-    ...Object.entries(valuesOf(record, proofs)).map(([label, value]) => `  ${label}: ${value}`),
+    ...Object.entries(formatValues(record, proofs)).map(([label, value]) => `  ${label}: ${value}`),
     `  valid ${record.validUntil === proofs.NO_END ? `from ${day(record.validFrom)} on` : `${day(record.validFrom)} to ${day(record.validUntil)}`}, ${used} of ${record.budget} answers used or promised`,
     changes === undefined
       ? `  ${states[state]}`

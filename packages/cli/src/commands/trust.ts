@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../action.ts";
-import { readTrust, trustFile, without, writeTrust } from "../trust-file.ts";
+import { readTrust, trustFile, withoutProvider, writeTrust } from "../trust-file.ts";
 import { parseAddress } from "../units.ts";
 
 /** `quorate trust`: which providers may see packages and vote on results. */
@@ -47,7 +47,7 @@ export function trustCommand(command: Command): void {
     .action(
       action(async ({ home, output }, provider: string, { agent, ...options }: AllowOptions) => {
         const address = parseAddress(provider, "The provider");
-        const policy = without(readTrust(home), address);
+        const policy = withoutProvider(readTrust(home), address);
         checkText(options.organization, "--organization");
         checkText(options.note, "--note");
         const agents = agent?.map((text) => parseAddress(text, "--agent"));
@@ -64,7 +64,7 @@ export function trustCommand(command: Command): void {
     .action(
       action(async ({ home, output }, provider: string, options: { reason?: string }) => {
         const address = parseAddress(provider, "The provider");
-        const policy = without(readTrust(home), address);
+        const policy = withoutProvider(readTrust(home), address);
         checkText(options.reason, "--reason");
         const entry = { provider: address, ...options };
         writeTrust(home, { ...policy, deny: [...policy.deny, entry] });
@@ -78,7 +78,7 @@ export function trustCommand(command: Command): void {
     .action(
       action(async ({ home, output }, provider: string) => {
         const address = parseAddress(provider, "The provider");
-        writeTrust(home, without(readTrust(home), address));
+        writeTrust(home, withoutProvider(readTrust(home), address));
         output.result({ provider: address }, [`${address} is on neither list.`]);
       }),
     );

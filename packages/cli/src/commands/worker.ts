@@ -5,13 +5,13 @@ import { createLogger } from "@quorate/service";
 import { type Command, Option } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { loadDomain } from "../domain-access.ts";
-import { domainData } from "../domain-files.ts";
-import { given } from "../given.ts";
+import { loadDataProvider } from "../domain-access.ts";
+import { dataProviderDataFolder } from "../domain-files.ts";
+import { omitUndefined } from "../given.ts";
 import { type InstallOptions, install, installCommand } from "../install-service.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
-import { programsThatFit } from "../provider/memory.ts";
-import { parseSize, parseWhole, typedSize } from "../units.ts";
+import { countProgramsThatFit } from "../provider/memory.ts";
+import { parseInteger, parseSize, toSizeFlag } from "../units.ts";
 import { parseDatabase, readWorkers, warnOfSharedDatabase, writeWorkers } from "../workers-file.ts";
 
 type WorkerOptions = {
@@ -58,33 +58,35 @@ function withSettings(command: Command): Command {
     .option("--proving-keys <folder>", "keys from a ceremony, the same as your data provider's");
 }
 
-async function databaseOf({ home }: Context, { database }: Pick<WorkerOptions, "database">): Promise<string> {
+async function getDatabaseUrl({ home }: Context, { database }: Pick<WorkerOptions, "database">): Promise<string> {
   const url = database ?? readWorkers(home);
   if (url !== undefined) return await parseDatabase(url, "The database");
   throw new FatalError("USAGE_DATABASE", "Name the workers' database with --database postgres://user@host/database.");
 }
 
 /** A run that is killed for lack of memory can cost a bond. */
-function sizeOf(options: WorkerOptions): { readonly slots: number; readonly memoryBytes: number } {
+function resolveCapacity(options: WorkerOptions): { readonly slots: number; readonly memoryBytes: number } {
   const memoryBytes = parseSize(options.memory, "--memory", 2 ** 32);
-  const fit = programsThatFit(memoryBytes);
+  const fit = countProgramsThatFit(memoryBytes);
   const slots =
-    options.slots === undefined ? Math.min(availableParallelism(), fit) : parseWhole(options.slots, "--slots", 1, 256);
+    options.slots === undefined
+      ? Math.min(availableParallelism(), fit)
+      : parseInteger(options.slots, "--slots", 1, 256);
   if (slots >= 1 && slots <= fit) return { slots, memoryBytes };
   throw new FatalError(
     "USAGE_MEMORY",
-    `This machine has room for ${fit} programs of ${typedSize(memoryBytes)} at a time. Lower --memory or --slots.`,
+    `This machine has room for ${fit} programs of ${toSizeFlag(memoryBytes)} at a time. Lower --memory or --slots.`,
   );
 }
 
 async function start(context: Context, options: WorkerOptions): Promise<void> {
   const { home, output } = context;
-  const url = await databaseOf(context, options);
-  const { slots, memoryBytes } = sizeOf(options);
+  const url = await getDatabaseUrl(context, options);
+  const { slots, memoryBytes } = resolveCapacity(options);
   const [{ runWorker }, { runTasks }, { proofTasks }, { createProver }] = await Promise.all([
     import("@quorate/cluster"),
     loadAgent(),
-    loadDomain(),
+    loadDataProvider(),
     import("@quorate/proofs/node"),
   ]);
   const logger = createLogger({ level: "info", stream: process.stderr });
@@ -98,13 +100,13 @@ async function start(context: Context, options: WorkerOptions): Promise<void> {
   );
   broken.signal.throwIfAborted();
   const prover = await createProver({
-    executable: pathOf(options.prover),
-    artifactsDir: pathOf(options.provingKeys),
+    executable: resolvePath(options.prover),
+    artifactsDir: resolvePath(options.provingKeys),
     logger,
   });
   const onReady = (): void =>
     output.result({ ready: true, pid: process.pid, slots, memoryBytes }, [
-      `Ready for work: ${slots} at a time, with up to ${typedSize(memoryBytes)} each. Press Ctrl-C to stop.`,
+      `Ready for work: ${slots} at a time, with up to ${toSizeFlag(memoryBytes)} each. Press Ctrl-C to stop.`,
     ]);
   await runWorker({ url, slots, tasks: { ...runs, ...proofTasks(prover) }, logger, onReady }, signal).finally(() =>
     prover.close(),
@@ -113,13 +115,19 @@ async function start(context: Context, options: WorkerOptions): Promise<void> {
   output.step("stopped. Other workers take over what was running here");
 }
 
-const pathOf = (typed: string | undefined): string | undefined => typed && resolve(typed);
+const resolvePath = (typed: string | undefined): string | undefined => typed && resolve(typed);
 
 async function installWorker(context: Context, options: WorkerOptions & InstallOptions): Promise<void> {
   const { slots, memory, isolation, prover, provingKeys } = options;
-  const url = await databaseOf(context, options);
-  sizeOf(options);
-  const settings = given({ slots, memory, isolation, prover: pathOf(prover), "proving-keys": pathOf(provingKeys) });
+  const url = await getDatabaseUrl(context, options);
+  resolveCapacity(options);
+  const settings = omitUndefined({
+    slots,
+    memory,
+    isolation,
+    prover: resolvePath(prover),
+    "proving-keys": resolvePath(provingKeys),
+  });
   const words = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
   await install(context, { name: "worker", options: words }, options);
   if (url === readWorkers(context.home)) return;
@@ -139,8 +147,10 @@ async function use(context: Context, database: string): Promise<void> {
     return;
   }
   const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster");
-  const url = await databaseOf(context, { database });
-  const data = [dataFolder(home), domainData(home), join(home, "relay")].map((folder) => readLink(folder)?.url);
+  const url = await getDatabaseUrl(context, { database });
+  const data = [dataFolder(home), dataProviderDataFolder(home), join(home, "relay")].map(
+    (folder) => readLink(folder)?.url,
+  );
   await warnOfSharedDatabase(output, url, data);
   const workers = await listWorkers(url);
   writeWorkers(home, url);
@@ -152,7 +162,7 @@ async function use(context: Context, database: string): Promise<void> {
 
 async function list(context: Context, options: Pick<WorkerOptions, "database">): Promise<void> {
   const { describeWorkers, listWorkers } = await import("@quorate/cluster");
-  const workers = await listWorkers(await databaseOf(context, options));
+  const workers = await listWorkers(await getDatabaseUrl(context, options));
   context.output.result({ workers }, [
     ...workers.map(({ name, slots, busy }) => `${name}  ${busy} of ${slots} slots busy`),
     `Workers: ${describeWorkers(workers)}`,

@@ -2,7 +2,7 @@
 import { FatalError } from "@quorate/core";
 import { findRun, gatherOffers } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { findJobId, keptJob } from "../kept-jobs.ts";
+import { findJobId, readSavedJob } from "../kept-jobs.ts";
 import { getJobClient } from "../requester.ts";
 import { parseDuration } from "../units.ts";
 import { describeOutcome, settle, watch } from "./follow.ts";
@@ -10,7 +10,7 @@ import { type MapOptions, mapProgram, resumeMap } from "./map.ts";
 import { diagnose, type OfferOptions, requireTrust, requireYes } from "./panel.ts";
 import { describeSelection, showOffer } from "./progress.ts";
 import { type RepeatOptions, repeat } from "./repeat.ts";
-import { comingBack, getJobToken } from "./run.ts";
+import { getJobToken, withResumeHint } from "./run.ts";
 
 /** `job offers` */
 export async function showOffers(context: Context, job: string, options: OfferOptions): Promise<void> {
@@ -36,9 +36,9 @@ export async function watchJob(context: Context, job: string): Promise<void> {
   const jobId = findJobId(context.home, job);
   const { requester, runStore } = await getJobClient(context, { signs: false, watches: jobId });
   const view = await watch(context, requester, jobId).catch((error: unknown) => {
-    throw comingBack(context, error, "watch", `job watch ${jobId}`);
+    throw withResumeHint(context, error, "watch", `job watch ${jobId}`);
   });
-  const isOurs = (await keptJob(context.home, jobId)) !== undefined;
+  const isOurs = (await readSavedJob(context.home, jobId)) !== undefined;
   const run = await findRun(runStore, jobId);
   const lines = describeOutcome(context, view, await getJobToken(context, jobId), isOurs, run);
   context.output.result({ ...view, attempts: run?.attempts }, lines);

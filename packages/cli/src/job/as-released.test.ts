@@ -4,7 +4,7 @@ import { encodePackage, type Package, utf8 } from "@quorate/core";
 import { findRuntime, interpretedBy, type Runtime } from "@quorate/runtimes";
 import { newestEngine } from "@quorate/sandbox";
 import { buildManifest } from "@quorate/testkit";
-import { asReleased } from "./as-released.ts";
+import { toLegacyPackage } from "./as-released.ts";
 
 function build(runtime: Runtime, version: string, source: string): Package {
   const manifest = buildManifest({ engine: { name: "wasi-p1", version }, program: "script", args: ["x"] });
@@ -16,7 +16,8 @@ for (const name of ["python", "python-pandas", "lua"]) {
   test(`recognizes a ${name} run that was interrupted before an upgrade, unless the script changed`, () => {
     const runtime = findRuntime(name) as Runtime;
     const before = encodePackage(build({ ...runtime, ...runtime.earlier?.[0] }, "1.2.0", "1"));
-    const now = (source: string) => encodePackage(asReleased(build(runtime, newestEngine("wasi-p1").version, source)));
+    const now = (source: string) =>
+      encodePackage(toLegacyPackage(build(runtime, newestEngine("wasi-p1").version, source)));
     assert.deepEqual(now("1"), before);
     assert.notDeepEqual(now("2"), before);
   });

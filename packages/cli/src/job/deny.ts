@@ -1,7 +1,7 @@
 import type { Address, Hex } from "@quorate/core";
 import type { Context } from "../context.ts";
 import { askTerminal } from "../passphrase.ts";
-import { readTrust, without, writeTrust } from "../trust-file.ts";
+import { readTrust, withoutProvider, writeTrust } from "../trust-file.ts";
 import { nameProviders, shortId } from "./progress.ts";
 
 /**
@@ -32,7 +32,7 @@ export async function offerToDeny(
       );
     return;
   }
-  const policy = dishonest.reduce(without, readTrust(home));
+  const policy = dishonest.reduce(withoutProvider, readTrust(home));
   const entries = dishonest.map((provider) => ({ provider, reason: `gave a wrong result in job ${shortId(jobId)}` }));
   writeTrust(home, { ...policy, deny: [...policy.deny, ...entries] });
   output.step(`Denied ${names}.`);

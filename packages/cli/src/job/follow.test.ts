@@ -8,7 +8,7 @@ import type { Requester } from "@quorate/sdk";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../context.ts";
 import { watch } from "./follow.ts";
-import { endOf } from "./progress.ts";
+import { describeStatus } from "./progress.ts";
 
 test("distinguishes jobs that were never sent, sent but not mined, and unknown", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -63,7 +63,7 @@ test("distinguishes jobs that were never sent, sent but not mined, and unknown",
 
 test("never describes a paid failure as accepted", () => {
   const ends = Object.values(Outcome).map((outcome) =>
-    endOf({ statusName: "accepted", tally: [{ outcome } as never] }),
+    describeStatus({ statusName: "accepted", tally: [{ outcome } as never] }),
   );
   assert.deepEqual(ends, ["accepted", "the program failed", "the providers couldn't run the program"]);
 });

@@ -3,12 +3,12 @@ import { FatalError, type Hex, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { keptJob } from "../kept-jobs.ts";
+import { readSavedJob } from "../kept-jobs.ts";
 import { formatTable } from "../output.ts";
-import { requesterOf } from "../requester.ts";
+import { getRequester } from "../requester.ts";
 import type { Token } from "../token.ts";
 import { formatDuration } from "../units.ts";
-import { describeMoney, endOf, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
+import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
 /**
  * Follows a job until it's settled, and reports each change.
@@ -32,12 +32,12 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
 }
 
 /** How often to poll before a sent opening counts as missing. The RPC endpoint may be a few blocks behind. */
-const LOOKS = 10;
+const MAX_POLLS = 10;
 
 /** A job that was never opened would be watched forever. */
 async function requireOpen(context: Context, jobId: Hex): Promise<void> {
-  const job = await keptJob(context.home, jobId);
-  for (let look = job?.isSent === true ? LOOKS : 1; look > 0; look--) {
+  const job = await readSavedJob(context.home, jobId);
+  for (let look = job?.isSent === true ? MAX_POLLS : 1; look > 0; look--) {
     if ((await getJob(await context.reader(), { jobId })).phase !== "none") return;
     if (look > 1) await sleep(1_000, context.signal);
   }
@@ -67,7 +67,8 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
     if (statusName !== "accepted") return "Too few providers agreed, so there's no result.";
     if (run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.outcome === "wrong")
       return "Your own run contradicts this result, so it isn't used.";
-    if (endOf(view) !== statusName) return `There's no result: ${endOf(view)}.${isOurs ? ` See why with ${next}` : ""}`;
+    if (describeStatus(view) !== statusName)
+      return `There's no result: ${describeStatus(view)}.${isOurs ? ` See why with ${next}` : ""}`;
     return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
   };
   const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
@@ -83,12 +84,12 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
         )
       : rows.map(({ role, provider, word, paid }) => `${role.padEnd(7)} ${provider}  ${word.padEnd(10)} ${paid}`);
   const { outcome } = run?.attempts[0]?.end ?? judgeJob(view, undefined);
-  const way = needsSecondPanel(outcome) ? findWayOn(context, run, jobId, "result") : undefined;
+  const way = needsSecondPanel(outcome) ? findContinuation(context, run, jobId, "result") : undefined;
   return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
 }
 
 /** Where a run continues after `jobId` had no correct result: its second panel, which may not be requested yet. */
-export function findWayOn(
+export function findContinuation(
   context: Context,
   run: Run | undefined,
   jobId: Hex,
@@ -112,12 +113,12 @@ export function findWayOn(
  */
 export async function settle(context: Context, jobId: Hex): Promise<void> {
   const { output, signal } = context;
-  const requester = await requesterOf(context, { signs: false, watches: jobId });
-  const view = await viewNow(requester, jobId, signal);
+  const requester = await getRequester(context, { signs: false, watches: jobId });
+  const view = await readCurrentView(requester, jobId, signal);
   if (view?.terms === undefined) throw unknownJob(jobId);
   const { terms, statusName } = view;
   if (statusName === "accepted" || statusName === "inconclusive") {
-    output.result({ jobId, status: statusName }, [`Settled already: ${endOf(view)}.`]);
+    output.result({ jobId, status: statusName }, [`Settled already: ${describeStatus(view)}.`]);
     return;
   }
   if (statusName === "settleable") {
@@ -144,7 +145,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
 }
 
 /** The current state, which is the first view that a watch yields. */
-async function viewNow(requester: Requester, jobId: Hex, signal: AbortSignal): Promise<JobView | undefined> {
+async function readCurrentView(requester: Requester, jobId: Hex, signal: AbortSignal): Promise<JobView | undefined> {
   for await (const view of requester.watchJob(jobId, { signal, selfHelp: "off" })) return view;
   signal.throwIfAborted();
   return undefined;

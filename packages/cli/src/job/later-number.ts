@@ -58,7 +58,11 @@ export async function findLockedVersion(
  *
  * @param pkg - A rehearsal, with one table.
  */
-export async function laterNumber(context: Context, pkg: ReadyPackage, options: DrawOptions): Promise<LaterNumber> {
+export async function commitAndAwaitSeed(
+  context: Context,
+  pkg: ReadyPackage,
+  options: DrawOptions,
+): Promise<LaterNumber> {
   const { output, signal } = context;
   const { network } = context.network();
   const { agreement = isLocal(network) ? 1 : 2, confirmations } = network;

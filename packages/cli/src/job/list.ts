@@ -1,7 +1,7 @@
 import type { Address, Hex } from "@quorate/core";
 import { type AttemptOutcome, listRuns } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { keptJobs } from "../kept-jobs.ts";
+import { readSavedJobs } from "../kept-jobs.ts";
 import { formatTable } from "../output.ts";
 import { getRunStore } from "../run-store.ts";
 import type { Token } from "../token.ts";
@@ -26,7 +26,7 @@ export type ListedJob = {
 /** `job list` */
 export async function listJobs(context: Context): Promise<void> {
   const { home, output } = context;
-  const { jobs: kept, damaged } = await keptJobs(home);
+  const { jobs: kept, damaged } = await readSavedJobs(home);
   for (const { jobId, reason } of damaged) output.warn(`job ${jobId} cannot be read: ${reason}`);
   const runs = await listRuns(getRunStore(home));
   const attempts = new Map(
@@ -42,10 +42,7 @@ export async function listJobs(context: Context): Promise<void> {
   // The chain client is only loaded if there is a paid job.
   const chain = sent.length === 0 ? undefined : await import("./stages.ts");
   const unknown = sent.filter(({ jobId }) => attempts.get(jobId)?.end === undefined);
-  const [stages, tokens] = await Promise.all([
-    chain?.stagesOnChain(context, unknown),
-    chain?.readTokens(context, sent),
-  ]);
+  const [stages, tokens] = await Promise.all([chain?.readStages(context, unknown), chain?.readTokens(context, sent)]);
   const jobs = kept.map(({ jobId, label, createdAt, publishedAt, isSent, token }): ListedJob => {
     const { end, first } = attempts.get(jobId) ?? {};
     return {

@@ -2,10 +2,10 @@ import { isQuorateError } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { withCode } from "../exit-codes.ts";
-import { inTokens, type Token } from "../token.ts";
+import { withErrorCode } from "../exit-codes.ts";
+import { formatBalanceError, type Token } from "../token.ts";
 import { diagnose } from "./panel.ts";
-import { numberOf } from "./task-trial.ts";
+import { pluralize } from "./task-trial.ts";
 
 const LOCAL_RUNS = {
   check: (job: string): string => `checking ${job} on this computer`,
@@ -53,7 +53,7 @@ export function describeChecks(
   { checked, jobCount, dishonest }: BatchOutput,
 ): string[] {
   return [
-    `Checked ${checked} of ${numberOf(jobCount, "job")} on this computer.`,
+    `Checked ${checked} of ${pluralize(jobCount, "job")} on this computer.`,
     ...dishonest.map(
       (provider) => `${provider} gave a wrong result. To stop using them: ${next(`trust deny ${provider}`)}`,
     ),
@@ -67,7 +67,7 @@ export async function explainProblem(
   { error, jobId }: BatchProblem,
   token: Token,
 ): Promise<string> {
-  const known = isQuorateError(error) ? await inTokens(context, error, token.address) : withCode(error);
+  const known = isQuorateError(error) ? await formatBalanceError(context, error, token.address) : withErrorCode(error);
   const { message } = known as Error;
   if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
   const reasons = await diagnose(context, requester, jobId, [], token);

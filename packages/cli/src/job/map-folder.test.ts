@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { tasksOfRows } from "@quorate/sdk/tasks";
 import { testAddress, testHash } from "@quorate/testkit";
 import { forecast } from "./forecast.ts";
-import { keepResult, readKept, readMap, writeMap } from "./map-folder.ts";
+import { readMap, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";
 
 test("a retry keeps paid results, loses no job, and never attaches a result to the wrong row", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-map-"));
@@ -24,23 +24,23 @@ test("a retry keeps paid results, loses no job, and never attaches a result to t
 
   const tasks = (...sides: string[]) => tasksOfRows(sides.map((side) => ({ side })));
   const nine = { kind: "ok", output: Buffer.from("9") } as const;
-  keepResult(folder, tasks("two", "3"), 0, { kind: "failed", cause: "Trap", exitCode: 0 });
-  keepResult(folder, tasks("two", "3"), 1, nine);
-  assert.deepEqual(readKept(folder, tasks("2", "3", "4")), [undefined, nine, undefined]);
+  saveTaskResult(folder, tasks("two", "3"), 0, { kind: "failed", cause: "Trap", exitCode: 0 });
+  saveTaskResult(folder, tasks("two", "3"), 1, nine);
+  assert.deepEqual(readTaskResults(folder, tasks("2", "3", "4")), [undefined, nine, undefined]);
   for (const other of [tasks("2"), tasks("3", "2")])
-    assert.throws(() => readKept(folder, other), /Task 2 has a result/);
+    assert.throws(() => readTaskResults(folder, other), /Task 2 has a result/);
 });
 
 test("estimates the cost and time of all jobs in advance", () => {
-  const wishes = { token: testAddress(1), priceCeiling: 200n, seats: 3, spares: 0 };
+  const jobOptions = { token: testAddress(1), priceCeiling: 200n, seats: 3, spares: 0 };
   const takers = [80n, 90n, 100n, 110n, 120n].map((price) => ({ price }));
-  const told = forecast({ jobs: 10, seconds: 7 }, wishes, takers, { format: String });
+  const told = forecast({ jobs: 10, seconds: 7 }, jobOptions, takers, { format: String });
   assert.match(told, /about 42 ?s, .* You pay about 3100, and at most 6100\./);
-  const withSpare = { ...wishes, spares: 1, standbyBps: 500 };
+  const withSpare = { ...jobOptions, spares: 1, standbyBps: 500 };
   assert.match(forecast({ jobs: 10 }, withSpare, takers, { format: String }), /^You pay about 3150,/);
-  assert.match(forecast({ jobs: 10 }, wishes, [], { format: String }), /^You pay at most 6100\./);
+  assert.match(forecast({ jobs: 10 }, jobOptions, [], { format: String }), /^You pay at most 6100\./);
   // Nine jobs of 310, and the 610 that the last one can need.
-  const withFunds = (funds: bigint): string => forecast({ jobs: 10, funds }, wishes, takers, { format: String });
+  const withFunds = (funds: bigint): string => forecast({ jobs: 10, funds }, jobOptions, takers, { format: String });
   assert.match(withFunds(3_399n), /You have only 3399, so the run may stop early/);
   assert.match(withFunds(3_400n), /returns to you$/);
 });

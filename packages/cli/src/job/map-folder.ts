@@ -13,10 +13,10 @@ import {
 } from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import { parseFile } from "../json-file.ts";
-import { writeWhole } from "../write-whole.ts";
-import { asReleased } from "./as-released.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
+import { toLegacyPackage } from "./as-released.ts";
 
 /**
  * Which batch a results folder belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a
@@ -61,7 +61,7 @@ const stateSchema = z.strictObject({
   lost: z.string().regex(/^\d+$/).optional(),
 });
 
-const fileIn = (folder: string): string => join(folder, "map.json");
+const getFilePath = (folder: string): string => join(folder, "map.json");
 
 function parseState(file: string): z.infer<typeof stateSchema> {
   try {
@@ -78,7 +78,7 @@ function parseState(file: string): z.infer<typeof stateSchema> {
  * @throws FatalError `FILE_UNUSABLE`
  */
 export function readProgramId(folder: string): Pick<MapState, "programId"> | undefined {
-  return existsSync(fileIn(folder)) ? { programId: parseState(fileIn(folder)).programId } : undefined;
+  return existsSync(getFilePath(folder)) ? { programId: parseState(getFilePath(folder)).programId } : undefined;
 }
 
 /**
@@ -92,7 +92,7 @@ export function readMap(
   own: Omit<MapState, "perJob" | "jobs">,
   isRetry: boolean,
 ): MapState | undefined {
-  const file = fileIn(folder);
+  const file = getFilePath(folder);
   if (!existsSync(file)) {
     if (!isRetry) return undefined;
     throw new FatalError("USAGE_TASKS", `${folder} has no earlier run to retry. Name that run's folder with --out.`);
@@ -121,18 +121,18 @@ export function readMap(
     ...own,
     perJob,
     only,
-    ...given({ id, leftOut, lost }),
+    ...omitUndefined({ id, leftOut, lost }),
     jobs: new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId])),
   };
 }
 
 export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   const json = { type: "quorate-map", version: 1, ...state, jobs: Object.fromEntries(jobs) };
-  writeWhole(fileIn(folder), `${JSON.stringify(json, null, 2)}\n`);
+  writeFileAtomicSync(getFilePath(folder), `${JSON.stringify(json, null, 2)}\n`);
 }
 
 /** A package without the fields that upgrades have changed, so that a run can resume after an upgrade. */
-function asFirstHashed({ manifest, files }: Package): Package {
+function toLegacyHashInput({ manifest, files }: Package): Package {
   if (manifest.engine.name === "quickjs")
     return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
   const { "python-start": start, ...shared } = manifest.shared ?? {};
@@ -143,7 +143,7 @@ function asFirstHashed({ manifest, files }: Package): Package {
 
 /** Hashes the program, data and tasks, to recognize the same run later. */
 export function hashWork(pkg: Package, { tasks }: Tasks): string {
-  const hash = createHash("sha256").update(encodePackage(asFirstHashed(asReleased(pkg))));
+  const hash = createHash("sha256").update(encodePackage(toLegacyHashInput(toLegacyPackage(pkg))));
   for (const { args, files = {} } of tasks) {
     hash.update(JSON.stringify(args));
     for (const [name, content] of Object.entries(files)) {
@@ -154,23 +154,23 @@ export function hashWork(pkg: Package, { tasks }: Tasks): string {
 }
 
 /** The folder of raw results that were paid for. A retry adds to it. */
-const keptIn = (folder: string): string => join(folder, ".results");
+const getRawResultsFolder = (folder: string): string => join(folder, ".results");
 
 /** Identifies a task by its number, row and files. */
-function nameOf({ rows, tasks }: Tasks, number: number): string {
+function getTaskKey({ rows, tasks }: Tasks, number: number): string {
   const hash = createHash("sha256").update(JSON.stringify(rows[number] ?? null));
   for (const content of Object.values(tasks[number]?.files ?? {})) hash.update(content);
   return `${number + 1}-${hash.digest("hex").slice(0, 16)}`;
 }
 
 /**
- * Saves a task's result for {@link readKept}. Anything but a success deletes the saved result.
+ * Saves a task's result for {@link readTaskResults}. Anything but a success deletes the saved result.
  *
  * @param number - The task's index, from 0.
  */
-export function keepResult(folder: string, work: Tasks, number: number, result: TaskResult | undefined): void {
-  const file = join(keptIn(folder), nameOf(work, number));
-  if (result?.kind === "ok") writeWhole(file, result.output);
+export function saveTaskResult(folder: string, work: Tasks, number: number, result: TaskResult | undefined): void {
+  const file = join(getRawResultsFolder(folder), getTaskKey(work, number));
+  if (result?.kind === "ok") writeFileAtomicSync(file, result.output);
   else rmSync(file, { force: true });
 }
 
@@ -179,22 +179,22 @@ export function keepResult(folder: string, work: Tasks, number: number, result: 
  *
  * @throws FatalError `USAGE_TASKS` if a result belongs to a task that was removed or changed
  */
-export function readKept(folder: string, work: Tasks): (TaskResult | undefined)[] {
+export function readTaskResults(folder: string, work: Tasks): (TaskResult | undefined)[] {
   const results: (TaskResult | undefined)[] = work.tasks.map(() => undefined);
-  const names = existsSync(keptIn(folder)) ? readdirSync(keptIn(folder)) : [];
+  const names = existsSync(getRawResultsFolder(folder)) ? readdirSync(getRawResultsFolder(folder)) : [];
   for (const name of names.filter((one) => /^\d+-\w+$/.test(one))) {
     const number = Number.parseInt(name, 10) - 1;
-    if (name !== nameOf(work, number))
+    if (name !== getTaskKey(work, number))
       throw new FatalError(
         "USAGE_TASKS",
         `Task ${number + 1} has a result in ${folder}, but its line or file has changed or moved. Nothing was paid. Name all tasks again in the same order, and change only those that failed.`,
       );
-    results[number] = { kind: "ok", output: readFileSync(join(keptIn(folder), name)) };
+    results[number] = { kind: "ok", output: readFileSync(join(getRawResultsFolder(folder), name)) };
   }
   return results;
 }
 
 /** Deletes the saved results, so that a first run starts with none. */
-export function forgetResults(folder: string): void {
-  rmSync(keptIn(folder), { recursive: true, force: true });
+export function deleteTaskResults(folder: string): void {
+  rmSync(getRawResultsFolder(folder), { recursive: true, force: true });
 }

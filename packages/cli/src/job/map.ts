@@ -8,35 +8,35 @@ import { type Tasks, taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
 import { Interrupted } from "../exit-codes.ts";
-import { given } from "../given.ts";
-import { warningsOf } from "../job-files.ts";
+import { omitUndefined } from "../given.ts";
+import { getPackageWarnings } from "../job-files.ts";
 import { findProject } from "../project.ts";
-import { packageOf } from "../ready-program.ts";
+import { loadPackage } from "../ready-program.ts";
 import { getJobClient } from "../requester.ts";
-import { createAsk, tellTables } from "../table-doubts.ts";
+import { createAsk, reportTables } from "../table-doubts.ts";
 import { withoutTableOptions } from "../table-options.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseDuration, parsePercent } from "../units.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 import { forecast } from "./forecast.ts";
-import { keepLatest, readLatest } from "./latest-map.ts";
+import { readLatest, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts";
 import {
-  forgetResults,
+  deleteTaskResults,
   hashWork,
-  keepResult,
   type MapState,
-  readKept,
   readMap,
   readProgramId,
+  readTaskResults,
+  saveTaskResult,
   writeMap,
 } from "./map-folder.ts";
 import { confirm, type OpenOptions, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
-import { fundsOf, parseCommitWindow, type RequestOptions, wishesOf } from "./request.ts";
+import { parseCommitWindow, parseJobOptions, type RequestOptions, readFunds } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
-import { numberOf, planJobs, reasonsOf } from "./task-trial.ts";
+import { explainFailures, planJobs, pluralize } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
 import { checkTerms } from "./terms.ts";
 
@@ -51,7 +51,7 @@ export type MapOptions = RequestOptions &
   };
 
 /** The wall time that providers allow by default. Longer jobs mean fewer jobs to pay for. */
-const LONGEST_S = 600;
+const MAX_WALL_TIME_S = 600;
 
 /**
  * Runs a program once per table row or file. Rerunning the same command resumes it.
@@ -63,32 +63,32 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   const options = findFiles(typed);
   const ask = createAsk(context, options);
   const read = (header = options.header) =>
-    readTasks({ ...options, ...given({ header }) }, (text) => output.warn(text), ask);
+    readTasks({ ...options, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
   const { tables, ...work } = await read().catch((error: unknown) => {
     // Earlier versions treated row 1 as the header. A batch resumes only if that yields its original tasks.
     const hasBegun = options.retry !== true && readProgramId(options.out) !== undefined;
     if (!hasBegun || !isQuorateError(error) || error.details?.doubt !== "header") throw error;
     return read("1");
   });
-  tellTables(output, tables);
+  reportTables(output, tables);
   const { arg: _, ...rest } = options;
   // If the tasks come from a table, the table options apply to that one.
   const others = options.each === undefined ? rest : withoutTableOptions(rest);
   // A project's arguments are for a single run. Here each task has its own.
   const project = findProject(program);
-  const longest = Math.min(LONGEST_S, Math.floor(parseCommitWindow(options) / 2));
+  const longest = Math.min(MAX_WALL_TIME_S, Math.floor(parseCommitWindow(options) / 2));
   const timed = { ...others, wallTime: options.wallTime ?? project?.wallTime ?? `${longest}s` };
   const isAlone = work.args.length === 0 && project === undefined;
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
-  const pkg = await packageOf(pinned, isAlone ? timed : { ...timed, arg: work.args }, home, false, ask);
-  tellTables(output, pkg.tables);
-  for (const text of warningsOf(pkg)) output.warn(text);
+  const pkg = await loadPackage(pinned, isAlone ? timed : { ...timed, arg: work.args }, home, false, ask);
+  reportTables(output, pkg.tables);
+  for (const text of getPackageWarnings(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
-  const { setVotes: _unset, ...common } = wishesOf(options, token, pkg.manifest.limits.wallTimeMs);
-  const wishes = { ...common, ...given({ setVotes: options.setVotes }) };
+  const { setVotes: _unset, ...common } = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
+  const jobOptions = { ...common, ...omitUndefined({ setVotes: options.setVotes }) };
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
   const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;
-  const terms = { options: wishes, ...parseSecondPanel({ ...options, yes: !isAsked }, token) };
+  const terms = { options: jobOptions, ...parseSecondPanel({ ...options, yes: !isAsked }, token) };
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   const folder = resolve(options.out);
   requireFolder(folder);
@@ -105,23 +105,25 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : ""),
     };
     let state = readMap(folder, own, isRetry);
-    if (state === undefined && !isRetry) forgetResults(folder);
-    const results: (TaskResult | undefined)[] = isRetry ? readKept(folder, work) : work.tasks.map(() => undefined);
+    if (state === undefined && !isRetry) deleteTaskResults(folder);
+    const results: (TaskResult | undefined)[] = isRetry
+      ? readTaskResults(folder, work)
+      : work.tasks.map(() => undefined);
     const wanted = state?.only ?? results.flatMap((result, number) => (result === undefined ? [number] : []));
     if (wanted.length === 0)
       throw new FatalError("USAGE_TASKS", `Every task has a result in ${folder}, so there's nothing to retry.`);
-    if (isRetry) output.step(`keeping ${numberOf(results.length - wanted.length, "result")} of the earlier run`);
+    if (isRetry) output.step(`keeping ${pluralize(results.length - wanted.length, "result")} of the earlier run`);
     const isNew = state === undefined;
     if (state === undefined) {
-      const takers = await checkTerms(context, pkg, wishes, token, true);
+      const takers = await checkTerms(context, pkg, jobOptions, token, true);
       const { perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
       const jobs = Math.ceil(wanted.length / perJob);
-      const funds = await fundsOf(context, token);
+      const funds = await readFunds(context, token);
       const estimate = estimateCost([], { ...terms, jobs });
       const { maxCost } = estimateCost([], { ...terms, jobs, maxTotal: undefined });
       if (estimate.maxTotal < maxCost) throw budgetTooLow(maxCost, token);
       output.step(
-        `${numberOf(wanted.length, "task")} in ${numberOf(jobs, "job")}. ${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
+        `${pluralize(wanted.length, "task")} in ${pluralize(jobs, "job")}. ${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
       );
       if (estimate.secondPanel) output.step(describeTotal(estimate, token));
       requireYes(context, options);
@@ -129,8 +131,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       state = { ...own, id: randomUUID(), perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
-      output.step(`continuing with ${numberOf(state.jobs.size, "job")} of an earlier run`);
-    keepLatest(home, program, typed);
+      output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
+    saveLatest(home, program, typed);
     const parameters: BatchParameters = {
       ...terms,
       package: pkg,
@@ -141,7 +143,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     };
     const agree = async (proposal: BatchProposal): Promise<boolean> => {
       if (isNew) return true;
-      output.step(`${numberOf(proposal.jobs, "job")} to request. ${describeTotal(proposal, token)}`);
+      output.step(`${pluralize(proposal.jobs, "job")} to request. ${describeTotal(proposal, token)}`);
       await confirm(context, "Continue?", "Not continued. You haven't paid more.", { yes: !isAsked });
       return true;
     };
@@ -154,20 +156,20 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       agree,
       forget(number) {
         const tasks = wanted.slice(number * perJob, (number + 1) * perJob);
-        const kept = readKept(folder, work);
+        const kept = readTaskResults(folder, work);
         if (tasks.some((task) => kept[task] !== undefined)) rmSync(join(folder, "results.csv"), { force: true });
-        for (const task of tasks) keepResult(folder, work, task, undefined);
+        for (const task of tasks) saveTaskResult(folder, work, task, undefined);
       },
     });
     const { cost, leftOut, checked, jobCount, dishonest } = batch;
     // Only checked results are kept, because --retry relies on them.
-    const kept = readKept(folder, work);
+    const kept = readTaskResults(folder, work);
     for (const [index, result] of batch.results.entries()) {
       const number = wanted[index] as number;
       // Keep an earlier command's results as long as their job only lacks a delivery or its keys.
       const isPending = result === undefined && Math.floor(index / perJob) in batch.jobs;
       results[number] = isPending ? kept[number] : result;
-      if (!isPending) keepResult(folder, work, number, result);
+      if (!isPending) saveTaskResult(folder, work, number, result);
     }
     const isCollected = batch.problems.every(
       ({ number, error }) => !(number in batch.jobs) || isQuorateError(error, "SELECTION_INCOMPLETE"),
@@ -176,7 +178,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const checks = describeChecks(context, batch);
     const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
     const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
-    const reasons = await reasonsOf(context, pkg, work, results, new Map(known));
+    const reasons = await explainFailures(context, pkg, work, results, new Map(known));
     const summary = writeResults(folder, work, results, reasons);
     if (problems.length > 0) {
       const advice = batch.problems.every(({ error }) => isQuorateError(error, "JOB_FAILED"))
@@ -227,7 +229,7 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
     throw new FatalError("USAGE_FILE", `${cwd}, where the last run was started, can't be opened.`, { cause });
   }
   // The saved options were parsed by the same command.
-  const changes = { ...given({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
+  const changes = { ...omitUndefined({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
   await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
 }
 
@@ -235,7 +237,7 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
 function requireFolder(folder: string): void {
   const probe = join(folder, ".quorate");
   try {
-    writeWhole(probe, "", SHARED);
+    writeFileAtomicSync(probe, "", SHARED);
     rmSync(probe);
   } catch (cause) {
     throw new FatalError("FILE_UNUSABLE", `Nothing can be written into ${folder}. Name another folder with --out.`, {
@@ -325,11 +327,11 @@ function writeResults(
   reasons: ReadonlyMap<number, string>,
 ): string {
   const { table, failed, files } = taskTable(rows, results, reasons);
-  const write = (name: string, content: string): void => writeWhole(join(folder, name), content, SHARED);
+  const write = (name: string, content: string): void => writeFileAtomicSync(join(folder, name), content, SHARED);
   write("results.csv", table);
   const isWhole = !results.includes(undefined);
   if (isWhole && failed !== undefined && !existsSync(join(folder, "failed.csv"))) write("failed.csv", failed);
   saveFiles(folder, files, true);
   const good = results.filter((result) => result?.kind === "ok").length;
-  return `${good} of ${numberOf(results.length, "task")} gave a result: ${join(folder, "results.csv")}`;
+  return `${good} of ${pluralize(results.length, "task")} gave a result: ${join(folder, "results.csv")}`;
 }

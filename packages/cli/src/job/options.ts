@@ -3,7 +3,7 @@ import { type Command, Option } from "commander";
 import { addRenamedOption } from "../deprecated-flags.ts";
 import { runtimeNames } from "../runtime-names.ts";
 import { withTableOptions } from "../table-options.ts";
-import { typedDuration } from "../units.ts";
+import { toDurationFlag } from "../units.ts";
 
 /** Adds the options for the program, its input and its limits. */
 export function withPackageOptions(command: Command): Command {
@@ -55,10 +55,10 @@ export function withRequestOptions(command: Command): Command {
     )
     .option(
       "--commit-window <duration>",
-      `time to run the program (default: ${typedDuration(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
+      `time to run the program (default: ${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
     )
-    .option("--reveal-window <duration>", "time to reveal the answers", typedDuration(JOB_DEFAULTS.revealWindow))
-    .option("--offer-window <duration>", "time to wait for offers and pay", typedDuration(JOB_DEFAULTS.offerWindow))
+    .option("--reveal-window <duration>", "time to reveal the answers", toDurationFlag(JOB_DEFAULTS.revealWindow))
+    .option("--offer-window <duration>", "time to wait for offers and pay", toDurationFlag(JOB_DEFAULTS.offerWindow))
     .option("--accept-probation", "let providers vote after a recent wrong answer")
     .option("--set-votes", "let providers sign all answers together, which saves gas (default: where it's safe)")
     .option("--no-set-votes", "let each provider sign their own answer")

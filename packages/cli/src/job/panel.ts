@@ -4,7 +4,7 @@ import type { Context } from "../context.ts";
 import { askTerminal } from "../passphrase.ts";
 import type { Token } from "../token.ts";
 import { readTrust } from "../trust-file.ts";
-import { optionFor } from "./terms.ts";
+import { createOptionFormatter } from "./terms.ts";
 
 export type OfferOptions = { readonly wait: string };
 
@@ -23,7 +23,11 @@ export function diagnose(
   received: readonly ReceivedOffer[],
   token: Token,
 ): ReturnType<Requester["diagnoseOffers"]> {
-  return requester.diagnoseOffers(jobId, received, { signal, format: token.format, describe: optionFor(token) });
+  return requester.diagnoseOffers(jobId, received, {
+    signal,
+    format: token.format,
+    describe: createOptionFormatter(token),
+  });
 }
 
 /**

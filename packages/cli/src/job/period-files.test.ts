@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { fileOf, requireFolder } from "./period-files.ts";
+import { parseFileOption, requireFolder } from "./period-files.ts";
 
 test("a file has the same name in the package in every period", () => {
   const names: readonly (readonly [given: string, name: string | undefined])[] = [
@@ -14,8 +14,8 @@ test("a file has the same name in the package in every period", () => {
     ["table.csv=https://example.org/{period}", "table.csv"],
     ["https://example.org/?month={period}", undefined],
   ];
-  for (const [given, name] of names) assert.equal(fileOf(given).name, name, given);
-  assert.equal(fileOf("table.csv=https://example.org/{period}").place, "https://example.org/{period}");
+  for (const [given, name] of names) assert.equal(parseFileOption(given).name, name, given);
+  assert.equal(parseFileOption("table.csv=https://example.org/{period}").place, "https://example.org/{period}");
 });
 
 test("rejects a missing folder, unless its name contains the period", async () => {

@@ -11,12 +11,12 @@ export const PERIOD = "{period}";
  * Parses a `--data` value into a path or URL and its name in the package. The name is the same in every period: the
  * given one, or the file name without the placeholder. It's absent if the path alone determines it.
  */
-export function fileOf(given: string): { readonly name?: string; readonly place: string } {
+export function parseFileOption(given: string): { readonly name?: string; readonly place: string } {
   const at = given.indexOf("=");
-  if (!isAddress(given) && at > 0 && isSafeFileName(given.slice(0, at)) && !existsSync(given)) {
+  if (!isUrl(given) && at > 0 && isSafeFileName(given.slice(0, at)) && !existsSync(given)) {
     return { name: given.slice(0, at), place: given.slice(at + 1) };
   }
-  const path = isAddress(given) ? decodeURI(new URL(given).pathname) : given;
+  const path = isUrl(given) ? decodeURI(new URL(given).pathname) : given;
   if (!basename(path).includes(PERIOD)) return { place: given };
   const name = basename(path)
     .replaceAll(PERIOD, "")
@@ -30,8 +30,8 @@ export function fileOf(given: string): { readonly name?: string; readonly place:
  * @throws FatalError `USAGE_FILE`
  */
 export function requireFolder(given: string): void {
-  const { place } = fileOf(given);
-  if (isAddress(place) || !place.includes(PERIOD)) return;
+  const { place } = parseFileOption(given);
+  if (isUrl(place) || !place.includes(PERIOD)) return;
   const folder = dirname(place.slice(0, place.indexOf(PERIOD) + 1));
   if (existsSync(folder)) return;
   throw new FatalError("USAGE_FILE", `There is no folder ${folder}, where the files of each period should be.`);
@@ -42,7 +42,7 @@ export function requireFolder(given: string): void {
  *
  * @param folder - Where downloads go.
  */
-export async function filesOf(
+export async function resolveFiles(
   given: readonly string[],
   period: string,
   folder: string,
@@ -50,9 +50,9 @@ export async function filesOf(
 ): Promise<{ readonly files: readonly string[]; readonly missing?: string }> {
   const files: string[] = [];
   for (const text of given) {
-    const { name, place } = fileOf(text);
+    const { name, place } = parseFileOption(text);
     const found = place.replaceAll(PERIOD, period);
-    const path = isAddress(place) ? await downloadInto(folder, found, signal) : found;
+    const path = isUrl(place) ? await downloadInto(folder, found, signal) : found;
     // Without the placeholder, this file isn't expected to arrive later. The request reports what is wrong with it.
     if (path === undefined || (place.includes(PERIOD) && !existsSync(path))) return { files, missing: found };
     files.push(name === undefined ? path : `${name}=${path}`);
@@ -69,6 +69,6 @@ async function downloadInto(folder: string, address: string, signal: AbortSignal
   return file;
 }
 
-function isAddress(place: string): boolean {
+function isUrl(place: string): boolean {
   return /^https?:/i.test(place);
 }

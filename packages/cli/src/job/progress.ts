@@ -147,11 +147,11 @@ export function describeProposal(
 ): string {
   const offers = selection.chosen.map(({ offer }) => offer);
   const { total } = getSelectionCost(request, { spares: selection.spares, offers });
-  const most = secondPanel
+  const max = secondPanel
     ? `. If it takes a second panel, at most ${token.format(maxTotal)} in all`
     : `, and at most ${token.format(escrow)}`;
   const readers = isPublic ? "Everyone can read the program, data and result" : "They can read the program and data";
-  return `${readers}. You'll likely pay ${token.format(total)} plus gas${most}.`;
+  return `${readers}. You'll likely pay ${token.format(total)} plus gas${max}.`;
 }
 
 /** Creates the listener for one job's state changes. */
@@ -172,10 +172,10 @@ export function showViews(context: Context): (view: JobView) => void {
         detail(context, `${role} ${provider}: ${state}`);
       states.set(place, state);
     }
-    if (view.money.refunded !== undefined) detail(context, `settled: ${endOf(view)}`);
+    if (view.money.refunded !== undefined) detail(context, `settled: ${describeStatus(view)}`);
     else if (isQuiet(context))
-      output.progress(`job ${shortId(jobId)}: ${describeWait(context, view)}${timeLeft(view)}`);
-    else output.progress(`${endOf(view)}${timeLeft(view)}`);
+      output.progress(`job ${shortId(jobId)}: ${describeWait(context, view)}${describeTimeLeft(view)}`);
+    else output.progress(`${describeStatus(view)}${describeTimeLeft(view)}`);
   };
 }
 
@@ -192,14 +192,14 @@ function describeWait(context: Context, { statusName, panel, messages }: JobView
  * Describes a job's status. The contract also accepts a failure that providers agree on, which must not read like a
  * result.
  */
-export function endOf({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
+export function describeStatus({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
   const outcome = statusName === "accepted" && tally[0] ? getJobOutcome(tally[0]) : undefined;
   if (outcome === "failed") return "the program failed";
   return outcome === "reported" ? "the providers couldn't run the program" : statusName;
 }
 
 /** Describes how long the job's current phase can still take. */
-function timeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView): string {
+function describeTimeLeft({ statusName, head, panel, revealAt, revealDeadline }: JobView): string {
   const until = statusName === "committing" ? revealAt : revealDeadline;
   if (until === undefined || statusName === "accepted" || statusName === "inconclusive") return "";
   const left = `, at most ${formatDuration(until - head.timestamp)} left`;

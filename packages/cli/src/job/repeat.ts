@@ -7,13 +7,13 @@ import { MAX_LABEL } from "@quorate/sdk";
 import { getPeriod, type PeriodLength, type RunParameters, runSeries } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
 import { lockFolder } from "../exclusive.ts";
-import { withCode } from "../exit-codes.ts";
-import { refuseKnownNumber } from "../ready-program.ts";
+import { withErrorCode } from "../exit-codes.ts";
+import { rejectFixedSeed } from "../ready-program.ts";
 import { getJobClient } from "../requester.ts";
 import { chooseToken, type Token } from "../token.ts";
 import { parseDay } from "../units.ts";
 import { type OpenOptions, requireTrust } from "./panel.ts";
-import { filesOf, PERIOD, requireFolder } from "./period-files.ts";
+import { PERIOD, requireFolder, resolveFiles } from "./period-files.ts";
 import { pinProgram } from "./pin-program.ts";
 import { draftJob, type RequestOptions } from "./request.ts";
 import { type CertifyOptions, howToCheck, parseShows } from "./result.ts";
@@ -54,15 +54,15 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const lock = lockFolder(home, "series", folder);
   try {
     const own = {
-      program: nameOf(program),
+      program: getProgramName(program),
       token: token.address,
       market: { chainId: network.chainId, market: network.market },
     };
     const earlier = readSeries(folder);
     const { program: pinned, programId } = await pinProgram(context, program, earlier);
-    await refuseKnownNumber(pinned, options, home);
+    await rejectFixedSeed(pinned, options, home);
     const series = { ...own, ...(earlier ?? newSeries(program, options, every, now)), programId };
-    const other = otherThan(series, { every, ...own });
+    const other = describeDifference(series, { every, ...own });
     if (other !== undefined) {
       throw new FatalError(
         "USAGE_SERIES",
@@ -75,7 +75,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
       if (period !== now && !listFiles(options).some((name) => name.includes(PERIOD))) return undefined;
       const work = { period, program: pinned, options, title: series.title, token, budgetLeft };
       const job = await draftPeriod(context, work).catch((error: unknown) => {
-        throw withCode(error);
+        throw withErrorCode(error);
       });
       if (typeof job !== "string") return { ...job, ...secondPanel };
       missing[period] = job;
@@ -129,7 +129,7 @@ async function draftPeriod(
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const named = (text: string): string => text.replaceAll(PERIOD, period);
   try {
-    const { files, missing } = await filesOf(listFiles(options), period, folder, context.signal);
+    const { files, missing } = await resolveFiles(listFiles(options), period, folder, context.signal);
     if (missing !== undefined) return missing;
     const all = {
       ...options,
@@ -156,7 +156,7 @@ async function draftPeriod(
 }
 
 /** Describes how two series differ. */
-function otherThan(
+function describeDifference(
   series: Series,
   { every, program, market, token }: Omit<Series, "title" | "from" | "runs">,
 ): string | undefined {
@@ -171,7 +171,7 @@ function otherThan(
 }
 
 /** A ready program's name without its version, or another program's file name. */
-function nameOf(program: string): string {
+function getProgramName(program: string): string {
   return findProgram(program)?.name ?? basename(program);
 }
 

@@ -5,21 +5,21 @@ import { checkSeed, getFunds, identifyProgram, type JobWishes, MAX_LABEL } from 
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { getDefaultWindows, getMaxJobCost, JOB_LIMITS } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { unsetValues, warningsOf } from "../job-files.ts";
+import { getPackageWarnings, getUnsetValueWarnings } from "../job-files.ts";
 import { oneLine } from "../output.ts";
-import { refuseUnusable, requireResult } from "../preview.ts";
-import { type ProgramOptions, packageOf, withNumber } from "../ready-program.ts";
-import { createAsk, tellTables } from "../table-doubts.ts";
+import { checkStartup, requireResult } from "../preview.ts";
+import { loadPackage, type ProgramOptions, withNumber } from "../ready-program.ts";
+import { createAsk, reportTables } from "../table-doubts.ts";
 import { chooseToken, type Token } from "../token.ts";
-import { parseAddress, parseDuration, parsePercent, parseWhole } from "../units.ts";
+import { parseAddress, parseDuration, parseInteger, parsePercent } from "../units.ts";
 import {
   checkDrawOptions,
+  commitAndAwaitSeed,
   type DrawOptions,
   findLockedVersion,
-  laterNumber,
   typedSeedWarnings,
 } from "./later-number.ts";
-import { type OutOptions, requireRoom } from "./save-result.ts";
+import { type OutOptions, requireDestination } from "./save-result.ts";
 import { checkTerms } from "./terms.ts";
 
 export type RequestOptions = ProgramOptions &
@@ -52,7 +52,7 @@ export type RequestOptions = ProgramOptions &
 /** A validated job that is ready to publish. */
 export type Draft = {
   readonly pkg: Package;
-  readonly wishes: JobWishes;
+  readonly jobOptions: JobWishes;
   readonly token: Token;
   readonly label: string;
   /** The result of exactly this package, if it ran locally. */
@@ -74,16 +74,17 @@ export async function draftJob(
   confirmLock: () => Promise<void> = async () => {},
 ): Promise<Draft> {
   const { output } = context;
-  viaOf(options);
+  parseVia(options);
   if (options.label !== undefined && options.label.length > MAX_LABEL) {
     throw new FatalError("USAGE_LABEL", `--label has ${options.label.length} characters. Write at most ${MAX_LABEL}.`);
   }
   // Warn before anything runs locally.
-  callbackOf(options);
-  const pkg = await packageOf(program, options, context.home, true, createAsk(context, options));
-  tellTables(output, pkg.tables);
+  parseCallback(options);
+  const pkg = await loadPackage(program, options, context.home, true, createAsk(context, options));
+  reportTables(output, pkg.tables);
   checkDrawOptions(pkg, options);
-  for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) output.warn(text);
+  for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
+    output.warn(text);
   const identified = identifyProgram(pkg);
   if (identified.kind === "unidentified")
     output.warn(
@@ -92,33 +93,33 @@ export async function draftJob(
   // Correcting a list after it's committed would amount to a second draw.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);
-  const seen = await refuseUnusable(pkg, context.signal);
+  const seen = await checkStartup(pkg, context.signal);
   const token = await chooseToken(context, options.token);
   const { wallTimeMs } = pkg.manifest.limits;
-  const wishes = wishesOf(options, token, wallTimeMs);
-  check(getMaxJobCost(wishes));
-  const { commitWindow = 0 } = wishes;
+  const jobOptions = parseJobOptions(options, token, wallTimeMs);
+  check(getMaxJobCost(jobOptions));
+  const { commitWindow = 0 } = jobOptions;
   if (wallTimeMs > commitWindow * 500)
     output.warn(
       `Providers won't take a program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
     );
   // `job request` has no preview option, because its job is opened later.
-  for (const { provider, price } of await checkTerms(context, pkg, wishes, token, options.preview !== undefined))
+  for (const { provider, price } of await checkTerms(context, pkg, jobOptions, token, options.preview !== undefined))
     if (price !== undefined && options.preview === undefined)
       output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
   const tried = runsHere ? await requireResult(pkg, context, seen) : undefined;
-  if (tried !== undefined) requireRoom(options, tried.output);
+  if (tried !== undefined) requireDestination(options, tried.output);
   const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
   if (locked !== undefined) {
     output.step(`this list was locked for ${locked}, so that version draws`);
     return await draftJob(context, locked, options, check, confirmLock);
   }
   if (pkg.isRehearsal) await confirmLock();
-  const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await laterNumber(context, pkg, options)) : pkg;
+  const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await commitAndAwaitSeed(context, pkg, options)) : pkg;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
   // `job request` runs no preview, but a short program already finished during the startup check.
   const localRun = pkg.isRehearsal ? undefined : options.preview === undefined && seen?.kind === "ok" ? seen : tried;
-  return { pkg: { manifest, files }, wishes, token, label: getLabel(program, options), localRun };
+  return { pkg: { manifest, files }, jobOptions, token, label: getLabel(program, options), localRun };
 }
 
 /** A job's label: `--label`, or else the program's name. */
@@ -127,7 +128,7 @@ export function getLabel(program: string, { label }: Pick<RequestOptions, "label
 }
 
 /** Where the request is published. */
-export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
+export function parseVia({ via }: RequestOptions): "relays" | "chain" | "both" {
   if (via === "relays" || via === "chain" || via === "both") return via;
   throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
@@ -137,9 +138,9 @@ export function viaOf({ via }: RequestOptions): "relays" | "chain" | "both" {
  *
  * @param wallTimeMs - The program's time limit, which determines the default commit window.
  */
-export function wishesOf(options: RequestOptions, token: Token, wallTimeMs = 0): JobWishes {
+export function parseJobOptions(options: RequestOptions, token: Token, wallTimeMs = 0): JobWishes {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
-    parseWhole(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
+    parseInteger(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
     token: token.address,
     priceCeiling: token.parse(options.price, "--price"),
@@ -156,7 +157,7 @@ export function wishesOf(options: RequestOptions, token: Token, wallTimeMs = 0):
     offerWindow: parseDuration(options.offerWindow, "--offer-window"),
     acceptProbation: options.acceptProbation === true,
     ...(options.setVotes === undefined ? {} : { setVotes: options.setVotes }),
-    ...callbackOf(options),
+    ...parseCallback(options),
   };
 }
 
@@ -167,7 +168,7 @@ export function parseCommitWindow({ commitWindow }: Pick<RequestOptions, "commit
 }
 
 /** What the user can pay with: the balance in the market and the wallet. */
-export async function fundsOf(context: Context, token: Token): Promise<bigint> {
+export async function readFunds(context: Context, token: Token): Promise<bigint> {
   const { free, wallet } = await getFunds(await context.reader(), {
     token: token.address,
     account: context.address(),
@@ -175,7 +176,7 @@ export async function fundsOf(context: Context, token: Token): Promise<bigint> {
   return free + wallet;
 }
 
-function callbackOf({ callback, callbackGas }: RequestOptions): Pick<JobWishes, "callback" | "callbackGas"> {
+function parseCallback({ callback, callbackGas }: RequestOptions): Pick<JobWishes, "callback" | "callbackGas"> {
   if (callback === undefined) {
     if (callbackGas === undefined) return {};
     throw new FatalError(
@@ -188,7 +189,7 @@ function callbackOf({ callback, callbackGas }: RequestOptions): Pick<JobWishes, 
     ...(callbackGas === undefined
       ? {}
       : {
-          callbackGas: parseWhole(
+          callbackGas: parseInteger(
             callbackGas,
             "--callback-gas",
             JOB_LIMITS.callbackGas.min,

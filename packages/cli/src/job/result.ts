@@ -11,17 +11,17 @@ import {
 import type { RunOutput } from "@quorate/sdk/jobs";
 import { isLocal, type Network } from "../config.ts";
 import type { Context } from "../context.ts";
-import { unsetValues, warningsOf } from "../job-files.ts";
+import { getPackageWarnings, getUnsetValueWarnings } from "../job-files.ts";
 import { formatTable, oneLine } from "../output.ts";
 import { EMPTY_RESULT, tryProgram } from "../preview.ts";
-import { type ProgramOptions, packageOf } from "../ready-program.ts";
-import { createAsk, tellTables } from "../table-doubts.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { loadPackage, type ProgramOptions } from "../ready-program.ts";
+import { createAsk, reportTables } from "../table-doubts.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 import { typedSeedWarnings } from "./later-number.ts";
 import { detail, shortId } from "./progress.ts";
 import { proposeShows } from "./propose-shows.ts";
-import { type OutOptions, requirePlace, requireRoom, saveResult } from "./save-result.ts";
-import { costLine } from "./terms.ts";
+import { type OutOptions, requireDestination, requireWritableFile, saveResult } from "./save-result.ts";
+import { describeCost } from "./terms.ts";
 
 /** `job preview`: writes the result where a job's result would go, and returns it. */
 export async function previewJob(
@@ -30,17 +30,18 @@ export async function previewJob(
   options: ProgramOptions & OutOptions,
 ): Promise<Uint8Array> {
   const { output: out } = context;
-  requireRoom(options);
-  const pkg = await packageOf(program, options, context.home, true, createAsk(context, options));
-  tellTables(out, pkg.tables);
-  for (const text of [...warningsOf(pkg), ...unsetValues(pkg), ...typedSeedWarnings(pkg)]) out.warn(text);
+  requireDestination(options);
+  const pkg = await loadPackage(program, options, context.home, true, createAsk(context, options));
+  reportTables(out, pkg.tables);
+  for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
+    out.warn(text);
   if (pkg.isRehearsal) {
     out.warn(
       "This is a rehearsal, and its winners mean nothing. The number that decides comes once the list is fixed.",
     );
   }
   out.progress(`running ${program} here`);
-  const cost = costLine(context, pkg);
+  const cost = describeCost(context, pkg);
   const { output: bytes, ...result } = await tryProgram(pkg, context);
   const { output, files } = readProgramResult(bytes);
   const { elapsedMs, fuel, memoryBytes } = result.usage;
@@ -86,8 +87,8 @@ export function describeReadyResult(pkg: Package | undefined, bytes: Uint8Array)
 }
 
 function describeFiles(files: ReadonlyMap<string, Uint8Array>): string {
-  const list = [...files].slice(0, MOST_NAMED).map(([name, { length }]) => `${name} (${length} bytes)`);
-  const more = files.size > MOST_NAMED ? ` and ${files.size - MOST_NAMED} more` : "";
+  const list = [...files].slice(0, MAX_LISTED_FILES).map(([name, { length }]) => `${name} (${length} bytes)`);
+  const more = files.size > MAX_LISTED_FILES ? ` and ${files.size - MAX_LISTED_FILES} more` : "";
   return `${files.size === 1 ? "the file" : `${files.size} files:`} ${list.join(", ")}${more}`;
 }
 
@@ -104,7 +105,7 @@ export function describeTasks(result: Uint8Array): readonly string[] | undefined
   }
 }
 
-const MOST_NAMED = 10;
+const MAX_LISTED_FILES = 10;
 
 /**
  * Prints or saves a job's result.
@@ -168,7 +169,7 @@ export async function certify(
   requireResult: () => Promise<unknown>,
 ): Promise<void> {
   const { output, signal } = context;
-  if (out !== undefined) requirePlace(out);
+  if (out !== undefined) requireWritableFile(out);
   if (title !== undefined) parseCertificateTitle(title);
   const isAsking = show === undefined && process.stdin.isTTY && process.stderr.isTTY && !output.json;
   const typed = parseShows(show);
@@ -185,10 +186,10 @@ export async function certify(
     }
     return;
   }
-  writeWhole(out, utf8(text), SHARED);
+  writeFileAtomicSync(out, utf8(text), SHARED);
   const check = howToCheck(network, basename(out));
   output.result({ jobId, file: out, shows, check: check[0] }, [
-    `${out} shows ${shownBy[shows]}. Share it. Whoever has it can check it with`,
+    `${out} shows ${visibilityDescriptions[shows]}. Share it. Whoever has it can check it with`,
     ...check.map((line) => `  ${line}`),
   ]);
 }
@@ -204,7 +205,7 @@ export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">,
   return [`${command} URL URL`, `Each URL is a node of chain ${chainId}. Choose two from different operators.`];
 }
 
-const shownBy: Readonly<Record<CertificateShows, string>> = {
+const visibilityDescriptions: Readonly<Record<CertificateShows, string>> = {
   result: "the result. Program and data stay secret, so a check warns that any program could have printed it",
   program: "the result, the program and its options. The data stays secret",
   everything: "program, data and result",
@@ -216,6 +217,6 @@ const shownBy: Readonly<Record<CertificateShows, string>> = {
  * @throws FatalError `USAGE_CERTIFICATE`
  */
 export function parseShows(show: string = "result"): CertificateShows {
-  if (Object.hasOwn(shownBy, show)) return show as CertificateShows;
+  if (Object.hasOwn(visibilityDescriptions, show)) return show as CertificateShows;
   throw new FatalError("USAGE_CERTIFICATE", `--show ${show}: write result, program or everything.`);
 }

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
-import { packageOf } from "../ready-program.ts";
+import { loadPackage } from "../ready-program.ts";
 import type { Token } from "../token.ts";
-import { type RequestOptions, wishesOf } from "./request.ts";
+import { parseJobOptions, type RequestOptions } from "./request.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 
 const jobId = testHash(1);
@@ -52,12 +52,12 @@ function stopped(t: TestContext, [name, program, typed] = RELEASED[0] as (typeof
       data: typed.data?.map((file) => join(home, file)) ?? [],
       ...changes,
     };
-    const pkg = await packageOf(program in FILES ? join(home, program) : program, options, home);
-    const wishes = wishesOf(options, { address: testAddress(3), parse: BigInt } as unknown as Token);
+    const pkg = await loadPackage(program in FILES ? join(home, program) : program, options, home);
+    const jobOptions = parseJobOptions(options, { address: testAddress(3), parse: BigInt } as unknown as Token);
     const scope = { chainId: 31337, market: testAddress(1), requester: testAddress(2) };
     const taken = await takeRunNote(
       home,
-      { ...scope, pkg, options: wishes, label: program, public: options.public },
+      { ...scope, pkg, options: jobOptions, label: program, public: options.public },
       isPaid,
     );
     t.after(() => taken?.unlock());

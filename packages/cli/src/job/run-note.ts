@@ -9,10 +9,10 @@ import { identifyProgram } from "@quorate/sdk";
 import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
 import * as z from "zod";
 import { toJson } from "../output.ts";
-import { asReleased } from "./as-released.ts";
+import { toLegacyPackage } from "./as-released.ts";
 
 /** After this, the same command starts a new job. A daily script must not get yesterday's. */
-const KEPT_MS = 12 * 3_600_000;
+const NOTE_TTL_MS = 12 * 3_600_000;
 
 const noteSchema = z.object({ jobId: z.templateLiteral(["0x", z.string().regex(/^[0-9a-f]{64}$/)]), at: z.number() });
 
@@ -40,7 +40,7 @@ export async function takeRunNote(
   isPaid: (jobId: Hex) => Promise<boolean>,
   now: number = Date.now(),
 ): Promise<{ readonly jobId: Hex; readonly unlock: Unlock } | undefined> {
-  const notes = readNotes(home).filter(({ at }) => now - at < KEPT_MS);
+  const notes = readNotes(home).filter(({ at }) => now - at < NOTE_TTL_MS);
   if (notes.length === 0) return undefined;
   const packages = [command.pkg, ...(await withFirstVersion(command.pkg))];
   const names = packages.map((pkg) => join(home, "runs", hashCommand({ ...command, pkg })));
@@ -63,16 +63,16 @@ export function forgetRun(home: string, jobId: Hex): void {
 function hashCommand({ chainId, market, requester, pkg, options, label, public: isPublic }: NotedCommand): string {
   const first =
     "token priceCeiling bond carrierFee seats quorum spares shadows calloutBps standbyBps commitWindow revealWindow offerWindow";
-  const wishes = {
+  const jobOptions = {
     ...Object.fromEntries(first.split(" ").map((name) => [name, options[name as keyof JobOptions]])),
     acceptProbation: options.acceptProbation === true,
     setVotes: options.setVotes === true,
     callback: options.callback,
     callbackGas: options.callbackGas,
   };
-  const hash = createHash("sha256").update(toJson([chainId, market, requester, wishes, label, isPublic]));
+  const hash = createHash("sha256").update(toJson([chainId, market, requester, jobOptions, label, isPublic]));
   return hash
-    .update(encodePackage(asReleased(pkg)))
+    .update(encodePackage(toLegacyPackage(pkg)))
     .digest("hex")
     .slice(0, 32);
 }

@@ -21,26 +21,26 @@ import {
   startRun,
 } from "@quorate/sdk/jobs";
 import type { Context } from "../context.ts";
-import { ExitCode, exitCodeOf, Interrupted, withCode } from "../exit-codes.ts";
-import { findJobId, keptJob } from "../kept-jobs.ts";
+import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../exit-codes.ts";
+import { findJobId, readSavedJob } from "../kept-jobs.ts";
 import { getJobClient } from "../requester.ts";
 import { chooseToken, readToken, type Token } from "../token.ts";
-import { parseDuration, parseWhole } from "../units.ts";
+import { parseDuration, parseInteger } from "../units.ts";
 import { offerToDeny } from "./deny.ts";
-import { findWayOn } from "./follow.ts";
+import { findContinuation } from "./follow.ts";
 import { confirm, type OpenOptions, requireTrust, requireYes } from "./panel.ts";
 import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
-import { type Draft, draftJob, getLabel, type RequestOptions, viaOf } from "./request.ts";
+import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from "./request.ts";
 import { type CertifyOptions, certify, type PackageSource, showResult } from "./result.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
-import { type OutOptions, requireRoom } from "./save-result.ts";
+import { type OutOptions, requireDestination } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
-import { optionFor } from "./terms.ts";
+import { createOptionFormatter } from "./terms.ts";
 
 /** `job request` */
 export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
   const draft = await draftJob(context, program, options);
-  const { token, wishes } = draft;
+  const { token, jobOptions } = draft;
   // Each request is a separate job, and the follow-up commands never pay for another one.
   const parameters = { ...toParameters(draft, options), id: randomUUID(), secondPanel: false };
   context.output.progress("uploading the package and publishing the request");
@@ -51,7 +51,7 @@ export async function requestJob(context: Context, program: string, options: Req
     throw context.signal.aborted ? stoppedEarly() : error;
   });
   const jobId = run.attempts[0]?.jobId as Hex;
-  const escrowBound = getMaxJobCost(wishes);
+  const escrowBound = getMaxJobCost(jobOptions);
   context.output.result({ jobId, escrowBound }, [
     `Job ${jobId}`,
     `Starting it costs at most ${token.format(escrowBound)}, plus gas.`,
@@ -68,7 +68,7 @@ export async function runProgram(
   requireYes(context, options);
   requireTrust(context);
   // Report mistakes before a draw is committed or a request is published.
-  requireRoom(options);
+  requireDestination(options);
   parseWaits(options);
   parseSecondPanel(options, { parse: () => 0n });
   const draft = await draftJob(context, program, options, undefined, () =>
@@ -79,16 +79,17 @@ export async function runProgram(
       options,
     ),
   );
-  const { pkg, token, wishes } = draft;
+  const { pkg, token, jobOptions } = draft;
   const parameters = { ...toParameters(draft, options), ...parseSecondPanel(options, token) };
   const client = await getJobClient(context);
   const { chainId, market } = context.network().network;
-  const command = { chainId, market, requester: context.address(), pkg, options: wishes, public: options.public };
+  const command = { chainId, market, requester: context.address(), pkg, options: jobOptions, public: options.public };
   const note = await takeRunNote(
     context.home,
     { ...command, label: getLabel(program, options) },
     async (jobId) =>
-      (await keptJob(context.home, jobId))?.isSent === true && !(await isUnpaid(client, { jobId }, context.signal)),
+      (await readSavedJob(context.home, jobId))?.isSent === true &&
+      !(await isUnpaid(client, { jobId }, context.signal)),
   );
   try {
     if (note !== undefined) await continueRun(context, client, note.jobId, options, options.preview);
@@ -105,7 +106,7 @@ export async function runProgram(
 /** `job resume` */
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
   const jobId = findJobId(context.home, job);
-  requireRoom(options);
+  requireDestination(options);
   await continueRun(context, await getJobClient(context), jobId, options);
 }
 
@@ -114,14 +115,14 @@ export async function openJob(context: Context, job: string, options: OpenOption
   const jobId = findJobId(context.home, job);
   requireYes(context, options);
   const client = await getJobClient(context);
-  const kept = await keptJob(context.home, jobId);
+  const kept = await readSavedJob(context.home, jobId);
   if (kept?.isSent === false) requireTrust(context);
   const token = await getJobToken(context, jobId);
   const isPublic = (await findRun(client.runStore, jobId))?.public === true;
   const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
   context.output.progress("waiting for offers");
   const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
-    throw comingBack(context, advise(context, error, token, "open"), "open", `job open ${jobId}`);
+    throw withResumeHint(context, advise(context, error, token, "open"), "open", `job open ${jobId}`);
   });
   context.output.result(opened, [`Next: ${context.next(`job watch ${shortId(jobId)}`)}`]);
 }
@@ -136,11 +137,11 @@ export async function fetchResult(
   const deliveryTimeoutMs = options.wait === undefined ? undefined : parseDuration(options.wait, "--wait") * 1_000;
   const client = await getJobClient(context, { signs: true });
   const onResult: CollectResultOptions["onResult"] = (result) =>
-    handOver(context, jobId, () =>
+    deliverResult(context, jobId, () =>
       showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)),
     );
   await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult }).catch((error: unknown) => {
-    if (!(error instanceof OutputLost)) throw comingBack(context, error, "result", `job result ${jobId}`);
+    if (!(error instanceof OutputLost)) throw withResumeHint(context, error, "result", `job result ${jobId}`);
   });
 }
 
@@ -151,13 +152,13 @@ export async function certifyJob(context: Context, job: string, options: Certify
   await certify(context, client.requester, jobId, options, () => requireResult(context, client, jobId, "certify"));
 }
 
-export function toParameters({ pkg, wishes, label, localRun }: Draft, options: RequestOptions): RunParameters {
+export function toParameters({ pkg, jobOptions, label, localRun }: Draft, options: RequestOptions): RunParameters {
   return {
     package: pkg,
-    options: wishes,
+    options: jobOptions,
     label,
     public: options.public,
-    via: viaOf(options),
+    via: parseVia(options),
     // A draw was only rehearsed, so it runs again with its seed.
     localRun: localRun ?? options.preview === true,
   };
@@ -166,7 +167,7 @@ export function toParameters({ pkg, wishes, label, localRun }: Draft, options: R
 function parseWaits({ wait, offers }: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "minOffers"> {
   return {
     offersTimeoutMs: parseDuration(wait, "--wait") * 1_000,
-    minOffers: offers === undefined ? undefined : parseWhole(offers, "--offers", 1, 256),
+    minOffers: offers === undefined ? undefined : parseInteger(offers, "--offers", 1, 256),
   };
 }
 
@@ -180,7 +181,7 @@ export function getRunOptions(
   return {
     ...parseWaits(options),
     signal: context.signal,
-    diagnose: { format: token.format, describe: optionFor(token) },
+    diagnose: { format: token.format, describe: createOptionFormatter(token) },
     onEvent: showEvents(context, token),
     async confirm(proposal) {
       context.output.step(describeProposal(proposal, token, options.public === true));
@@ -233,35 +234,35 @@ async function followRun(
   const call = getRunOptions(context, token, options, "resume");
   let jobId = run.resumed;
   let isResumed = jobId !== undefined;
-  let part: Part = "open";
+  let part: Phase = "open";
   if (jobId !== undefined) showResumed(context, jobId);
   const onEvent: RunOptions["onEvent"] = (event) => {
     if ("jobId" in event) jobId = event.jobId;
     if (event.type === "resumed") isResumed = true;
-    part = PART_AFTER[event.type] ?? part;
+    part = PHASE_AFTER[event.type] ?? part;
     call.onEvent?.(event);
   };
   const onResult = async (result: RunOutput): Promise<void> => {
     const { cost, dishonest, run } = result;
     const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
-    await handOver(context, result.jobId, () => showResult(context, result, options, getPackage, members));
+    await deliverResult(context, result.jobId, () => showResult(context, result, options, getPackage, members));
   };
   try {
     const result = await run.start({ ...call, onEvent, onResult });
     context.output.step(describeEnd(result, token));
     if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
-    await accuse(context, result.run.attempts, options);
+    await reportDishonestProviders(context, result.run.attempts, options);
   } catch (error) {
     if (error instanceof OutputLost) return;
     if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, token, "resume");
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
-    if (saved !== undefined && isEnd(error)) {
+    if (saved !== undefined && isFinalError(error)) {
       forgetRun(context.home, jobId);
       context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
     }
-    await accuse(context, saved?.attempts ?? [], options);
+    await reportDishonestProviders(context, saved?.attempts ?? [], options);
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
-    throw comingBack(context, advise(context, error, token, "resume"), part, `job resume ${jobId}${out}`);
+    throw withResumeHint(context, advise(context, error, token, "resume"), part, `job resume ${jobId}${out}`);
   }
 }
 
@@ -273,7 +274,11 @@ function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): s
 }
 
 /** Names the providers that lied. A run on another engine isn't enough for that, unless a quorum agreed with it. */
-async function accuse(context: Context, attempts: readonly RunAttempt[], { yes }: { yes?: boolean }): Promise<void> {
+async function reportDishonestProviders(
+  context: Context,
+  attempts: readonly RunAttempt[],
+  { yes }: { yes?: boolean },
+): Promise<void> {
   const canAsk = yes !== true && process.stdin.isTTY && context.output.isLive;
   const terminal = canAsk ? { input: process.stdin, output: process.stderr } : undefined;
   const hasResult = attempts.at(-1)?.end?.outcome === "result";
@@ -295,22 +300,22 @@ async function requireResult(
     const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
     await collectResult(client, jobId, { ...options, signal: context.signal, onEvent });
   } catch (error) {
-    if (!isEnd(error)) throw error;
+    if (!isFinalError(error)) throw error;
     forgetRun(context.home, jobId);
     const run = await findRun(client.runStore, jobId);
-    await accuse(context, run?.attempts ?? [], { yes: true });
-    const way = findWayOn(context, run, jobId, command);
+    await reportDishonestProviders(context, run?.attempts ?? [], { yes: true });
+    const way = findContinuation(context, run, jobId, command);
     throw way === undefined ? error : reword(error, `${error.message} ${way.text}`, { next: way.next });
   }
 }
 
 /** Whether an error means that a job will never have a correct result. */
-function isEnd(error: unknown): error is FatalError {
-  return error instanceof FatalError && exitCodeOf(error) === ExitCode.NoResult;
+function isFinalError(error: unknown): error is FatalError {
+  return error instanceof FatalError && getExitCode(error) === ExitCode.NoResult;
 }
 
 /** Shows a result. Once it's delivered, the same `job run` starts a new job. */
-async function handOver({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
+async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
   let isLost = false;
   const onLost = (): void => {
     isLost = true;
@@ -339,7 +344,7 @@ function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex)
 
 /** The token that a job is paid in. */
 export async function getJobToken(context: Context, jobId: Hex): Promise<Token> {
-  const job = await keptJob(context.home, jobId);
+  const job = await readSavedJob(context.home, jobId);
   return job === undefined ? chooseToken(context, undefined) : readToken(context, job.token);
 }
 
@@ -373,24 +378,24 @@ function stoppedEarly(): Interrupted {
   return new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.");
 }
 
-const GOES_ON = {
+const RESUME_HINTS = {
   open: "The request stays published, and whatever was sent is found again",
   watch: "The job keeps running without this command",
   result: "The job is finished, and the relays keep its result for a while",
 } as const;
 
-type Part = keyof typeof GOES_ON;
+type Phase = keyof typeof RESUME_HINTS;
 
-const PART_AFTER: Partial<Record<RunEvent["type"], Part>> = { requested: "open", opened: "watch", settled: "result" };
+const PHASE_AFTER: Partial<Record<RunEvent["type"], Phase>> = { requested: "open", opened: "watch", settled: "result" };
 
 /** Adds the command that resumes to the error of a step that Ctrl-C can end while the job continues. */
-export function comingBack(context: Context, error: unknown, part: Part, command: string): unknown {
+export function withResumeHint(context: Context, error: unknown, part: Phase, command: string): unknown {
   const next = context.next(command);
   if (context.signal.aborted || error instanceof Interrupted)
-    return new Interrupted(`Stopped. ${GOES_ON[part]}. Come back with: ${next}`, next);
-  const known = withCode(error);
+    return new Interrupted(`Stopped. ${RESUME_HINTS[part]}. Come back with: ${next}`, next);
+  const known = withErrorCode(error);
   // A file that can't be written is no reason to request the job again.
   if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
-    context.output.warn(`${GOES_ON[part]}. Continue with: ${next}`);
+    context.output.warn(`${RESUME_HINTS[part]}. Continue with: ${next}`);
   return known;
 }

@@ -7,7 +7,7 @@ import { utf8 } from "@quorate/core";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 import { packageOfTasks, taskTable } from "@quorate/sdk/tasks";
 import { describeTasks } from "./result.ts";
-import { requireRoom, saveFiles, saveResult } from "./save-result.ts";
+import { requireDestination, saveFiles, saveResult } from "./save-result.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -35,12 +35,12 @@ test("saves files into a folder, and any other result into a file", async () => 
   saveResult(join(folder, "text"), utf8("42\n"));
   assert.equal(readFileSync(join(folder, "text"), "utf8"), "42\n");
   assert.throws(() => saveResult(out, utf8("42\n")), { code: "FILE_UNUSABLE", message: /Name a file/ });
-  assert.throws(() => requireRoom({ out: join(folder, "text", "below") }), {
+  assert.throws(() => requireDestination({ out: join(folder, "text", "below") }), {
     code: "FILE_UNUSABLE",
     message: /text is a file, so nothing can be saved in it/,
   });
   const result = await resultWith({ a: "" });
-  assert.throws(() => requireRoom({ out: join(folder, "text") }, result), {
+  assert.throws(() => requireDestination({ out: join(folder, "text") }, result), {
     code: "FILE_UNUSABLE",
     message: /Name a folder/,
   });

@@ -3,14 +3,14 @@ import { dirname, join, resolve } from "node:path";
 import { FatalError, readProgramResult } from "@quorate/core";
 import type { Command } from "commander";
 import { toLocalName } from "../file-names.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 
 export type OutOptions = { readonly out?: string; readonly overwrite?: boolean };
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
 /** Adds the options that say where a result goes. */
-export function withOut(command: Command): Command {
+export function withOutOptions(command: Command): Command {
   return command
     .option("--out <path>", "file for the result, which is replaced, or folder for the files the program wrote")
     .option("--overwrite", "replace files that are already in that folder");
@@ -22,13 +22,13 @@ export function withOut(command: Command): Command {
  * @param result - If it's already known.
  * @throws FatalError `FILE_UNUSABLE`, `FILE_EXISTS`
  */
-export function requireRoom({ out, overwrite }: OutOptions, result?: Uint8Array): void {
+export function requireDestination({ out, overwrite }: OutOptions, result?: Uint8Array): void {
   if (out === undefined) return;
   const isFolder = statSync(out, { throwIfNoEntry: false })?.isDirectory() === true;
   requireFolder(isFolder ? out : dirname(resolve(out)));
   if (result === undefined) return;
   const { files } = readProgramResult(result);
-  if (files.size === 0) requirePlace(out);
+  if (files.size === 0) requireWritableFile(out);
   else requireFree(out, files, overwrite === true);
 }
 
@@ -41,8 +41,8 @@ export function requireRoom({ out, overwrite }: OutOptions, result?: Uint8Array)
 export function saveResult(out: string, result: Uint8Array, overwrite = false): void {
   const { files } = readProgramResult(result);
   if (files.size === 0) {
-    requirePlace(out);
-    writeWhole(out, result, SHARED);
+    requireWritableFile(out);
+    writeFileAtomicSync(out, result, SHARED);
     return;
   }
   saveFiles(out, files, overwrite);
@@ -60,13 +60,13 @@ export function saveFiles(out: string, files: Files, overwrite = false): void {
   for (const [name, content] of files) {
     const path = join(out, toLocalName(name));
     // On a case-insensitive file system, an earlier file may have taken this name.
-    if (!known.has(name) && existsSync(path)) throw inTheWay(path, 1);
-    writeWhole(path, content, SHARED);
+    if (!known.has(name) && existsSync(path)) throw createConflictError(path, 1);
+    writeFileAtomicSync(path, content, SHARED);
   }
 }
 
 /** Checks that a file can be written, before anything is paid. */
-export function requirePlace(file: string): void {
+export function requireWritableFile(file: string): void {
   requireFolder(dirname(resolve(file)));
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== true) return;
   throw new FatalError("FILE_UNUSABLE", `${file} cannot be used: it is a directory. Name a file.`);
@@ -88,7 +88,7 @@ function requireFree(folder: string, files: Files, overwrite: boolean): void {
   }
   const taken = [...files].filter(([name, content]) => isTaken(folder, toLocalName(name), content, overwrite));
   const [first] = taken;
-  if (first !== undefined) throw inTheWay(join(folder, toLocalName(first[0])), taken.length);
+  if (first !== undefined) throw createConflictError(join(folder, toLocalName(first[0])), taken.length);
 }
 
 /** The names come from a program, so their paths may only pass through real folders, never symlinks. */
@@ -105,7 +105,7 @@ function isTaken(folder: string, name: string, content: Uint8Array, overwrite: b
   return !there.isFile() || !(overwrite || readFileSync(path).equals(content));
 }
 
-function inTheWay(path: string, count: number): FatalError {
+function createConflictError(path: string, count: number): FatalError {
   const others = count === 1 ? "" : `, and so do ${count - 1} more`;
   return new FatalError(
     "FILE_EXISTS",

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
-import { beginningOf, writeSeries } from "./series.ts";
+import { previewResult, writeSeries } from "./series.ts";
 
 test("the page previews a result as lines of text, or a few bytes", () => {
-  assert.equal(beginningOf(utf8("a,b\r\n1,2\r\n")), "a,b\n1,2");
-  assert.equal(beginningOf(Uint8Array.of(0xff, 1)), "0xff01");
-  assert.equal(beginningOf(new Uint8Array(1_000).fill(0xff)), undefined);
-  const long = beginningOf(utf8("line\n".repeat(100))) ?? "";
+  assert.equal(previewResult(utf8("a,b\r\n1,2\r\n")), "a,b\n1,2");
+  assert.equal(previewResult(Uint8Array.of(0xff, 1)), "0xff01");
+  assert.equal(previewResult(new Uint8Array(1_000).fill(0xff)), undefined);
+  const long = previewResult(utf8("line\n".repeat(100))) ?? "";
   assert.equal(long.split("\n").length, 31);
   assert.match(long, /The certificate has all of it\.$/);
 });

@@ -16,7 +16,7 @@ import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk
 import * as z from "zod";
 import { escapeHtml } from "../escape-html.ts";
 import { parseFile } from "../json-file.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 
 /** The outcome of one period. */
 export type Run = {
@@ -138,9 +138,9 @@ export function publishSeries(
     },
     onCertificate(period, certificate, { sentence, facts }) {
       const file = `${period}.json`;
-      writeWhole(join(folder, file), encodeCertificate(certificate), SHARED);
+      writeFileAtomicSync(join(folder, file), encodeCertificate(certificate), SHARED);
       const program = facts.find(({ id }) => id === "program")?.text;
-      certificates[period] = { file, sentence, result: beginningOf(certificate.result), program };
+      certificates[period] = { file, sentence, result: previewResult(certificate.result), program };
     },
   };
 }
@@ -154,21 +154,21 @@ export function writeSeries(folder: string, series: Series, now: string, check: 
   // A web server must be able to read these files.
   mkdirSync(folder, { recursive: true });
   const json = JSON.stringify({ type: "quorate-series", version: 1, ...series }, null, 2);
-  writeWhole(join(folder, "series.json"), `${json}\n`, SHARED);
-  writeWhole(join(folder, "index.html"), pageOf(series, now, check), SHARED);
+  writeFileAtomicSync(join(folder, "series.json"), `${json}\n`, SHARED);
+  writeFileAtomicSync(join(folder, "index.html"), renderPage(series, now, check), SHARED);
 }
 
 /** How much of a result the page shows. */
-const [MOST_LINES, MOST_LETTERS, MOST_BYTES] = [30, 3_000, 128];
+const [MAX_LINES, MAX_CHARACTERS, MAX_BYTES] = [30, 3_000, 128];
 
 /** The start of a result: lines of text, or a few bytes in hex. Undefined for larger binary data. */
-export function beginningOf(result: Uint8Array): string | undefined {
+export function previewResult(result: Uint8Array): string | undefined {
   const { output, files } = readProgramResult(result);
-  if (files.size > 0) return [beginningOf(output), ...files.keys()].filter(Boolean).join("\n");
-  if (!isUtf8(result)) return result.length > MOST_BYTES ? undefined : hex(result);
+  if (files.size > 0) return [previewResult(output), ...files.keys()].filter(Boolean).join("\n");
+  if (!isUtf8(result)) return result.length > MAX_BYTES ? undefined : hex(result);
   const text = visibleText(new TextDecoder().decode(result).replaceAll("\r\n", "\n").trimEnd());
   const lines = text.split("\n");
-  const beginning = lines.slice(0, MOST_LINES).join("\n").slice(0, MOST_LETTERS).toWellFormed();
+  const beginning = lines.slice(0, MAX_LINES).join("\n").slice(0, MAX_CHARACTERS).toWellFormed();
   return beginning === text ? text : `${beginning}\n… The certificate has all of it.`;
 }
 
@@ -180,7 +180,7 @@ small { overflow-wrap: anywhere; }
 `;
 
 /** Renders one row per period, newest first, including periods without a result. */
-function pageOf({ title, every, from, runs }: Series, now: string, check: readonly string[]): string {
+function renderPage({ title, every, from, runs }: Series, now: string, check: readonly string[]): string {
   const rows = listPeriods(every, from, now)
     .reverse()
     .map((period) => {

@@ -8,7 +8,7 @@ import { isLocal } from "../config.ts";
 import type { Context } from "../context.ts";
 import { readToken, type Token } from "../token.ts";
 
-const LIST_PATIENCE_MS = 3_000;
+const LIST_TIMEOUT_MS = 3_000;
 
 /** The stage of a job whose opening was signed. It's `opening` until the transaction is mined. */
 type StageOnChain = {
@@ -24,20 +24,20 @@ type StageOnChain = {
  *
  * @param jobs - Oldest first.
  */
-export async function stagesOnChain(
+export async function readStages(
   context: Context,
   jobs: readonly JobSummary[],
 ): Promise<ReadonlyMap<Hex, StageOnChain>> {
-  const jobIds = jobs.map(({ jobId }) => jobId);
+  const listJobIds = jobs.map(({ jobId }) => jobId);
   const stages = new Map<Hex, StageOnChain>();
   try {
     const client = createListClient(context);
     const [found, costs] = await Promise.all([
-      Promise.all(jobIds.map((jobId) => getJob(client, { jobId }))),
-      readJobCosts(client, jobIds, jobs[0]?.createdAtBlock ?? 0).catch(() => undefined),
+      Promise.all(listJobIds.map((jobId) => getJob(client, { jobId }))),
+      readJobCosts(client, listJobIds, jobs[0]?.createdAtBlock ?? 0).catch(() => undefined),
     ]);
-    for (const [index, jobId] of jobIds.entries())
-      stages.set(jobId, { ...stageOf(found[index] as GetJobReturnType), cost: costs?.get(jobId) });
+    for (const [index, jobId] of listJobIds.entries())
+      stages.set(jobId, { ...readStage(found[index] as GetJobReturnType), cost: costs?.get(jobId) });
   } catch {
     // The list also works offline.
   }
@@ -62,11 +62,11 @@ export async function readTokens(context: Context, jobs: readonly JobSummary[]):
 
 function createListClient(context: Context): MarketClient {
   const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
-  const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_PATIENCE_MS, retryCount: 0 });
+  const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_TIMEOUT_MS, retryCount: 0 });
   return { public: createPublicClient({ transport }), chainId, market };
 }
 
-function stageOf({ phase, outcome }: GetJobReturnType): StageOnChain {
+function readStage({ phase, outcome }: GetJobReturnType): StageOnChain {
   if (phase === "none") return { stage: "opening" };
   return phase === "open"
     ? { stage: "opened" }

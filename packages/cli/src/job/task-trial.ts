@@ -14,7 +14,7 @@ import {
 } from "@quorate/sdk/tasks";
 import type { Context } from "../context.ts";
 import { findNeededLimits, preview, tryProgram, withAdvice } from "../preview.ts";
-import { parseWhole } from "../units.ts";
+import { parseInteger } from "../units.ts";
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;
@@ -27,7 +27,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   OutputExceeded: "It writes more than its share of the job's output. Raise --output, or lower --per-job.",
 };
 
-const limitOf = (result: TaskResult | undefined): string | undefined =>
+const describeLimit = (result: TaskResult | undefined): string | undefined =>
   result?.kind === "failed" ? LIMITS[result.cause] : undefined;
 
 /** Runs a sample of the tasks locally. */
@@ -59,23 +59,23 @@ export async function planJobs(
 ): Promise<{ readonly perJob: number; readonly seconds?: number }> {
   const { output } = context;
   const tasks = wanted.map((number) => work.tasks[number] as MapTask);
-  const most = options.perJob === undefined ? undefined : parseWhole(options.perJob, "--per-job", 1, MAX_TASKS);
+  const max = options.perJob === undefined ? undefined : parseInteger(options.perJob, "--per-job", 1, MAX_TASKS);
   const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
   if (repeated > 0)
     output.warn(
-      `${numberOf(repeated, "line")} of the table ${repeated === 1 ? "repeats" : "repeat"} an earlier one, and would get the same result, even with random numbers. For other samples, add a column that numbers the lines.`,
+      `${pluralize(repeated, "line")} of the table ${repeated === 1 ? "repeats" : "repeat"} an earlier one, and would get the same result, even with random numbers. For other samples, add a column that numbers the lines.`,
     );
-  if (options.preview === false) return { perJob: Math.min(tasks.length, most ?? MOST_PER_JOB) };
+  if (options.preview === false) return { perJob: Math.min(tasks.length, max ?? MOST_PER_JOB) };
   const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
-  output.progress(`running ${numberOf(numbers.length, "task")} here first`);
+  output.progress(`running ${pluralize(numbers.length, "task")} here first`);
   const { tried, usage } = await tryTasks(pkg, work, numbers, context);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.filter(({ result }) => result.kind === "failed");
   for (const { number, result, said } of failed) {
     const limit =
-      limitOf(result) === undefined
+      describeLimit(result) === undefined
         ? ""
-        : `It hit a limit. ${await findNeededLimits(packageOfTask(pkg, work.tasks[number] as MapTask), context)}\n`;
+        : `It hit a limit. ${await findNeededLimits(buildTaskPackage(pkg, work.tasks[number] as MapTask), context)}\n`;
     const what = `The program fails for ${wordsOf(number)}. ${limit}`;
     // A user who is prompted before paying can decide about one bad row.
     if (options.yes !== true && failed.length < tried.length)
@@ -87,21 +87,22 @@ export async function planJobs(
       );
   }
   for (const { number, result } of tried)
-    if (result.kind === "ok") output.step(`${wordsOf(number)}: ${glance(result.output)}`);
-  return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, most);
+    if (result.kind === "ok") output.step(`${wordsOf(number)}: ${summarizeTaskResult(result.output)}`);
+  return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, max);
 }
 
 /** Packages one task as its own job. */
-function packageOfTask(pkg: Package, task: MapTask): Package {
+function buildTaskPackage(pkg: Package, task: MapTask): Package {
   const { manifest, files } = trialOf(pkg, [task]);
   const { tasks: [own] = [], ...rest } = manifest;
   return { manifest: { ...rest, ...own, args: [...rest.args, ...(own?.args ?? [])] }, files };
 }
 
 /** Summarizes a result in one line. */
-function glance(result: Uint8Array): string {
+function summarizeTaskResult(result: Uint8Array): string {
   const { output, files } = readProgramResult(result);
-  if (files.size > 0) return [...(output.length === 0 ? [] : [glance(output)]), ...files.keys()].join(", ");
+  if (files.size > 0)
+    return [...(output.length === 0 ? [] : [summarizeTaskResult(output)]), ...files.keys()].join(", ");
   const [line = "", ...more] = new TextDecoder().decode(result.subarray(0, 200)).trimEnd().split("\n");
   return isUtf8(result)
     ? `${line.slice(0, 100)}${more.length > 0 || line.length > 100 ? " …" : ""}`
@@ -114,7 +115,7 @@ function glance(result: Uint8Array): string {
  * @param known - Reasons for tasks that can't finish locally either.
  * @returns One line per task, keyed by its number.
  */
-export async function reasonsOf(
+export async function explainFailures(
   context: Context,
   pkg: Package,
   work: Tasks,
@@ -125,7 +126,7 @@ export async function reasonsOf(
   const unknown: number[] = [];
   for (const [number, result] of results.entries()) {
     if (known.has(number)) continue;
-    const limit = limitOf(result);
+    const limit = describeLimit(result);
     if (limit !== undefined) reasons.set(number, limit);
     else if (result?.kind === "failed") unknown.push(number);
   }
@@ -138,6 +139,6 @@ export async function reasonsOf(
 }
 
 /** A number with its noun: `1 task`, `1,000 tasks`. */
-export function numberOf(count: number, noun: string): string {
+export function pluralize(count: number, noun: string): string {
   return `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 }

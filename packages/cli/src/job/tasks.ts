@@ -12,7 +12,7 @@ import {
 } from "@quorate/sdk/tasks";
 import { readCells, selectColumns } from "@quorate/tables";
 import { FLAG_SPELLING } from "../job-files.ts";
-import { readingOf, type TableOptions } from "../table-options.ts";
+import { parseTableOptions, type TableOptions } from "../table-options.ts";
 
 export type TaskOptions = TableOptions & {
   readonly each?: string;
@@ -30,14 +30,14 @@ const MAX_TABLE_BYTES = 64 * 1_048_576;
 export function findFiles<T extends TaskOptions>(options: T): T {
   const { each, eachFile } = options;
   const isMany = (path: string): boolean => isPattern(path) || isFolder(path);
-  const filesOf = (path: string): readonly string[] => {
+  const resolveFiles = (path: string): readonly string[] => {
     if (!isMany(path)) return [path];
     const found = isFolder(path) ? filesIn(path) : matching(path).filter((file) => !isFolder(file));
     if (found.length === 0) throw new FatalError("USAGE_TASKS", `No files were found for ${path}. Check the path.`);
     return found;
   };
-  if (eachFile !== undefined) return { ...options, eachFile: eachFile.flatMap(filesOf) };
-  return each !== undefined && isMany(each) ? { ...options, each: undefined, eachFile: filesOf(each) } : options;
+  if (eachFile !== undefined) return { ...options, eachFile: eachFile.flatMap(resolveFiles) };
+  return each !== undefined && isMany(each) ? { ...options, each: undefined, eachFile: resolveFiles(each) } : options;
 }
 
 /**
@@ -76,12 +76,12 @@ async function readRows(
 ): Promise<{ readonly rows: readonly TaskRow[]; readonly report: FileReport }> {
   const refuse: Settling["refuse"] = (why, more) => new FatalError("USAGE_TASKS", why, more);
   // Standard input has no size before it's read.
-  const bytes = sizeOf(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
+  const bytes = getFileSize(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
   if (bytes === undefined || bytes.length > MAX_TABLE_BYTES)
     throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`, {});
   const named = columnsInArguments(args);
   const { table, report } = await settleDoubts(
-    { file: path, answers: readingOf(options), ask, spelling: FLAG_SPELLING, refuse },
+    { file: path, answers: parseTableOptions(options), ask, spelling: FLAG_SPELLING, refuse },
     async (answers) => {
       const known = { ...answers, name: path, expected: { columns: named } };
       const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
@@ -95,7 +95,7 @@ async function readRows(
   return { rows: rowsOfTable(path, table), report: { file: path, isCopy: true, ...report } };
 }
 
-function sizeOf(path: string): number {
+function getFileSize(path: string): number {
   return path === "-" ? 0 : (statSync(path, { throwIfNoEntry: false })?.size ?? 0);
 }
 

@@ -12,33 +12,33 @@ import {
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
-import { relaysOf } from "../relay-client.ts";
+import { getRelayClient } from "../relay-client.ts";
 import { readToken, type Token } from "../token.ts";
 import { readTrust } from "../trust-file.ts";
-import { typedDuration, typedSize } from "../units.ts";
+import { toDurationFlag, toSizeFlag } from "../units.ts";
 
 /** How long to wait for providers' terms. A job can be requested without them. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 /** Formats the option that sets a job parameter to a given value. */
-export function optionFor(token: Pick<Token, "decimals">): (change: TermsChange) => string {
+export function createOptionFormatter(token: Pick<Token, "decimals">): (change: TermsChange) => string {
   const amount = (units: number | bigint): string => writeNumber(formatUnits(BigInt(units), token.decimals));
   return ({ figure, to }) => {
     switch (figure) {
       case "wallTimeMs":
-        return `--wall-time ${typedDuration(Number(to) / 1_000)}`;
+        return `--wall-time ${toDurationFlag(Number(to) / 1_000)}`;
       case "memoryBytes":
-        return `--memory ${typedSize(Number(to))}`;
+        return `--memory ${toSizeFlag(Number(to))}`;
       case "outputBytes":
-        return `--output ${typedSize(Number(to))}`;
+        return `--output ${toSizeFlag(Number(to))}`;
       case "packageBytes":
-        return `program and data of at most ${typedSize(Number(to))}`;
+        return `program and data of at most ${toSizeFlag(Number(to))}`;
       case "fuel":
         return `--fuel ${to}`;
       case "commitWindow":
-        return `--commit-window ${typedDuration(Number(to))}`;
+        return `--commit-window ${toDurationFlag(Number(to))}`;
       case "revealWindow":
-        return `--reveal-window ${typedDuration(Number(to))}`;
+        return `--reveal-window ${toDurationFlag(Number(to))}`;
       case "calloutBps":
         return `--no-result-fee ${Number(to) / 100}`;
       case "bond":
@@ -57,14 +57,14 @@ export function optionFor(token: Pick<Token, "decimals">): (change: TermsChange)
  * @returns Text to follow "Too few providers would take this job", or undefined if enough would or their terms are
  *   unknown.
  */
-export function termsProblem(
+export function findTermsProblem(
   { takers, others, needed, changes, reasons }: TermsComparison,
   token: Pick<Token, "decimals">,
 ): string | undefined {
   if (takers.length >= needed) return undefined;
   const todo =
     changes.length > 0
-      ? `They take it with ${changes.map(optionFor(token)).join(" ")}`
+      ? `They take it with ${changes.map(createOptionFormatter(token)).join(" ")}`
       : `They say: ${reasons.join("; ")}`;
   const isLower = changes.some(({ figure }) => ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"].includes(figure));
   return `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`;
@@ -76,9 +76,9 @@ function describeWork(pkg: Package): Omit<PlannedJob, "wishes"> {
 }
 
 async function onlineProviders(context: Context): Promise<readonly KnownProvider[] | undefined> {
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(PATIENCE_MS)]);
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   try {
-    return (await listProviders(relaysOf(context), { signal })).filter(({ isOnline }) => isOnline);
+    return (await listProviders(getRelayClient(context), { signal })).filter(({ isOnline }) => isOnline);
   } catch {
     context.signal.throwIfAborted();
     return undefined;
@@ -95,14 +95,14 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
 export async function checkTerms(
   context: Context,
   pkg: Package,
-  wishes: JobOptions,
+  jobOptions: JobOptions,
   token: Token,
   opensNow: boolean,
 ): Promise<readonly TermsAnswer[]> {
   const online = await onlineProviders(context);
   const comparison =
-    online && compareTerms(trustedAmong(online, readTrust(context.home)), { wishes, ...describeWork(pkg) });
-  const problem = comparison && termsProblem(comparison, token);
+    online && compareTerms(trustedAmong(online, readTrust(context.home)), { wishes: jobOptions, ...describeWork(pkg) });
+  const problem = comparison && findTermsProblem(comparison, token);
   const takers = comparison?.takers ?? [];
   if (problem === undefined) return takers;
   if (opensNow)
@@ -129,7 +129,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
     if (objections.length === 0) return price === undefined ? "a price it doesn't publish" : token.format(price);
     const { changes, reasons } = compareTerms([provider], job);
     return changes.length > 0
-      ? `takes it only with ${changes.map(optionFor(token)).join(" ")}`
+      ? `takes it only with ${changes.map(createOptionFormatter(token)).join(" ")}`
       : `doesn't take it: ${reasons.join("; ")}`;
   };
   const answers = [...takers, ...others].map((answer) => {
@@ -147,7 +147,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
 }
 
 /** A job's estimated cost in one line, or undefined if it's unknown, for example without a network. */
-export async function costLine(context: Context, pkg: Package): Promise<string | undefined> {
+export async function describeCost(context: Context, pkg: Package): Promise<string | undefined> {
   try {
     const { token: address, relays } = context.network().network;
     if (address === undefined || relays.length === 0) return undefined;
@@ -160,11 +160,11 @@ export async function costLine(context: Context, pkg: Package): Promise<string |
     if (comparison.needed < JOB_DEFAULTS.seats) return undefined;
     const token = await readToken(context, address);
     if (estimate?.likelyCost === undefined) {
-      const problem = termsProblem(comparison, token);
+      const problem = findTermsProblem(comparison, token);
       return problem && `too few providers would take it as a job: ${problem}`;
     }
     const { seats, priceCeiling } = estimate.options;
-    const option = optionFor(token)({ figure: "priceCeiling", to: priceCeiling });
+    const option = createOptionFormatter(token)({ figure: "priceCeiling", to: priceCeiling });
     return `a job with ${seats} providers would cost about ${token.format(estimate.likelyCost)}. Ask for it with ${option}`;
   } catch {
     // A local run needs no network.

@@ -6,21 +6,21 @@ import { DRAW_REGISTRY } from "@quorate/sdk";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
 import { isLocal, type Network, readConfig, rememberKey } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import { ask } from "../guided.ts";
 import { confirm, requireYes } from "../job/panel.ts";
-import { keyFile, keyNames } from "../key-files.ts";
-import { relaysOf } from "../relay-client.ts";
+import { keyFile, listKeyNames } from "../key-files.ts";
+import { getRelayClient } from "../relay-client.ts";
 import { roundUp } from "../units.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 import type { Ceremony } from "./ceremony.ts";
-import { type Deployments, deploymentsOf } from "./deployments.ts";
+import { type Deployments, openDeployments } from "./deployments.ts";
 import { deployRegistry } from "./draw-registry.ts";
-import { networkFileOf, readNetworkFile } from "./file.ts";
+import { buildNetworkFile, readNetworkFile } from "./file.ts";
 import { describeFounders } from "./founders.ts";
-import { canAsk, type DeployOptions, makePlan, read, titleOf } from "./plan.ts";
+import { canAsk, type DeployOptions, getChainName, makePlan, read } from "./plan.ts";
 import { saveNetwork } from "./settings.ts";
-import { creations, doubtOf, verifyBytecode } from "./verify.ts";
+import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
 /**
  * Deploys a market, verifies it, and writes the network file that others join with. A rerun does whatever is missing.
@@ -30,27 +30,27 @@ import { creations, doubtOf, verifyBytecode } from "./verify.ts";
 export async function deploy(typed: Context, named: string | undefined, options: DeployOptions): Promise<void> {
   const { home, output, signal } = typed;
   const { name, draft, symbols, ceremony, relayPort } = await makePlan(typed, named, options);
-  const hasKey = keyNames(home).length > 0;
+  const hasKey = listKeyNames(home).length > 0;
   const account = typed.options.account ?? (hasKey ? undefined : "deployer");
-  const chosen = { ...typed.options, network: name, ...given({ account }) };
+  const chosen = { ...typed.options, network: name, ...omitUndefined({ account }) };
   const context = createContext(chosen, output, signal, { name, network: draft });
-  const deployments = deploymentsOf(context);
+  const deployments = openDeployments(context);
   const out = options.out ?? `${name}.network.json`;
-  const published = requireRoom(context, deployments, out);
+  const published = requireDestination(context, deployments, out);
   if (!hasKey && account !== undefined) {
     const address = await context.createKey(account);
     rememberKey(context, account);
     output.step(`made your key ${account}: ${address}. Back up ${keyFile(home, account)} and its passphrase`);
   }
-  const hasAgreed = await agreeOnCost(context, deployments, ceremony, options);
+  const hasAgreed = await confirmCost(context, deployments, ceremony, options);
 
   const network = await deployAll(draft, deployments, ceremony);
   const findings = await verifyBytecode(context, network);
-  const doubt = doubtOf(network, findings);
+  const doubt = describeUnconfirmed(network, findings);
   if (doubt !== undefined) output.warn(doubt);
   saveNetwork({ home, config: readConfig(home) }, name, network);
   const publicRpc = options.publicRpc ?? published;
-  writeWhole(out, `${JSON.stringify(networkFileOf(network, publicRpc), null, 2)}\n`, SHARED);
+  writeFileAtomicSync(out, `${JSON.stringify(buildNetworkFile(network, publicRpc), null, 2)}\n`, SHARED);
   if (hasAgreed || options.yes === true) {
     // The market works without it, and the first draw tries again.
     await deployRegistry(context).catch((error: unknown) => {
@@ -61,8 +61,8 @@ export async function deploy(typed: Context, named: string | undefined, options:
 
   const done = createContext({ ...typed.options, network: name }, output, signal);
   const tell = async (): Promise<void> =>
-    output.result({ name, file: out, ...networkFileOf(network, publicRpc), findings }, [
-      `Your market is on ${titleOf(network)} at ${network.market}, with ${symbols.join(", ")}.${doubt === undefined ? " Its bytecode is checked." : ""}`,
+    output.result({ name, file: out, ...buildNetworkFile(network, publicRpc), findings }, [
+      `Your market is on ${getChainName(network)} at ${network.market}, with ${symbols.join(", ")}.${doubt === undefined ? " Its bytecode is checked." : ""}`,
       network.queryMarket === undefined
         ? "It takes jobs. To add questions, run this command again with --ceremony FOLDER."
         : "It takes jobs and questions. Publish the ceremony's folder too: data providers prove with its keys.",
@@ -72,7 +72,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
             'It names no founding providers, so new providers are open to framing. To name some, run this command again with --founding-provider "NAME=ADDRESS".',
           ]),
       `Hand ${out} to others. They join with: quorate network add ${name} --file ${shellWord(out)}${publicRpc === undefined ? " --rpc URL" : ""}`,
-      ...(await aboutRelays(done, relayPort)),
+      ...(await describeRelays(done, relayPort)),
     ]);
   if (relayPort === undefined) await tell();
   else await (await import("../commands/relay.ts")).runRelay(done, { port: relayPort }, tell);
@@ -81,9 +81,9 @@ export async function deploy(typed: Context, named: string | undefined, options:
 const isOwnMachine = (url: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
 
 /** Refuses to overwrite another market's settings or network file. Returns an existing file's public RPC URLs. */
-function requireRoom(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
+function requireDestination(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
   const { name, network } = context.network();
-  const own = deployments.find(creations.market())?.address ?? zeroAddress;
+  const own = deployments.find(creationCodes.market())?.address ?? zeroAddress;
   if (network.market !== zeroAddress && !isAddressEqual(network.market, own)) {
     throw new FatalError(
       "USAGE_NETWORK",
@@ -104,7 +104,7 @@ function requireRoom(context: Context, deployments: Deployments, out: string): r
 }
 
 /** Shows what is left to deploy and its cost, and asks before money moves. Returns false if nothing is left. */
-async function agreeOnCost(
+async function confirmCost(
   context: Context,
   deployments: Deployments,
   ceremony: Ceremony | undefined,
@@ -112,17 +112,21 @@ async function agreeOnCost(
 ): Promise<boolean> {
   const { output } = context;
   const { network } = context.network();
-  const poseidon = deployments.find(creations.poseidon())?.address ?? zeroAddress;
+  const poseidon = deployments.find(creationCodes.poseidon())?.address ?? zeroAddress;
   const forQuestions =
     ceremony === undefined
       ? []
-      : [creations.poseidon(), creations.queryMarket(poseidon), ...ceremony.verifiers.map(({ bytecode }) => bytecode)];
-  const missing = [creations.market(), ...forQuestions].filter((data) => !deployments.isBegun(data));
+      : [
+          creationCodes.poseidon(),
+          creationCodes.queryMarket(poseidon),
+          ...ceremony.verifiers.map(({ bytecode }) => bytecode),
+        ];
+  const missing = [creationCodes.market(), ...forQuestions].filter((data) => !deployments.isStarted(data));
   if (missing.length === 0) return false;
   const node = await context.publicClient();
   const account = context.address();
   // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
-  const sample = creations.market();
+  const sample = creationCodes.market();
   const hasRegistry = (await read(node.getCode({ address: DRAW_REGISTRY }))) !== undefined;
   if (!hasRegistry) missing.push(drawRegistryArtifact.bytecode);
   const bytes = missing.reduce((sum, data) => sum + size(data), 0);
@@ -133,38 +137,38 @@ async function agreeOnCost(
   const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
   if (ceremony !== undefined) output.step(`keys of a ceremony by ${ceremony.contributors.join(", ")}`);
   output.step(
-    `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ${titleOf(network)}, for about ${money(cost)} of gas`,
+    `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ${getChainName(network)}, for about ${money(cost)} of gas`,
   );
   // Nodes require a balance that covers a transaction's maximum cost. Ask for more than that, since fees may rise
   // meanwhile.
   const balance = await read(node.getBalance({ address: account }));
-  const lacks = balance < (cost * 8n) / 5n ? 2n * cost - balance : 0n;
-  if (lacks > 0n && !isLocal(network)) {
+  const shortfall = balance < (cost * 8n) / 5n ? 2n * cost - balance : 0n;
+  if (shortfall > 0n && !isLocal(network)) {
     if (canAsk(context) && options.yes !== true) {
-      await ask(context, `Send ${money(lacks)} to your account ${account}, then press Enter`, "--yes", "");
-      return await agreeOnCost(context, deployments, ceremony, options);
+      await ask(context, `Send ${money(shortfall)} to your account ${account}, then press Enter`, "--yes", "");
+      return await confirmCost(context, deployments, ceremony, options);
     }
     throw new RetryableError(
       "MONEY_MISSING",
-      `Your account ${account} needs ${money(lacks)} more on ${titleOf(network)}, with room for rising fees. Nothing was sent. Send it there, then run this command again.`,
-      { details: { account, wei: String(lacks) } },
+      `Your account ${account} needs ${money(shortfall)} more on ${getChainName(network)}, with room for rising fees. Nothing was sent. Send it there, then run this command again.`,
+      { details: { account, wei: String(shortfall) } },
     );
   }
   requireYes(context, options);
   await confirm(context, `Your account ${account} pays. Deploy?`, "Nothing was sent.", options);
-  if (lacks === 0n) return true;
+  if (shortfall === 0n) return true;
   const { createFaucet } = await import("@quorate/devnet/faucet");
   await createFaucet(node, zeroAddress).fund([{ account, ether: formatEther(2n * cost) }]);
   return true;
 }
 
 async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Ceremony | undefined): Promise<Network> {
-  const market = await deploy("job market", creations.market());
+  const market = await deploy("job market", creationCodes.market());
   const deployments = { ...draft.deployments, market: market.hash };
   const forJobs = { ...draft, market: market.address, fromBlock: market.block, deployments };
   if (ceremony === undefined) return forJobs;
-  const poseidon = await deploy("hash function of questions", creations.poseidon());
-  const queries = await deploy("query market", creations.queryMarket(poseidon.address));
+  const poseidon = await deploy("hash function of questions", creationCodes.poseidon());
+  const queries = await deploy("query market", creationCodes.queryMarket(poseidon.address));
   // Keep an earlier ceremony's verifiers, because receipts refer to them.
   const [verifiers, verificationKeys] = [{ ...draft.verifiers }, { ...draft.verificationKeys }];
   const verifierAddresses = { ...draft.verifierAddresses };
@@ -184,9 +188,9 @@ async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Cere
 }
 
 /** Reports whether each relay in the file serves the market, and what is left to do. */
-async function aboutRelays(context: Context, ownPort: string | undefined): Promise<readonly string[]> {
+async function describeRelays(context: Context, ownPort: string | undefined): Promise<readonly string[]> {
   const { network } = context.network();
-  const states = await relaysOf(context).status({ signal: context.signal });
+  const states = await getRelayClient(context).status({ signal: context.signal });
   const lines = states.map(({ url, info }) => {
     const isServed = info?.markets.some(
       ({ chainId, market }) => chainId === network.chainId && isAddressEqual(market, network.market),

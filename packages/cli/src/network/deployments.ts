@@ -7,7 +7,7 @@ import * as z from "zod";
 import type { Context } from "../context.ts";
 import { readJsonFile } from "../json-file.ts";
 import { signedSchema } from "../pay-once.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
 export type Deployed = { readonly address: Address; readonly hash: Hex; readonly block: number };
 
@@ -16,7 +16,7 @@ export type Deployments = {
   /** The contract deployed from this creation code. */
   find(data: Hex): Deployed | undefined;
   /** Whether a transaction with this creation code was ever signed. */
-  isBegun(data: Hex): boolean;
+  isStarted(data: Hex): boolean;
   /** Deploys it exactly once, however often the command is interrupted. */
   deploy(title: string, data: Hex): Promise<Deployed>;
 };
@@ -29,7 +29,7 @@ const schema = z.record(
 type Entry = z.infer<typeof schema>[string];
 
 /** The selected network's deployments, as saved in the state folder. */
-export function deploymentsOf(context: Context): Deployments {
+export function openDeployments(context: Context): Deployments {
   const { home, output, signal } = context;
   const { name, network } = context.network();
   const file = join(home, "deployments", `${name}-${network.chainId}.json`);
@@ -38,18 +38,18 @@ export function deploymentsOf(context: Context): Deployments {
     if (data !== undefined) return data;
     throw new FatalError("CONFIG_INVALID", `${file} is damaged. Restore it, or deploy under another name.`);
   };
-  const entryOf = (data: Hex): Entry | undefined => read()[keccak256(data)];
+  const getEntry = (data: Hex): Entry | undefined => read()[keccak256(data)];
   const keep = (data: Hex, entry: Entry): void =>
-    writeWhole(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
+    writeFileAtomicSync(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
   return {
     find(data) {
-      const entry = entryOf(data);
+      const entry = getEntry(data);
       return entry !== undefined && "address" in entry ? entry : undefined;
     },
-    isBegun: (data) => entryOf(data) !== undefined,
+    isStarted: (data) => getEntry(data) !== undefined,
     deploy: (title, data) =>
       context.sending(async () => {
-        const earlier = entryOf(data);
+        const earlier = getEntry(data);
         if (earlier !== undefined && "address" in earlier) return earlier;
         const client = await context.signer();
         let transactions = earlier?.transactions ?? [];

@@ -2,9 +2,9 @@ import { FatalError, urlSetting } from "@quorate/core";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
 import type { Network } from "../config.ts";
 import type { Context } from "../context.ts";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import { readJsonFile } from "../json-file.ts";
-import { readToken, tokensOfNetwork } from "../token.ts";
+import { listNetworkTokens, readToken } from "../token.ts";
 
 /**
  * Reads a network file.
@@ -18,8 +18,8 @@ export function readNetworkFile(path: string): NetworkFile {
 /**
  * Builds a network file with the public RPC URLs. The user's own are left out, because they often contain an API key.
  */
-export function networkFileOf(network: Network, publicRpc: readonly string[] | undefined): object {
-  return { version: 1, ...given({ rpc: publicRpc }), ...getSharedSettings(network) };
+export function buildNetworkFile(network: Network, publicRpc: readonly string[] | undefined): object {
+  return { version: 1, ...omitUndefined({ rpc: publicRpc }), ...getSharedSettings(network) };
 }
 
 /**
@@ -27,7 +27,7 @@ export function networkFileOf(network: Network, publicRpc: readonly string[] | u
  *
  * @throws FatalError `USAGE_NETWORK` without a public RPC URL or a token.
  */
-export async function webConfigOf(context: Context, publicRpc: readonly string[] | undefined): Promise<object> {
+export async function buildWebConfig(context: Context, publicRpc: readonly string[] | undefined): Promise<object> {
   const { name, network } = context.network();
   if (publicRpc === undefined || network.token === undefined) {
     throw new FatalError(
@@ -37,7 +37,7 @@ export async function webConfigOf(context: Context, publicRpc: readonly string[]
         : `The web app needs a token. Name one: quorate network add ${name} --token TOKEN`,
     );
   }
-  const read = await Promise.all(tokensOfNetwork(network).map((address) => readToken(context, address)));
+  const read = await Promise.all(listNetworkTokens(network).map((address) => readToken(context, address)));
   const tokens = read.map(({ address, symbol, decimals }) => ({ address, symbol, decimals }));
   const {
     token: _token,

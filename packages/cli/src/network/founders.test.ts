@@ -8,7 +8,7 @@ import { assertCode, testAddress } from "@quorate/testkit";
 import { getAddress, zeroAddress } from "viem";
 import { readConfig } from "../config.ts";
 import { createOutput } from "../output.ts";
-import { networkFileOf } from "./file.ts";
+import { buildNetworkFile } from "./file.ts";
 import { describeFounders, parseFounders } from "./founders.ts";
 import { addNetwork, type NetworkOptions } from "./settings.ts";
 
@@ -23,7 +23,7 @@ test("founding providers are saved in the settings and the network file until th
     addNetwork({ home, config: readConfig(home), output, signal: t.signal }, "local", options);
   const foundingProvider = [`E=mc² Labs=${first}`, `Ember Grid=${second}`];
   await add({ rpc: ["http://127.0.0.1:9"], chainId: "31337", market: file.market, foundingProvider });
-  const shared = parseNetworkFile(networkFileOf(await add({ confirmations: "3" }), undefined));
+  const shared = parseNetworkFile(buildNetworkFile(await add({ confirmations: "3" }), undefined));
   assert.deepEqual(describeFounders(shared).slice(1), [`  ${first}  E=mc² Labs`, `  ${second}  Ember Grid`]);
   assert.deepEqual(describeFounders(await add({ foundingProvider: ["none"] })), []);
 });

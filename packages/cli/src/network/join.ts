@@ -2,8 +2,8 @@ import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import type { Network } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
-import { readToken, tokensOfNetwork } from "../token.ts";
-import { doubtOf, verifyBytecode } from "./verify.ts";
+import { listNetworkTokens, readToken } from "../token.ts";
+import { describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
 /**
  * Checks a network file against the chain, and shows what the user is about to trust.
@@ -11,19 +11,19 @@ import { doubtOf, verifyBytecode } from "./verify.ts";
  * @returns The network, starting at its deployment block.
  * @throws FatalError `USAGE_NETWORK`, `USAGE_TOKEN`, and what {@link verifyBytecode} throws.
  */
-export async function checkJoined(
+export async function checkNetworkFile(
   { config, home, output, signal }: Pick<Context, "config" | "home" | "output" | "signal">,
   name: string,
   network: Network,
   options: { readonly rpc?: readonly string[]; readonly fromBlock?: string },
 ): Promise<Network> {
   const context = createContext({ home, json: output.json }, output, signal, { name, network });
-  const doubt = doubtOf(network, await verifyBytecode(context, network));
+  const doubt = describeUnconfirmed(network, await verifyBytecode(context, network));
   if (doubt === undefined) output.step("checked the bytecode of its contracts");
   else output.warn(doubt);
   if (options.rpc === undefined && !Object.hasOwn(config.networks, name))
     output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
-  for (const address of tokensOfNetwork(network))
+  for (const address of listNetworkTokens(network))
     output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
   if (network.relays.length > 0) output.step(`relays: ${network.relays.join(", ")}`);
   else output.warn(`The file names no relays, and jobs need one. Add it: quorate network add ${name} --relay URL`);

@@ -5,7 +5,7 @@ import { zeroAddress } from "viem";
 import type { Network } from "../config.ts";
 import { type Context, createContext } from "../context.ts";
 import { ask } from "../guided.ts";
-import { readToken, tokensOfNetwork } from "../token.ts";
+import { listNetworkTokens, readToken } from "../token.ts";
 import { type Ceremony, readCeremony } from "./ceremony.ts";
 import { requireUrls } from "./file.ts";
 import { describeNetwork, type NetworkOptions, parseNetworkName } from "./settings.ts";
@@ -72,7 +72,7 @@ export async function makePlan(context: Context, named: string | undefined, opti
     ["URL of a node of the chain", "--rpc"],
     async (text) => {
       const network = await describeNetwork(context, name, { ...first, rpc: words(text) });
-      await requireFit(on(network));
+      await requireSupportedChain(on(network));
       return network;
     },
   );
@@ -84,11 +84,11 @@ export async function makePlan(context: Context, named: string | undefined, opti
   };
   const usual = tokensOf(chain.chainId).map(({ symbol }) => symbol);
   const { network, symbols } = await take(
-    tokensOfNetwork(chain).join(",") || undefined,
+    listNetworkTokens(chain).join(",") || undefined,
     ["Tokens to pay with, separated by commas", "--token", usual.join(",") || undefined],
     async (token) => {
       const network = await describeNetwork(context, name, { ...found, token });
-      return { network, symbols: await symbolsOf(on(network)) };
+      return { network, symbols: await readSymbols(on(network)) };
     },
   );
   const ceremony = await take(
@@ -119,17 +119,17 @@ export async function makePlan(context: Context, named: string | undefined, opti
 export const canAsk = ({ output }: Context): boolean => process.stdin.isTTY && !output.json;
 
 /** The display name of a network's chain. */
-export const titleOf = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
+export const getChainName = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
 
 /** Uses `TSTORE` and `MCOPY`. The markets need both, but their constructors don't use them. */
 const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";
 
 /** Rejects a chain that the market couldn't run on. */
-async function requireFit(context: Context): Promise<void> {
+async function requireSupportedChain(context: Context): Promise<void> {
   const { network } = context.network();
   const node = await context.publicClient();
   const lacking = (what: string): FatalError =>
-    new FatalError("CHAIN_UNSUPPORTED", `A market can't work on ${titleOf(network)}: ${what}. Nothing was sent.`, {
+    new FatalError("CHAIN_UNSUPPORTED", `A market can't work on ${getChainName(network)}: ${what}. Nothing was sent.`, {
       docsPath: "operate/deploy.md#requirements",
     });
   if ((await read(node.getBlock())).baseFeePerGas === null) throw lacking("its blocks have no base fee (EIP-1559)");
@@ -141,11 +141,11 @@ async function requireFit(context: Context): Promise<void> {
 }
 
 /** The symbols of the network's tokens, after checking that each exists on chain. */
-async function symbolsOf(context: Context): Promise<readonly string[]> {
+async function readSymbols(context: Context): Promise<readonly string[]> {
   const { network } = context.network();
   const node = await context.publicClient();
   const symbols: string[] = [];
-  for (const address of tokensOfNetwork(network)) {
+  for (const address of listNetworkTokens(network)) {
     const { symbol } = await readToken(context, address);
     if ((await read(node.getCode({ address }))) === undefined) {
       throw new FatalError(

@@ -7,12 +7,12 @@ import { createPublicClient, isAddressEqual } from "viem";
 import * as z from "zod";
 import { NETWORK_NAME, type Network, networkSchema, writeConfig } from "../config.ts";
 import type { Context } from "../context.ts";
-import { given } from "../given.ts";
+import { omitUndefined } from "../given.ts";
 import { readJsonFile } from "../json-file.ts";
-import { keyProblem } from "../node-clients.ts";
-import { type Caller, patientTransport } from "../patient-transport.ts";
+import { describeAccessDenied } from "../node-clients.ts";
+import { type Caller, interactiveTransport } from "../patient-transport.ts";
 import { loadQueries } from "../queries.ts";
-import { parseToken, tokensOfNetwork } from "../token.ts";
+import { listNetworkTokens, parseToken } from "../token.ts";
 import { parseAddress } from "../units.ts";
 import { readNetworkFile, requireUrls } from "./file.ts";
 import { parseFounders } from "./founders.ts";
@@ -54,17 +54,17 @@ export async function addNetwork(
   const checked =
     options.file === undefined
       ? network
-      : await (await import("./join.ts")).checkJoined(context, name, network, options);
+      : await (await import("./join.ts")).checkNetworkFile(context, name, network, options);
   if (options.rpc?.length === 1 && network.agreement !== 1 && !isLocalChain(network.chainId))
     context.output.warn(
       "You rely on one node. Providers can lose bonds while it's down. Name two or three after --rpc, or add --agreement 1 if it's your own.",
     );
-  warnOfSlowNodes(context, checked);
+  warnOfSlowEndpoints(context, checked);
   saveNetwork(context, name, checked);
   return checked;
 }
 
-function warnOfSlowNodes({ output }: Pick<Context, "output">, { chainId, rpc, rpcLimits }: Network): void {
+function warnOfSlowEndpoints({ output }: Pick<Context, "output">, { chainId, rpc, rpcLimits }: Network): void {
   const chain = chainOf(chainId);
   if (chain === undefined) return;
   for (const url of rpc.filter((each) => !keepsUp(chain.blockMs, each, rpcLimits)))
@@ -89,16 +89,16 @@ export async function describeNetwork(
   requireUrls(options.beaconRelay, "--beacon-relay");
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
-    options.file === undefined ? saved : withFile(name, saved, readNetworkFile(options.file));
+    options.file === undefined ? saved : mergeNetworkFile(name, saved, readNetworkFile(options.file));
   const [first] = options.rpc ?? known?.rpc ?? [];
   if (first === undefined)
     throw new FatalError("USAGE_NETWORK", "The network needs a node of its chain. Name one with --rpc URL.");
   const named = chainOf(name);
-  const rpcLimits = limitsOf(options, known?.rpcLimits);
+  const rpcLimits = parseRpcLimits(options, known?.rpcLimits);
   const chainId =
     options.chainId === undefined
-      ? (known?.chainId ?? (await askChainId(first, rpcLimits, { output, signal })))
-      : (wholeOf(options.chainId, "--chain-id") as number);
+      ? (known?.chainId ?? (await fetchChainId(first, rpcLimits, { output, signal })))
+      : (parseOptionalInteger(options.chainId, "--chain-id") as number);
   if (named !== undefined && chainId !== named.chainId && saved === undefined) {
     throw new FatalError(
       "USAGE_NETWORK",
@@ -112,32 +112,35 @@ export async function describeNetwork(
   const profile = isMeasured
     ? (await rhythmOf(chainId, [viemBlockSource(first, { limits: rpcLimits })], 0, signal)).chain
     : chainOf(chainId);
-  const market = addressOf(options.market, "--market") ?? known?.market;
+  const market = parseOptionalAddress(options.market, "--market") ?? known?.market;
   const deployed = addresses[chainId];
   const said = {
     rpc: options.rpc,
     chainId,
     market: market ?? deployed?.jobMarket,
-    queryMarket: addressOf(options.queryMarket, "--query-market") ?? known?.queryMarket ?? deployed?.queryMarket,
-    verifiers: options.verifier === undefined ? undefined : verifiersOf(options.verifier),
-    verificationKeys: options.verificationKey === undefined ? undefined : await keysOf(options.verificationKey),
-    ...(options.token === undefined ? {} : tokensFrom(options.token, chainId, known)),
+    queryMarket:
+      parseOptionalAddress(options.queryMarket, "--query-market") ?? known?.queryMarket ?? deployed?.queryMarket,
+    verifiers: options.verifier === undefined ? undefined : parseVerifiers(options.verifier),
+    verificationKeys:
+      options.verificationKey === undefined ? undefined : await readVerificationKeys(options.verificationKey),
+    ...(options.token === undefined ? {} : parseTokens(options.token, chainId, known)),
     relays: options.relay,
     foundingProviders: options.foundingProvider && parseFounders(options.foundingProvider),
     beaconRelays: options.beaconRelay,
     fromBlock:
-      wholeOf(options.fromBlock, "--from-block") ??
+      parseOptionalInteger(options.fromBlock, "--from-block") ??
       known?.fromBlock ??
       deployed?.deployedAtBlock ??
       (profile === undefined || market === undefined
         ? undefined
         : await findDeployment(first, rpcLimits, market, { output, signal })),
-    confirmations: wholeOf(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
-    agreement: wholeOf(options.agreement, "--agreement"),
+    confirmations:
+      parseOptionalInteger(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
+    agreement: parseOptionalInteger(options.agreement, "--agreement"),
     rpcLimits,
-    maxFeeGwei: numberOf(options.maxFee, "--max-fee", "gwei"),
+    maxFeeGwei: parseOptionalNumber(options.maxFee, "--max-fee", "gwei"),
   };
-  const merged = { ...known, ...given(said) };
+  const merged = { ...known, ...omitUndefined(said) };
   const parsed = networkSchema.safeParse(merged);
   if (!parsed.success) {
     throw new FatalError(
@@ -162,7 +165,7 @@ export function parseNetworkName(name: string): string {
  * A newer file may add relays, tokens and a query market. The user's RPC endpoints, default token and existing markets,
  * which hold their money, stay.
  */
-function withFile(name: string, saved: Network | undefined, file: NetworkFile): Partial<Network> {
+function mergeNetworkFile(name: string, saved: Network | undefined, file: NetworkFile): Partial<Network> {
   if (saved === undefined) return file;
   const differs = (field: "market" | "queryMarket"): boolean => {
     const [own, other] = [saved[field], file[field]];
@@ -174,26 +177,26 @@ function withFile(name: string, saved: Network | undefined, file: NetworkFile): 
       `Network "${name}" has a different market from the file. Nothing was changed. Add the file under another name.`,
     );
   }
-  const tokens = tokensOfNetwork({ tokens: [...tokensOfNetwork(saved), ...tokensOfNetwork(file)] });
+  const tokens = listNetworkTokens({ tokens: [...listNetworkTokens(saved), ...listNetworkTokens(file)] });
   return { ...saved, ...file, rpc: saved.rpc, token: tokens[0], tokens };
 }
 
 /** A list replaces the network's tokens. A single token becomes the default, and the others stay. */
-function tokensFrom(text: string, chainId: number, known: Partial<Network> = {}): Pick<Network, "token" | "tokens"> {
+function parseTokens(text: string, chainId: number, known: Partial<Network> = {}): Pick<Network, "token" | "tokens"> {
   const named = text.split(",").map((word) => parseToken(word, chainId));
   const [token] = named;
   const tokens = named.length > 1 ? named : known.tokens;
-  return { token, tokens: tokens && tokensOfNetwork({ token, tokens }) };
+  return { token, tokens: tokens && listNetworkTokens({ token, tokens }) };
 }
 
 /** The saved RPC limits, overridden by the options. */
-function limitsOf(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
+function parseRpcLimits(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
   const said = {
-    batch: wholeOf(options.rpcBatch, "--rpc-batch"),
-    perSecond: numberOf(options.rpcRate, "--rpc-rate", ""),
-    logRange: wholeOf(options.rpcBlocks, "--rpc-blocks"),
+    batch: parseOptionalInteger(options.rpcBatch, "--rpc-batch"),
+    perSecond: parseOptionalNumber(options.rpcRate, "--rpc-rate", ""),
+    logRange: parseOptionalInteger(options.rpcBlocks, "--rpc-blocks"),
   };
-  const limits = { ...known, ...given(said) };
+  const limits = { ...known, ...omitUndefined(said) };
   return Object.keys(limits).length === 0 ? undefined : limits;
 }
 
@@ -207,7 +210,7 @@ async function findDeployment(
   market: Address,
   caller: Caller,
 ): Promise<number | undefined> {
-  const client = createPublicClient({ transport: patientTransport(url, caller, { limits, retryCount: 3 }) });
+  const client = createPublicClient({ transport: interactiveTransport(url, caller, { limits, retryCount: 3 }) });
   const isThere = async (block: number): Promise<boolean> => {
     const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
     return code !== undefined && code !== "0x";
@@ -223,12 +226,12 @@ async function findDeployment(
   return until;
 }
 
-function addressOf(text: string | undefined, what: string): Address | undefined {
+function parseOptionalAddress(text: string | undefined, what: string): Address | undefined {
   return text === undefined ? undefined : parseAddress(text, what);
 }
 
 /** Reads `circuit=file` values into validated verification keys. */
-async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>> {
+async function readVerificationKeys(texts: readonly string[]): Promise<Record<string, unknown>> {
   const { proofs } = await loadQueries();
   const keys = texts.map((text): [string, unknown] => {
     const at = text.indexOf("=");
@@ -240,7 +243,7 @@ async function keysOf(texts: readonly string[]): Promise<Record<string, unknown>
 }
 
 /** Reads `circuit=0x…` values into code hashes by circuit. The schema validates the hashes. */
-function verifiersOf(texts: readonly string[]): Record<string, string[]> {
+function parseVerifiers(texts: readonly string[]): Record<string, string[]> {
   const verifiers: Record<string, string[]> = {};
   for (const text of texts) {
     const at = text.indexOf("=");
@@ -250,30 +253,30 @@ function verifiersOf(texts: readonly string[]): Record<string, string[]> {
   return verifiers;
 }
 
-function wholeOf(text: string | undefined, what: string): number | undefined {
+function parseOptionalInteger(text: string | undefined, what: string): number | undefined {
   // Chain IDs are often given in hexadecimal.
-  return text !== undefined && /^0x/i.test(text) ? Number(text) : numberOf(text, what, "");
+  return text !== undefined && /^0x/i.test(text) ? Number(text) : parseOptionalNumber(text, what, "");
 }
 
-function numberOf(text: string | undefined, what: string, unit: string): number | undefined {
+function parseOptionalNumber(text: string | undefined, what: string, unit: string): number | undefined {
   if (text === undefined) return undefined;
   const { value, problem } = readNumber(text, unit);
   if (problem === undefined) return Number(value);
   throw new FatalError("USAGE_NETWORK", `${what} can't be taken as a number: "${text}" ${problem}`);
 }
 
-async function askChainId(url: string, limits: NodeLimits | undefined, caller: Caller): Promise<number> {
+async function fetchChainId(url: string, limits: NodeLimits | undefined, caller: Caller): Promise<number> {
   if (!/^https?:/i.test(url))
     throw new FatalError("USAGE_NETWORK", `--rpc "${url}" isn't a node's address. It starts with http:// or https://.`);
   try {
     return await createPublicClient({
-      transport: patientTransport(url, caller, { limits, retryCount: 0 }),
+      transport: interactiveTransport(url, caller, { limits, retryCount: 0 }),
     }).getChainId();
   } catch (error) {
     caller.signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `${endpointName(url)} does not say which chain it serves. ${keyProblem(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
+      `${endpointName(url)} does not say which chain it serves. ${describeAccessDenied(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
       { cause: error },
     );
   }

@@ -10,7 +10,7 @@ import { connect } from "../node-clients.ts";
 const WINDOWS = [300, 604_800] as const;
 
 /** The creation code of each contract in this version. */
-export const creations = {
+export const creationCodes = {
   market: (): Hex => encodeDeployData({ ...jobMarketArtifact, args: WINDOWS }),
   poseidon: (): Hex => poseidon2Artifact.bytecode,
   queryMarket: (poseidon: Address): Hex => encodeDeployData({ ...queryMarketArtifact, args: [...WINDOWS, poseidon] }),
@@ -30,7 +30,7 @@ type Check = Omit<Finding, "confirmedBy"> & {
 };
 
 /** How often to poll for a contract. An RPC endpoint may be a few blocks behind its deployment. */
-const LOOKS = 5;
+const MAX_POLLS = 5;
 
 /**
  * Verifies the network's contracts against each RPC endpoint. A market must have been created by this version's
@@ -44,9 +44,9 @@ export async function verifyBytecode(
   network: Network,
 ): Promise<readonly Finding[]> {
   output.progress("checking the contracts");
-  const nodes = await nodesOf(network, { output, signal });
+  const nodes = await connectEndpoints(network, { output, signal });
   const findings: Finding[] = [];
-  for (const { contract, address, judge } of checksOf(network)) {
+  for (const { contract, address, judge } of listChecks(network)) {
     const ask = async ([name, node]: [string, PublicClient]): Promise<"confirmed" | "missing" | "unknown"> => {
       try {
         const code = await node.getCode({ address });
@@ -70,7 +70,7 @@ export async function verifyBytecode(
         findings.push({ contract, address, confirmedBy: said.filter((word) => word === "confirmed").length });
         break;
       }
-      if (look === LOOKS) {
+      if (look === MAX_POLLS) {
         throw new FatalError(
           "CONTRACT_MISSING",
           `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to date. If it was deployed on a test chain that is gone, deploy again under another name.`,
@@ -83,7 +83,7 @@ export async function verifyBytecode(
 }
 
 /** A warning about contracts that {@link verifyBytecode} couldn't confirm, or undefined if it confirmed all. */
-export function doubtOf({ deployments }: Network, findings: readonly Finding[]): string | undefined {
+export function describeUnconfirmed({ deployments }: Network, findings: readonly Finding[]): string | undefined {
   const open = findings.filter(({ confirmedBy }) => confirmedBy === 0).map(({ contract }) => `the ${contract}`);
   if (open.length === 0) return undefined;
   return `Couldn't check ${new Intl.ListFormat("en").format(open)} in full, so don't pay in unless you trust whoever deployed it. ${
@@ -94,7 +94,7 @@ export function doubtOf({ deployments }: Network, findings: readonly Finding[]):
 }
 
 /** The endpoints that respond, by URL. */
-async function nodesOf(
+async function connectEndpoints(
   network: Network,
   context: Pick<Context, "output" | "signal">,
 ): Promise<ReadonlyMap<string, PublicClient>> {
@@ -103,8 +103,8 @@ async function nodesOf(
     try {
       nodes.set(url, await connect({ ...network, rpc: [url] }, context));
     } catch (error) {
-      const isLastHope = nodes.size === 0 && index === network.rpc.length - 1;
-      if (isLastHope || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
+      const isLastEndpoint = nodes.size === 0 && index === network.rpc.length - 1;
+      if (isLastEndpoint || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
       context.output.warn(`${endpointName(url)} doesn't answer.`);
     }
   }
@@ -114,11 +114,17 @@ async function nodesOf(
 const OTHER_CODE = "doesn't have the code this version deploys";
 
 /** Whether deployed code matches a build apart from its immutables, which are zero words in the build. */
-function isLike(code: Hex, built: Hex): boolean {
+function matchesBuild(code: Hex, built: Hex): boolean {
   return code === built.replace(/7f0{64}/g, (word, at: number) => `7f${code.slice(at + 2, at + word.length)}`);
 }
 
-function checksOf({ market, queryMarket, deployments, verifiers, verifierAddresses = {} }: Network): readonly Check[] {
+function listChecks({
+  market,
+  queryMarket,
+  deployments,
+  verifiers,
+  verifierAddresses = {},
+}: Network): readonly Check[] {
   const made = (
     contract: string,
     address: Address,
@@ -129,7 +135,7 @@ function checksOf({ market, queryMarket, deployments, verifiers, verifierAddress
     contract,
     address,
     async judge(node, code) {
-      if (!isLike(code, runtime)) return OTHER_CODE;
+      if (!matchesBuild(code, runtime)) return OTHER_CODE;
       if (hash === undefined) return undefined;
       const { to, input } = await node.getTransaction({ hash });
       const { status, contractAddress } = await node.getTransactionReceipt({ hash });
@@ -141,7 +147,7 @@ function checksOf({ market, queryMarket, deployments, verifiers, verifierAddress
   const isQueryMarket = async (input: Hex, node: PublicClient): Promise<boolean> => {
     const poseidon: Address = `0x${input.slice(2).slice(-40).padStart(40, "0")}`;
     return (
-      input === creations.queryMarket(poseidon) &&
+      input === creationCodes.queryMarket(poseidon) &&
       (await node.getCode({ address: poseidon })) === poseidon2Artifact.deployedBytecode
     );
   };
@@ -151,7 +157,7 @@ function checksOf({ market, queryMarket, deployments, verifiers, verifierAddress
       market,
       jobMarketArtifact.deployedBytecode,
       deployments?.market,
-      async (input) => input === creations.market(),
+      async (input) => input === creationCodes.market(),
     ),
     ...(queryMarket === undefined
       ? []

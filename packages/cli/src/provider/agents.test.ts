@@ -10,7 +10,7 @@ import { keyFile } from "../key-files.ts";
 import { createOutput } from "../output.ts";
 import { run } from "../program.ts";
 import { writeProvider } from "../provider-files.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 
 test("lists your own agents and warns of the gap if the RPC endpoint can't search the whole chain", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-agents-"));
@@ -27,9 +27,12 @@ test("lists your own agents and warns of the gap if the RPC endpoint can't searc
   const node = await startLimitedNode({ keeps: 100 }, async (method) => answers[method]);
   t.after(() => node.close());
   const network = { chainId: 8_453, rpc: [node.url], market: testAddress(1), token: tokensOf(8_453)[0]?.address };
-  writeWhole(join(home, "config.json"), JSON.stringify({ version: 1, network: "base", networks: { base: network } }));
-  writeWhole(keyFile(home, "agent"), JSON.stringify({ address: testAddress(7) }));
-  writeWhole(keyFile(home, "damaged"), "{");
+  writeFileAtomicSync(
+    join(home, "config.json"),
+    JSON.stringify({ version: 1, network: "base", networks: { base: network } }),
+  );
+  writeFileAtomicSync(keyFile(home, "agent"), JSON.stringify({ address: testAddress(7) }));
+  writeFileAtomicSync(keyFile(home, "damaged"), "{");
   const health = { host: "127.0.0.1", port: 0 };
   writeProvider(home, { version: 1, provider: testAddress(2), agentKey: "agent", isolation: "process", health });
   let said = "";

@@ -10,9 +10,9 @@ import {
 import { Command } from "commander";
 import { action } from "../action.ts";
 import type { Context } from "../context.ts";
-import { keyAddress, keyFile, keyNames } from "../key-files.ts";
+import { keyFile, listKeyNames, readKeyAddress } from "../key-files.ts";
 import { readProvider } from "../provider-files.ts";
-import { chooseToken, readToken, tokensOfNetwork } from "../token.ts";
+import { chooseToken, listNetworkTokens, readToken } from "../token.ts";
 import { parseAddress, parseDuration } from "../units.ts";
 
 /** `quorate provider agent`: who may sign for the provider. */
@@ -102,15 +102,15 @@ async function list(context: Context): Promise<void> {
   const { home, output, signal } = context;
   const { provider } = readProvider(home);
   const { name, network } = context.network();
-  const own = keyNames(home).flatMap((key) => {
+  const own = listKeyNames(home).flatMap((key) => {
     try {
-      return [keyAddress(home, key)];
+      return [readKeyAddress(home, key)];
     } catch {
       // The search works even if a key file is damaged.
       return [];
     }
   });
-  const known = own.flatMap((agent) => tokensOfNetwork(network).map((token) => ({ agent, token })));
+  const known = own.flatMap((agent) => listNetworkTokens(network).map((token) => ({ agent, token })));
   const agents: ListAgentsReturnType[number][] = [];
   const lines: string[] = [];
   let told = 0;
@@ -146,13 +146,13 @@ async function list(context: Context): Promise<void> {
 function agentAddress({ home }: Context, agent: string | undefined): Address {
   if (agent === undefined) {
     const { agentKey } = readProvider(home);
-    if (keyNames(home).includes(agentKey)) return keyAddress(home, agentKey);
+    if (listKeyNames(home).includes(agentKey)) return readKeyAddress(home, agentKey);
     throw new FatalError(
       "USAGE_AGENT",
       `The agent's key file ${keyFile(home, agentKey)} is gone. Name the agent by its address: quorate provider agent list shows it.`,
     );
   }
-  if (keyNames(home).includes(agent)) return keyAddress(home, agent);
+  if (listKeyNames(home).includes(agent)) return readKeyAddress(home, agent);
   return parseAddress(agent, "The agent");
 }
 

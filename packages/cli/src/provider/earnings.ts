@@ -3,12 +3,12 @@ import type { Address } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
 import { formatEther, formatUnits } from "viem";
 import type { Context } from "../context.ts";
-import { keyAddress } from "../key-files.ts";
+import { readKeyAddress } from "../key-files.ts";
 import { readProvider } from "../provider-files.ts";
 import { readToken, type Token } from "../token.ts";
-import { SHARED, writeWhole } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
-import { answerOf } from "./status.ts";
+import { withRpcTimeout } from "./status.ts";
 
 const columns = ["week", "token", "jobs", "paid", "settlement fees", "bonds lost", "bonds on hold", "gas"] as const;
 
@@ -19,11 +19,11 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   const { provider, agentKey } = readProvider(home);
   const { chainId } = context.network().network;
   await warnOfOldCopy(context);
-  const weeks = readEarnings(dataFolder(home), { provider, agent: keyAddress(home, agentKey) });
+  const weeks = readEarnings(dataFolder(home), { provider, agent: readKeyAddress(home, agentKey) });
   const addresses = new Set(weeks.flatMap(({ tokens }) => tokens.map(({ token }) => token)));
   const known = new Map<Address, Token | undefined>();
   for (const address of addresses)
-    known.set(address, await answerOf(readToken(context, address)).catch(() => undefined));
+    known.set(address, await withRpcTimeout(readToken(context, address)).catch(() => undefined));
 
   if ([...known.values()].includes(undefined))
     output.warn("The node doesn't answer, so some tokens are shown by their address, in their smallest unit.");
@@ -36,11 +36,11 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
       ...[amounts.paid, amounts.settlementFees, amounts.lost, amounts.onHold].map((value) => amount(token, value)),
       "",
     ]);
-    return [...money, ...(gas === 0n ? [] : [[week, coinOf(chainId), "", "", "", "", "", formatEther(gas)]])];
+    return [...money, ...(gas === 0n ? [] : [[week, getNativeSymbol(chainId), "", "", "", "", "", formatEther(gas)]])];
   });
-  if (csv !== undefined) writeWhole(csv, `\ufeff${writeForSpreadsheets([columns, ...rows])}`, SHARED);
+  if (csv !== undefined) writeFileAtomicSync(csv, `\ufeff${writeForSpreadsheets([columns, ...rows])}`, SHARED);
   output.result({ weeks, ...(csv === undefined ? {} : { file: csv }) }, [
-    ...(rows.length === 0 ? ["Nothing earned and nothing paid yet."] : aligned([columns, ...rows])),
+    ...(rows.length === 0 ? ["Nothing earned and nothing paid yet."] : alignColumns([columns, ...rows])),
     ...(weeks.some(({ tokens }) => tokens.some(({ settlementFees }) => settlementFees > 0n))
       ? [
           `Settlement fees are income, and go to the agent's own balance. To collect them, stop it and run: quorate account withdraw all --account ${agentKey} --to ${provider}`,
@@ -50,12 +50,12 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
   ]);
 }
 
-function coinOf(chainId: number): string {
+function getNativeSymbol(chainId: number): string {
   return formatGasMoney(chainId, 0n).replace(/^0 /, "");
 }
 
 /** Aligns columns: the first two to the left, and numbers to the right. */
-function aligned(lines: readonly (readonly string[])[]): readonly string[] {
+function alignColumns(lines: readonly (readonly string[])[]): readonly string[] {
   const widths = columns.map((_, column) => Math.max(...lines.map((cells) => (cells[column] ?? "").length)));
   return lines.map((cells) =>
     cells

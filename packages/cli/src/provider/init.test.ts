@@ -9,29 +9,29 @@ import { createContext } from "../context.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { createOutput } from "../output.ts";
 import { chooseToken } from "../token.ts";
-import { depthOf, firstPolicy } from "./init.ts";
+import { createDefaultPolicy, getFinalityDepth } from "./init.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-init-"));
 after(() => rmSync(home, { recursive: true, force: true }));
 let said = "";
 const stream = { write: (text: unknown) => (said += String(text)) };
 const output = createOutput({ json: false, stdout: stream, stderr: stream });
-const contextOf = (network: string) =>
+const createTestContext = (network: string) =>
   createContext({ home, network, json: false }, output, new AbortController().signal);
 const add = (name: string, options: NetworkOptions) => {
   said = "";
   const usual = { rpc: ["http://127.0.0.1:9"], market: testAddress(1), fromBlock: "1", agreement: "1" };
-  return addNetwork(contextOf(name), name, { ...usual, ...options });
+  return addNetwork(createTestContext(name), name, { ...usual, ...options });
 };
 
 test("a new policy uses the network's maximum fee, or else the chain's", async () => {
-  const capOf = async (options: NetworkOptions): Promise<string> => {
+  const getFeeCap = async (options: NetworkOptions): Promise<string> => {
     const network = await add("polygon", { chainId: "137", ...options });
-    const token = await chooseToken(contextOf("polygon"), undefined);
-    return JSON.parse(firstPolicy(token, {}, network, 64, testAddress(2))).gas.maxFeePerGasWei;
+    const token = await chooseToken(createTestContext("polygon"), undefined);
+    return JSON.parse(createDefaultPolicy(token, {}, network, 64, testAddress(2))).gas.maxFeePerGasWei;
   };
-  assert.deepEqual([await capOf({}), await capOf({ maxFee: "80.5" })], ["5000000000000", "80500000000"]);
-  assert.equal(await depthOf(contextOf("polygon")), 64);
+  assert.deepEqual([await getFeeCap({}), await getFeeCap({ maxFee: "80.5" })], ["5000000000000", "80500000000"]);
+  assert.equal(await getFinalityDepth(createTestContext("polygon")), 64);
 });
 
 test("measures an unknown chain's finality depth, and warns if it can't", async (t) => {
@@ -42,9 +42,9 @@ test("measures an unknown chain's finality depth, and warns if it can't", async 
   });
   t.after(() => node.close());
   await add("fast", { chainId: "987654", rpc: [node.url] });
-  assert.deepEqual([await depthOf(contextOf("fast")), said], [60, ""]);
+  assert.deepEqual([await getFinalityDepth(createTestContext("fast")), said], [60, ""]);
   await node.close();
-  assert.equal(await depthOf(contextOf("fast")), 12);
+  assert.equal(await getFinalityDepth(createTestContext("fast")), 12);
   assert.match(said, /raise finality.depth/);
 });
 

@@ -5,16 +5,16 @@ import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
 import type { Network } from "../config.ts";
 import type { Context } from "../context.ts";
-import { keyAddress, keyNames } from "../key-files.ts";
+import { listKeyNames, readKeyAddress } from "../key-files.ts";
 import { parsePort } from "../ports.ts";
 import { hasProvider, policyFile, writeProvider } from "../provider-files.ts";
 import { chooseToken, type Token } from "../token.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
-import { fitToMachine, memoryProblem } from "./memory.ts";
+import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
-import { signedProfile } from "./profile.ts";
-import { firstTerms } from "./tokens.ts";
+import { createSignedProfile } from "./profile.ts";
+import { createDefaultTerms } from "./tokens.ts";
 
 type InitOptions = {
   readonly name: string;
@@ -27,7 +27,7 @@ type InitOptions = {
 };
 
 /** A provider whose files have been written. */
-export type MadeProvider = {
+export type CreatedProvider = {
   readonly provider: Address;
   readonly agent: Address;
   readonly isolation: Isolation;
@@ -37,7 +37,7 @@ export type MadeProvider = {
 
 /** Creates the key, profile and policy. */
 export async function init(context: Context, options: InitOptions): Promise<void> {
-  const made = await makeProvider(context, options);
+  const made = await createProvider(context, options);
   const { provider, agent, isolation, policy } = made;
   const rules = await loadPolicyFile(policy, (await loadAgent()).policySchema);
   context.output.result(made, [
@@ -53,7 +53,7 @@ export async function init(context: Context, options: InitOptions): Promise<void
  *
  * @throws FatalError `USAGE_PROVIDER_EXISTS`
  */
-export async function makeProvider(context: Context, options: InitOptions): Promise<MadeProvider> {
+export async function createProvider(context: Context, options: InitOptions): Promise<CreatedProvider> {
   const { home, output } = context;
   if (hasProvider(home) && options.force !== true) {
     throw new FatalError(
@@ -68,14 +68,14 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
   const file = policyFile(home);
   const first = existsSync(file)
     ? undefined
-    : firstPolicy(token, options, network, await depthOf(context), provider.address);
+    : createDefaultPolicy(token, options, network, await getFinalityDepth(context), provider.address);
   const policy =
     first === undefined
       ? await loadPolicyFile(file, policySchema)
       : fitToMachine(parsePolicy(first, file, policySchema));
   if (first === undefined && (options.price ?? options.maxBond) !== undefined)
     output.warn(`The policy stays as it is. Change price and bonds there: ${file}`);
-  if (!keyNames(home).includes(options.agentKey)) {
+  if (!listKeyNames(home).includes(options.agentKey)) {
     if (options.force === true) {
       output.warn(
         "The previous agent can sign for you until its authorization expires. To revoke it: quorate provider agent list, then quorate provider agent revoke ADDRESS",
@@ -84,13 +84,13 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
     await context.createKey(options.agentKey);
     output.step(`made the agent's key ${options.agentKey}`);
   }
-  const agent = keyAddress(home, options.agentKey);
-  const profile = await signedProfile(context, options, agent, policy);
-  const isolation = await strongestIsolation();
+  const agent = readKeyAddress(home, options.agentKey);
+  const profile = await createSignedProfile(context, options, agent, policy);
+  const isolation = await findStrongestIsolation();
   // The limits are written out, so that they're easy to edit.
   if (first !== undefined) {
     const { limits, maxConcurrentJobs } = policy;
-    writeWhole(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
+    writeFileAtomicSync(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
   }
   // Written last: without this file there is no provider, and the next attempt starts over.
   writeProvider(home, {
@@ -101,13 +101,13 @@ export async function makeProvider(context: Context, options: InitOptions): Prom
     health: { host: "127.0.0.1", port: parsePort(context.output, options.healthPort, "--health-port") },
     profile,
   });
-  const problem = memoryProblem(policy);
+  const problem = findMemoryProblem(policy);
   if (problem !== undefined) output.warn(`${problem} in ${file}.`);
   return { provider: provider.address, agent, isolation, policy: file };
 }
 
 /** Finds the strongest sandbox isolation that works on this machine, by trying each. */
-async function strongestIsolation(): Promise<Isolation> {
+async function findStrongestIsolation(): Promise<Isolation> {
   let problem: QuorateError | undefined;
   for (const isolation of await availableIsolations()) {
     try {
@@ -128,10 +128,10 @@ async function strongestIsolation(): Promise<Isolation> {
 }
 
 /** The finality depth in blocks, if the chain's own is unknown. */
-const USUAL_DEPTH = 12;
+const DEFAULT_FINALITY_DEPTH = 12;
 
 /** The number of blocks after which a reorg is practically impossible. It's measured on an unknown chain. */
-export async function depthOf({
+export async function getFinalityDepth({
   network,
   output,
   signal,
@@ -142,9 +142,9 @@ export async function depthOf({
   signal.throwIfAborted();
   if (chain === undefined && !isLocalChain(chainId))
     output.warn(
-      `No node told how fast this chain is, so the policy takes ${USUAL_DEPTH} blocks as final. If they take less than 15 seconds, raise finality.depth there.`,
+      `No node told how fast this chain is, so the policy takes ${DEFAULT_FINALITY_DEPTH} blocks as final. If they take less than 15 seconds, raise finality.depth there.`,
     );
-  return chain?.depth ?? USUAL_DEPTH;
+  return chain?.depth ?? DEFAULT_FINALITY_DEPTH;
 }
 
 /**
@@ -153,7 +153,7 @@ export async function depthOf({
  * @param depth - The chain's finality depth, in blocks.
  * @param own - The provider's account.
  */
-export function firstPolicy(
+export function createDefaultPolicy(
   token: Token,
   options: Pick<InitOptions, "price" | "maxBond">,
   network: Pick<Network, "chainId" | "rpc" | "confirmations" | "maxFeeGwei" | "foundingProviders">,
@@ -163,7 +163,7 @@ export function firstPolicy(
   const maxFeeGwei = network.maxFeeGwei ?? chainOf(network.chainId)?.maxFeeGwei ?? 200;
   const policy = {
     version: 1,
-    tokens: { [token.address]: firstTerms(token, options) },
+    tokens: { [token.address]: createDefaultTerms(token, options) },
     requesters: { mode: "any", allow: [], deny: [] },
     panel: getFirstPanelPolicy(network, own),
     confirmations: network.confirmations,

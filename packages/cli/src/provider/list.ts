@@ -1,15 +1,15 @@
 import type { Address, ProviderTerms } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
 import type { Context } from "../context.ts";
-import { relaysOf } from "../relay-client.ts";
+import { getRelayClient } from "../relay-client.ts";
 import { chooseToken } from "../token.ts";
-import { formatDuration, typedSize } from "../units.ts";
+import { formatDuration, toSizeFlag } from "../units.ts";
 
 /** `provider list`: providers' self-published profiles. */
 export async function list(context: Context, options: { readonly token?: string }): Promise<void> {
   const { output, signal } = context;
   const token = await chooseToken(context, options.token);
-  const known = await listProviders(relaysOf(context), { signal });
+  const known = await listProviders(getRelayClient(context), { signal });
   const providers = known
     .filter(({ isOnline }) => isOnline)
     .map(({ profile: { provider, body }, terms }) => {
@@ -41,5 +41,5 @@ export async function list(context: Context, options: { readonly token?: string 
 function describeLimits(terms: ProviderTerms | undefined): string {
   if (terms === undefined) return "limits not known";
   const { wallTimeMs, memoryBytes } = terms.limits;
-  return `${formatDuration(wallTimeMs / 1_000)}, ${typedSize(memoryBytes)}`;
+  return `${formatDuration(wallTimeMs / 1_000)}, ${toSizeFlag(memoryBytes)}`;
 }

@@ -2,53 +2,56 @@ import { totalmem } from "node:os";
 import type { Policy } from "@quorate/agent";
 import { loadPolicyFile } from "@quorate/service";
 import { policyFile } from "../provider-files.ts";
-import { typedSize } from "../units.ts";
+import { toSizeFlag } from "../units.ts";
 import { readWorkers } from "../workers-file.ts";
 import { loadAgent } from "./agent-config.ts";
 
 /** A run's memory beyond the program's own: its output, package and process. */
-const BESIDE = 300 * 1024 ** 2;
+const RUN_OVERHEAD_BYTES = 300 * 1024 ** 2;
 
 /** The memory that jobs request by default. */
-const LEAST = 256 * 1024 ** 2;
+const DEFAULT_JOB_MEMORY = 256 * 1024 ** 2;
 
-function memoryHere(): number {
+function getAvailableMemory(): number {
   return Math.min(totalmem(), process.constrainedMemory() || totalmem());
 }
 
 /** How many programs fit in memory at once, at `memoryBytes` each. */
-export function programsThatFit(memoryBytes: number, has: number = memoryHere()): number {
-  return Math.floor(has / (memoryBytes + BESIDE));
+export function countProgramsThatFit(memoryBytes: number, has: number = getAvailableMemory()): number {
+  return Math.floor(has / (memoryBytes + RUN_OVERHEAD_BYTES));
 }
 
 /**
  * Warns if a policy promises more memory than the machine or container has. A run that is killed for that costs a bond.
  */
-export function memoryProblem(
+export function findMemoryProblem(
   { limits: { memoryBytes }, maxConcurrentJobs }: Pick<Policy, "limits" | "maxConcurrentJobs">,
-  has: number = memoryHere(),
+  has: number = getAvailableMemory(),
 ): string | undefined {
-  if (maxConcurrentJobs <= programsThatFit(memoryBytes, has)) return undefined;
-  return `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${typedSize(memoryBytes)} of memory each. This machine has ${typedSize(has)} in all, so a job may fail and cost its bond. Lower limits.memoryBytes or maxConcurrentJobs`;
+  if (maxConcurrentJobs <= countProgramsThatFit(memoryBytes, has)) return undefined;
+  return `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${toSizeFlag(memoryBytes)} of memory each. This machine has ${toSizeFlag(has)} in all, so a job may fail and cost its bond. Lower limits.memoryBytes or maxConcurrentJobs`;
 }
 
 /** Scales a new policy down to the machine's memory: first to one program at a time, then to less memory for it. */
-export function fitToMachine(policy: Policy, has: number = memoryHere()): Policy {
-  if (memoryProblem(policy, has) === undefined) return policy;
+export function fitToMachine(policy: Policy, has: number = getAvailableMemory()): Policy {
+  if (findMemoryProblem(policy, has) === undefined) return policy;
   const alone = { ...policy, maxConcurrentJobs: 1 };
-  if (memoryProblem(alone, has) === undefined) return alone;
-  const memoryBytes = Math.max(LEAST, Math.floor((has - BESIDE) / LEAST) * LEAST);
+  if (findMemoryProblem(alone, has) === undefined) return alone;
+  const memoryBytes = Math.max(
+    DEFAULT_JOB_MEMORY,
+    Math.floor((has - RUN_OVERHEAD_BYTES) / DEFAULT_JOB_MEMORY) * DEFAULT_JOB_MEMORY,
+  );
   return { ...alone, limits: { ...policy.limits, memoryBytes } };
 }
 
 /**
- * {@link memoryProblem} for a state folder's policy.
+ * {@link findMemoryProblem} for a state folder's policy.
  *
  * @throws FatalError `POLICY_MISSING`, `POLICY_INVALID`
  */
-export async function memoryProblemOf(home: string): Promise<string | undefined> {
+export async function findPolicyMemoryProblem(home: string): Promise<string | undefined> {
   if (readWorkers(home) !== undefined) return undefined;
   const { policySchema } = await loadAgent();
-  const problem = memoryProblem(await loadPolicyFile(policyFile(home), policySchema));
+  const problem = findMemoryProblem(await loadPolicyFile(policyFile(home), policySchema));
   return problem && `${problem} in ${policyFile(home)}`;
 }

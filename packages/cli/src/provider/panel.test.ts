@@ -4,8 +4,8 @@ import { judgePanel, type Policy, policySchema } from "@quorate/agent";
 import { leastQuorum } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { buildPlaces, buildTerms, testAddress } from "@quorate/testkit";
-import { makeToken } from "../token.ts";
-import { firstPolicy } from "./init.ts";
+import { createToken } from "../token.ts";
+import { createDefaultPolicy } from "./init.ts";
 import { describeFraming } from "./panel.ts";
 
 const own = testAddress(0xaa);
@@ -13,7 +13,9 @@ const founders = Array.from({ length: 8 }, (_, n) => ({ provider: testAddress(0x
 
 function createPolicy(foundingProviders: readonly FoundingProvider[] | undefined): Policy {
   const network = { chainId: 31_337, rpc: ["http://127.0.0.1:9"], confirmations: 1, foundingProviders };
-  return policySchema.parse(JSON.parse(firstPolicy(makeToken(testAddress(1), "tUSD", 6), {}, network, 2, own)));
+  return policySchema.parse(
+    JSON.parse(createDefaultPolicy(createToken(testAddress(1), "tUSD", 6), {}, network, 2, own)),
+  );
 }
 
 test("a new policy lists the other founders, by organization", () => {

@@ -5,24 +5,24 @@ import { encodeProfile, profileSchema, signProfile } from "@quorate/wire";
 import type { Context } from "../context.ts";
 import { loadAgent } from "./agent-config.ts";
 
-const PROFILE_S = 180 * 86_400;
+const PROFILE_LIFETIME_S = 180 * 86_400;
 
 /** The parts of a profile that the provider chooses. */
-export type ProfileWords = { readonly name: string; readonly url?: string | undefined };
+export type ProfileFields = { readonly name: string; readonly url?: string | undefined };
 
 /** Signs the profile that relays publish, in the form that `provider.json` stores. */
-export async function signedProfile(
+export async function createSignedProfile(
   context: Context,
-  { name, url }: ProfileWords,
+  { name, url }: ProfileFields,
   agent: Address,
   policy: Policy,
 ): Promise<unknown> {
   const { chainId, market, relays } = context.network().network;
-  const { pricesOf } = await loadAgent();
+  const { pricesOf: getPrices } = await loadAgent();
   const createdAt = Math.floor(Date.now() / 1_000);
   const site = url === undefined ? {} : { url };
-  const body = { name, ...site, agents: [agent], engines, endpoints: relays, prices: pricesOf(policy) };
-  const draft = { body, createdAt, expiry: createdAt + PROFILE_S };
+  const body = { name, ...site, agents: [agent], engines, endpoints: relays, prices: getPrices(policy) };
+  const draft = { body, createdAt, expiry: createdAt + PROFILE_LIFETIME_S };
   return encodeProfile(await signProfile(draft, await context.account(), { chainId, market }));
 }
 
@@ -32,20 +32,20 @@ export async function signedProfile(
  * @param kept - From `provider.json`. A provider without a profile has chosen not to publish one.
  * @param name - A newly requested name, if any.
  */
-export async function staleProfile(
+export async function getProfileUpdate(
   kept: unknown,
   name: string | undefined,
   policy: Policy,
-): Promise<ProfileWords | undefined> {
+): Promise<ProfileFields | undefined> {
   const { data } = profileSchema.safeParse(kept);
   if (data === undefined) return undefined;
-  const { pricesOf } = await loadAgent();
+  const { pricesOf: getPrices } = await loadAgent();
   const { body, expiry } = data;
   const shown = new Map(body.prices?.map(({ token, from }) => [token.toLowerCase(), from]));
   const isRight =
     (name === undefined || name === body.name) &&
-    pricesOf(policy).every(({ token, from }) => shown.get(token.toLowerCase()) === from) &&
+    getPrices(policy).every(({ token, from }) => shown.get(token.toLowerCase()) === from) &&
     engines.every((own) => body.engines?.some((each) => each.name === own.name && each.version === own.version)) &&
-    expiry - Date.now() / 1_000 > PROFILE_S / 2;
+    expiry - Date.now() / 1_000 > PROFILE_LIFETIME_S / 2;
   return isRight ? undefined : { name: name ?? body.name, url: body.url };
 }

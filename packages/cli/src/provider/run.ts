@@ -1,11 +1,11 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import { createLogger, loadKeystore } from "@quorate/service";
-import { type Context, passphraseOf } from "../context.ts";
+import { type Context, getPassphrase } from "../context.ts";
 import { keyFile } from "../key-files.ts";
-import { forgetRunning, noteRunning, readRunning } from "../provider-files.ts";
+import { clearRunning, readRunning, recordRunning } from "../provider-files.ts";
 import { warnUnlessReady } from "../read-health.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
-import { memoryProblemOf } from "./memory.ts";
+import { findPolicyMemoryProblem } from "./memory.ts";
 
 /** Runs the agent until the command is stopped. */
 export async function start(context: Context): Promise<void> {
@@ -18,24 +18,24 @@ export async function start(context: Context): Promise<void> {
       `An agent is already running in this state folder (process ${running.pid}). Two would vote twice. Stop it: quorate provider stop.`,
     );
   }
-  const problem = await memoryProblemOf(home);
+  const problem = await findPolicyMemoryProblem(home);
   if (problem !== undefined) output.warn(`${problem}.`);
   const account = await loadKeystore(
     keyFile(home, agentKey),
-    await passphraseOf(context, `Passphrase of ${agentKey}: `),
+    await getPassphrase(context, `Passphrase of ${agentKey}: `),
   );
-  noteRunning(home);
+  recordRunning(home);
   try {
     const { runAgent } = await loadAgent();
     await runAgent(config, signal, {
       account,
       logger: createLogger({ level: "info", stream: process.stderr }),
       onStandby: () => {
-        noteRunning(home);
+        recordRunning(home);
         output.step("standing by: another agent leads, and this one takes over if it stops");
       },
       onReady: (_agent, { healthUrl }) => {
-        noteRunning(home, healthUrl);
+        recordRunning(home, healthUrl);
         output.result({ ready: true, pid: process.pid, healthUrl }, [
           `Ready for jobs${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
         ]);
@@ -43,7 +43,7 @@ export async function start(context: Context): Promise<void> {
       },
     });
   } finally {
-    forgetRunning(home);
+    clearRunning(home);
   }
   output.step("stopped. Jobs under way are waiting: start it again before their deadlines");
 }

@@ -4,21 +4,21 @@ import { checkHost } from "@quorate/sandbox/node";
 import { loadPolicyFile } from "@quorate/service";
 import { formatUnits } from "viem";
 import type { Context } from "../context.ts";
-import { ask, begin, type GuidedOptions } from "../guided.ts";
-import { keyAddress } from "../key-files.ts";
+import { ask, beginSetup, type GuidedOptions } from "../guided.ts";
+import { readKeyAddress } from "../key-files.ts";
 import { parsePort } from "../ports.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "../provider-files.ts";
-import { relaysOf } from "../relay-client.ts";
-import { clockProblems, nodeProblems, requireNoProblem } from "../setup-checks.ts";
-import { gasLevelOf, levelOf, supply } from "../supply.ts";
-import { chooseToken, makeToken, readToken, type Token, usualAmounts } from "../token.ts";
+import { getRelayClient } from "../relay-client.ts";
+import { findClockProblems, findRpcProblems, requireNoProblem } from "../setup-checks.ts";
+import { fundServer, getGasTarget, parseTarget } from "../supply.ts";
+import { chooseToken, createToken, getDefaultAmounts, readToken, type Token } from "../token.ts";
 import { loadAgent } from "./agent-config.ts";
 import { requireProviderKey } from "./agents.ts";
-import { makeProvider } from "./init.ts";
-import { memoryProblem } from "./memory.ts";
+import { createProvider } from "./init.ts";
+import { findMemoryProblem } from "./memory.ts";
 import { describeFraming } from "./panel.ts";
-import { signedProfile, staleProfile } from "./profile.ts";
-import { takeToken } from "./tokens.ts";
+import { createSignedProfile, getProfileUpdate } from "./profile.ts";
+import { addToken } from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
@@ -27,7 +27,7 @@ export type SetupOptions = GuidedOptions & {
 };
 
 /** How long the agent may sign. */
-const AUTHORIZED_S = 90 * 86_400;
+const AUTHORIZATION_LIFETIME_S = 90 * 86_400;
 
 /**
  * Sets up everything a provider needs to get paid jobs. A rerun does only what is missing.
@@ -37,18 +37,23 @@ const AUTHORIZED_S = 90 * 86_400;
 export async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
   const isNew = !hasProvider(home);
-  const context = await begin(typed, options, isNew ? undefined : readProvider(home).provider, "provider");
+  const context = await beginSetup(typed, options, isNew ? undefined : readProvider(home).provider, "provider");
   if (isNew) {
     const token = await chooseToken(context, undefined);
     const { symbol } = token;
     const name = options.name ?? (await ask(context, "Name that customers see", "--name"));
     const price =
       options.price ??
-      (await ask(context, `Your price for a job, in ${symbol}`, "--price", usualAmounts({ symbol }).price));
+      (await ask(context, `Your price for a job, in ${symbol}`, "--price", getDefaultAmounts({ symbol }).price));
     const maxBond =
       options.maxBond ??
-      (await ask(context, `Highest bond that you risk in a job, in ${symbol}`, "--max-bond", usualBond(token, price)));
-    await makeProvider(context, { name, price, maxBond, agentKey: "agent", healthPort: "0" });
+      (await ask(
+        context,
+        `Highest bond that you risk in a job, in ${symbol}`,
+        "--max-bond",
+        getDefaultBond(token, price),
+      ));
+    await createProvider(context, { name, price, maxBond, agentKey: "agent", healthPort: "0" });
   }
   if (options.healthPort !== undefined) {
     const known = readProvider(home);
@@ -57,15 +62,15 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   }
   const settings = readProvider(home);
   const { provider, agentKey, isolation } = settings;
-  const agent = keyAddress(home, agentKey);
-  const { gasMoneyOfDay, policySchema } = await loadAgent();
-  const policy = await takeToken(context, await loadPolicyFile(policyFile(home), policySchema), isNew ? {} : options);
+  const agent = readKeyAddress(home, agentKey);
+  const { gasMoneyOfDay: dailyGasCost, policySchema } = await loadAgent();
+  const policy = await addToken(context, await loadPolicyFile(policyFile(home), policySchema), isNew ? {} : options);
   const reader = await context.reader();
   const [problems, gasPrice] = await Promise.all([
-    problemsOf(context, policy, isNew ? undefined : checkHost({ isolation })),
+    findProblems(context, policy, isNew ? undefined : checkHost({ isolation })),
     reader.public.getGasPrice(),
   ]);
-  for (const problem of [...problems, memoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
+  for (const problem of [...problems, findMemoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
 
   // Warn about framing before the provider deposits.
   const framing = describeFraming(policy, context.network().network, provider);
@@ -76,21 +81,21 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const usual = (await chooseToken(context, isNew ? undefined : options.token)).address.toLowerCase() as Address;
   const token = await readToken(context, tokens.includes(usual) ? usual : (tokens[0] as Address));
   const terms = policy.tokens[token.address.toLowerCase() as Address] as Policy["tokens"][Address];
-  const { most } = terms.bond;
+  const { most: max } = terms.bond;
   if (!isNew && options.price !== undefined && token.parse(options.price, "--price") !== terms.prices.base)
     output.warn(`The price stays as it is. Change it in ${policyFile(home)}, then run this command again.`);
-  if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== most)
+  if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== max)
     output.warn(
       `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
     );
-  const words = await staleProfile(settings.profile, options.name, policy);
+  const words = await getProfileUpdate(settings.profile, options.name, policy);
   if (words !== undefined) {
     requireProviderKey(context);
-    writeProvider(home, { ...settings, profile: await signedProfile(context, words, agent, policy) });
+    writeProvider(home, { ...settings, profile: await createSignedProfile(context, words, agent, policy) });
     output.step("signed your profile again. The agent shows it from its next start");
   }
-  const supplyIn = (token: Token, most: bigint, bond: ReturnType<typeof levelOf>): Promise<void> =>
-    supply(
+  const fundIn = (token: Token, max: bigint, bond: ReturnType<typeof parseTarget>): Promise<void> =>
+    fundServer(
       context,
       {
         reader,
@@ -104,21 +109,25 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
         agent,
         token,
         bond,
-        gas: gasLevelOf(reader.chainId, options.gas, gasMoneyOfDay(policy, 0n, gasPrice), policy.gas.reserveWei),
-        limits: { maxBondPerSeat: most, minCommitWindow: policy.windows.leastCommitSeconds, lifetimeS: AUTHORIZED_S },
+        gas: getGasTarget(reader.chainId, options.gas, dailyGasCost(policy, 0n, gasPrice), policy.gas.reserveWei),
+        limits: {
+          maxBondPerSeat: max,
+          minCommitWindow: policy.windows.leastCommitSeconds,
+          lifetimeS: AUTHORIZATION_LIFETIME_S,
+        },
       },
       options,
     );
   // An existing deposit is deliberate. Only a provider with none gets the default amount.
-  await supplyIn(
+  await fundIn(
     token,
-    most,
-    levelOf(options.deposit, "--deposit", token, [1n, most * BigInt(policy.maxConcurrentJobs)]),
+    max,
+    parseTarget(options.deposit, "--deposit", token, [1n, max * BigInt(policy.maxConcurrentJobs)]),
   );
   // The agent's authorization expires per token. Only the selected token is deposited.
   for (const [address, { bond }] of Object.entries(policy.tokens).filter(([, each]) => each !== terms)) {
     const other = await readToken(context, address as Address);
-    await supplyIn(other, bond.most, { least: 0n, full: 0n }).catch((error: unknown) => {
+    await fundIn(other, bond.most, { min: 0n, target: 0n }).catch((error: unknown) => {
       if (!isQuorateError(error, "AGENT_REVOKED")) throw error;
       output.warn(`You revoked the agent for ${other.symbol}, so it takes no jobs in that.`);
     });
@@ -127,7 +136,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
-    `It takes up to ${token.format(most)} of bond for a job. Change what it takes, and for how much: ${policyFile(home)}`,
+    `It takes up to ${token.format(max)} of bond for a job. Change what it takes, and for how much: ${policyFile(home)}`,
     ...(isExposed ? [] : [framing]),
     isRunning
       ? `It's running, and picks up changed settings at its next start. To see how it's doing: ${typed.next("provider status")}`
@@ -139,21 +148,21 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
  * By default, requesters ask for a bond equal to their maximum price, so this has to be well above the provider's own
  * price.
  */
-function usualBond({ address, symbol, decimals }: Token, price: string): string {
-  const asked = Number(formatUnits(makeToken(address, symbol, decimals).parse(price, "--price"), decimals));
-  return String(Number(Math.max(2 * Number(usualAmounts({ symbol }).maxBond), 4 * asked).toPrecision(2)));
+function getDefaultBond({ address, symbol, decimals }: Token, price: string): string {
+  const asked = Number(formatUnits(createToken(address, symbol, decimals).parse(price, "--price"), decimals));
+  return String(Number(Math.max(2 * Number(getDefaultAmounts({ symbol }).maxBond), 4 * asked).toPrecision(2)));
 }
 
 /** Problems that keep a provider from getting jobs, and that money can't fix. */
-async function problemsOf(
+async function findProblems(
   context: Context,
   { panel, finality }: Policy,
   sandbox: Promise<void> | undefined,
 ): Promise<readonly string[]> {
-  const relays = relaysOf(context);
+  const relays = getRelayClient(context);
   const [nodes, clock, states, unusable] = await Promise.all([
-    nodeProblems(context, finality.endpoints),
-    clockProblems(context),
+    findRpcProblems(context, finality.endpoints),
+    findClockProblems(context),
     relays.status({ signal: context.signal }),
     sandbox?.then(
       () => undefined,

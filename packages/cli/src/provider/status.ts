@@ -5,7 +5,7 @@ import { type Address, pause, RetryableError } from "@quorate/core";
 import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk";
 import { endpointName, loadPolicyFile, type WaitingCall } from "@quorate/service";
 import type { Context } from "../context.ts";
-import { keyAddress } from "../key-files.ts";
+import { readKeyAddress } from "../key-files.ts";
 import { policyFile, readProvider, readRunning } from "../provider-files.ts";
 import { readHealth } from "../read-health.ts";
 import { chooseToken } from "../token.ts";
@@ -14,13 +14,13 @@ import { readWorkers } from "../workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 
 /** How long to wait for an RPC endpoint before showing only local data. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** An RPC call's result, if it arrives in time. */
-export async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
+export async function withRpcTimeout<T>(asked: Promise<T>): Promise<T | undefined> {
   const waiting = new AbortController();
   try {
-    return await Promise.race([asked, pause(PATIENCE_MS, waiting.signal).then(() => undefined)]);
+    return await Promise.race([asked, pause(TIMEOUT_MS, waiting.signal).then(() => undefined)]);
   } catch (error) {
     if (error instanceof RetryableError) return undefined;
     throw error;
@@ -33,17 +33,17 @@ export async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
 export async function status(context: Context, options: { token?: string }): Promise<void> {
   const { home, output } = context;
   const { provider, agentKey } = readProvider(home);
-  const agent = keyAddress(home, agentKey);
+  const agent = readKeyAddress(home, agentKey);
   const running = readRunning(home);
-  const [chain, health, { gasMoneyOfDay, listKnownJobs, policySchema, readOutlook }] = await Promise.all([
-    answerOf(readOnChain(context, provider, agent, options.token)),
+  const [chain, health, { gasMoneyOfDay: dailyGasCost, listKnownJobs, policySchema, readOutlook }] = await Promise.all([
+    withRpcTimeout(readOnChain(context, provider, agent, options.token)),
     running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
     loadAgent(),
   ]);
   await warnOfOldCopy(context);
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
-  const { waiting, gasOfDay } = hasJournal ? readOutlook(dataFolder(home)) : { waiting: [], gasOfDay: 0n };
+  const { waiting, gasOfDay: dailyGas } = hasJournal ? readOutlook(dataFolder(home)) : { waiting: [], gasOfDay: 0n };
   const open = jobs.filter(({ isOpen, isSettled }) => isOpen && !isSettled);
   const locked =
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
@@ -54,23 +54,23 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
   const gasForDay =
-    chain === undefined || policy === undefined ? undefined : gasMoneyOfDay(policy, gasOfDay, chain.gasPrice);
+    chain === undefined || policy === undefined ? undefined : dailyGasCost(policy, dailyGas, chain.gasPrice);
   const { lines, ...machines } = await readMachines(home, running !== undefined && running.healthUrl === undefined);
   const others = Object.keys(policy?.tokens ?? {}).filter((address) => address !== token?.address.toLowerCase());
   const asked = chain === undefined || options.token !== undefined ? [] : others;
-  const further = await answerOf(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
+  const further = await withRpcTimeout(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
   output.result({ provider, agent, running, health, ...machines, ...facts, gasForDay, jobs, waiting }, [
     `Agent     ${stands}`,
     `Provider  ${provider}`,
     ...lines,
     `Jobs      ${open.length} under way, ${jobs.length - open.length} done${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
-    ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${tellWaiting(call)}`),
+    ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${describePending(call)}`),
     ...(chain === undefined
       ? [
           `Chain     no answer from ${context.network().network.rpc.map(endpointName).join(", ")}: bonds, gas and limits are not known`,
         ]
-      : tellChain(chain, agent, gasForDay)),
-    ...(further ?? []).map(tellToken),
+      : describeChain(chain, agent, gasForDay)),
+    ...(further ?? []).map(describeToken),
   ]);
 }
 
@@ -83,7 +83,7 @@ async function readMachines(home: string, isWaiting: boolean) {
   const database = link && databaseName(link.url);
   const reach = async (url: string): Promise<string | undefined> => {
     try {
-      await (await connectPostgres(url, { connectionTimeoutMillis: PATIENCE_MS })).end();
+      await (await connectPostgres(url, { connectionTimeoutMillis: TIMEOUT_MS })).end();
       return undefined;
     } catch (error) {
       return databaseError(url, error).message;
@@ -93,7 +93,7 @@ async function readMachines(home: string, isWaiting: boolean) {
     link?.moving === undefined
       ? link && reach(link.url)
       : `It's only half moved. Run quorate migrate --to ${link.moving === "there" ? "postgres://…" : "sqlite"} again.`,
-    queue === undefined ? undefined : answerOf(listWorkers(queue)),
+    queue === undefined ? undefined : withRpcTimeout(listWorkers(queue)),
   ]);
   const lines = [
     database &&
@@ -105,7 +105,7 @@ async function readMachines(home: string, isWaiting: boolean) {
 }
 
 /** Describes a pending transaction, and what can be done about it. */
-function tellWaiting({ key, since, problem }: WaitingCall): string {
+function describePending({ key, since, problem }: WaitingCall): string {
   const seconds = Math.max(0, Math.round((Date.now() - since) / 1_000));
   return `${key} for ${formatDuration(seconds)}: ${problem?.message ?? "it is sent and not in a block yet. There's nothing to do"}`;
 }
@@ -137,7 +137,7 @@ async function readOnChain(context: Context, provider: Address, agent: Address, 
   };
 }
 
-function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined): readonly string[] {
+function describeChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined): readonly string[] {
   const { token, account, standing, authorization, reserve, agentEther, now, chainId } = chain;
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const left = authorization.validUntil - now;
@@ -152,7 +152,7 @@ function tellChain(chain: OnChain, agent: Address, gasForDay: bigint | undefined
 }
 
 /** Describes one of the policy's other tokens in a line. */
-function tellToken({ token, account, authorization, now }: OnChain): string {
-  const lacks = authorization.validUntil <= now || account.locked + account.free === 0n;
-  return `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free${lacks ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`;
+function describeToken({ token, account, authorization, now }: OnChain): string {
+  const shortfall = authorization.validUntil <= now || account.locked + account.free === 0n;
+  return `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free${shortfall ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`;
 }

@@ -13,8 +13,8 @@ import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output.ts";
 import { policyFile } from "../provider-files.ts";
 import { chooseToken } from "../token.ts";
-import { writeWhole } from "../write-whole.ts";
-import { takeToken } from "./tokens.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
+import { addToken } from "./tokens.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-tokens-"));
 after(() => rmSync(home, { recursive: true, force: true }));
@@ -32,14 +32,14 @@ test("a well-known chain comes with its tokens, without RPC calls for their deci
 
 test("a provider adds a token at its own price, and the rest of its policy is unchanged", async () => {
   const text = `// Our "tokens": { are below\n${examplePolicy({ token: usdc.address, decimals: 6 })}`;
-  writeWhole(policyFile(home), text);
+  writeFileAtomicSync(policyFile(home), text);
   const before = parsePolicy(text, "policy", policySchema);
-  await assertCode(takeToken(context(), before, { token: "WETH" }), "USAGE_COMMAND_LINE");
-  const policy = await takeToken(context(), before, { token: "WETH", price: "0.0005" });
+  await assertCode(addToken(context(), before, { token: "WETH" }), "USAGE_COMMAND_LINE");
+  const policy = await addToken(context(), before, { token: "WETH", price: "0.0005" });
   const [added, ...others] = Object.values(policy.tokens);
   assert.deepEqual([added?.prices.base, added?.bond.most], [5n * 10n ** 14n, 3n * 10n ** 16n]);
   assert.deepEqual(others, Object.values(before.tokens));
-  assert.equal(await takeToken(context(), policy, { token: weth.address }), policy);
+  assert.equal(await addToken(context(), policy, { token: weth.address }), policy);
   assert.equal(readFileSync(policyFile(home), "utf8").replace(new RegExp(`\n.*${weth.address}.*`), ""), text);
 });
 

@@ -5,13 +5,16 @@ import { parsePolicy } from "@quorate/service";
 import type { Context } from "../context.ts";
 import { ask } from "../guided.ts";
 import { policyFile } from "../provider-files.ts";
-import { chooseToken, type Token, usualAmounts } from "../token.ts";
-import { writeWhole } from "../write-whole.ts";
+import { chooseToken, getDefaultAmounts, type Token } from "../token.ts";
+import { writeFileAtomicSync } from "../write-whole.ts";
 import { loadAgent } from "./agent-config.ts";
 
 /** A token's initial terms in a policy file. */
-export function firstTerms(token: Token, typed: { readonly price?: string; readonly maxBond?: string }): object {
-  const usual = usualAmounts(token);
+export function createDefaultTerms(
+  token: Token,
+  typed: { readonly price?: string; readonly maxBond?: string },
+): object {
+  const usual = getDefaultAmounts(token);
   const price = token.parse(typed.price ?? usual.price, "--price");
   const maxBond = token.parse(typed.maxBond ?? usual.maxBond, "--max-bond");
   return { prices: { base: price.toString() }, bond: { least: "0", most: maxBond.toString() } };
@@ -20,7 +23,7 @@ export function firstTerms(token: Token, typed: { readonly price?: string; reado
 /**
  * Adds a token to the policy if it's missing, and returns the updated policy. The rest of the file is left as it was.
  */
-export async function takeToken(
+export async function addToken(
   context: Context,
   policy: Policy,
   options: { readonly token?: string; readonly price?: string; readonly maxBond?: string },
@@ -30,13 +33,13 @@ export async function takeToken(
   const key = token.address.toLowerCase() as Address;
   if (key in policy.tokens) return policy;
   const price = options.price ?? (await ask(context, `Your price for a job, in ${token.symbol}`, "--price"));
-  const entry = `"${token.address}": ${JSON.stringify(firstTerms(token, { ...options, price }))}`;
+  const entry = `"${token.address}": ${JSON.stringify(createDefaultTerms(token, { ...options, price }))}`;
   const file = policyFile(context.home);
   const text = decodeText(readFileSync(file)).replace(/^[^/\n]*"tokens"\s*:\s*\{/m, `$&\n    ${entry},`);
   const changed = parsePolicy(text, file, (await loadAgent()).policySchema);
   if (!(key in changed.tokens))
     throw new FatalError("POLICY_INVALID", `Add this under "tokens" in ${file}, and run the command again: ${entry}`);
-  writeWhole(file, text);
+  writeFileAtomicSync(file, text);
   context.output.step(`your policy now takes ${token.symbol} too`);
   return changed;
 }

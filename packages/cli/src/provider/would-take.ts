@@ -4,8 +4,8 @@ import { REQUESTS_TOPIC, requestSchema } from "@quorate/wire";
 import type { Context } from "../context.ts";
 import { parseFile } from "../json-file.ts";
 import { chooseJobId } from "../kept-jobs.ts";
-import { keyAddress } from "../key-files.ts";
-import { relaysOf } from "../relay-client.ts";
+import { readKeyAddress } from "../key-files.ts";
+import { getRelayClient } from "../relay-client.ts";
 import { readToken } from "../token.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 
@@ -20,7 +20,7 @@ export async function wouldTake(context: Context, what: string): Promise<void> {
   const format = token?.format ?? String;
   const { takes, price, reasons, offer } = await judgeOnce(
     config,
-    keyAddress(home, agentKey),
+    readKeyAddress(home, agentKey),
     { request, requirements },
     signal,
     format,
@@ -50,7 +50,7 @@ async function findRequest(context: Context, job: string): Promise<{ request: Re
   const { network } = context.network();
   const domain = { chainId: network.chainId, market: network.market };
   const found = new Map<Hex, { request: Request; requirements: Requirements }>();
-  for (const envelope of await relaysOf(context).list(REQUESTS_TOPIC, { signal: context.signal })) {
+  for (const envelope of await getRelayClient(context).list(REQUESTS_TOPIC, { signal: context.signal })) {
     if (envelope.kind === "request") found.set(jobIdOf(envelope.body.request, domain), envelope.body);
   }
   const jobId = chooseJobId([...found.keys()], job, "the relays' requests");

@@ -17,10 +17,10 @@ export type DemoProgram = {
   /** The expected result, computed from the same data by independent code. */
   expected(): Promise<unknown>;
   /** Compares a job's output with {@link expected}. */
-  check(output: Uint8Array): Promise<Checked>;
+  check(output: Uint8Array): Promise<CheckResult>;
 };
 
-export type Checked = {
+export type CheckResult = {
   readonly ok: boolean;
   /** The result, or how it differs, in one line. */
   readonly summary: string;
@@ -31,7 +31,7 @@ export type Checked = {
  *
  * @param compare - Returns the summary, or throws an `AssertionError` if the result differs.
  */
-export async function checked(compare: () => Promise<string>): Promise<Checked> {
+export async function runCheck(compare: () => Promise<string>): Promise<CheckResult> {
   try {
     return { ok: true, summary: await compare() };
   } catch (error) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { newestEngine } from "@quorate/sandbox";
-import { checked, type DemoProgram, readDataset, readInstalled } from "./program.ts";
+import { type DemoProgram, readDataset, readInstalled, runCheck } from "./program.ts";
 import { stripCustomSections } from "./strip.ts";
 
 const MONTHS = [
@@ -22,7 +22,7 @@ const MONTHS = [
 type Month = { readonly name: string; readonly wetDays: number; readonly warmest: number };
 
 /** Wet days and warmest day of each month of a year, from seattle-weather.csv. */
-async function monthsOf(year: string): Promise<Month[]> {
+async function summarizeMonths(year: string): Promise<Month[]> {
   const text = new TextDecoder().decode(await readDataset("seattle-weather.csv"));
   const months = MONTHS.map((name) => ({ name, wetDays: 0, warmest: Number.NEGATIVE_INFINITY }));
   for (const line of text.trim().split("\n").slice(1)) {
@@ -37,7 +37,7 @@ async function monthsOf(year: string): Promise<Month[]> {
 
 /** The bulletin, one sentence per line. The synthesizer treats each line as an utterance. */
 async function writeBulletin(): Promise<string> {
-  const months = await monthsOf("2015");
+  const months = await summarizeMonths("2015");
   return months
     .map(({ name, wetDays, warmest }) => {
       const days = wetDays === 1 ? "1 day" : `${wetDays} days`;
@@ -80,7 +80,7 @@ export const spokenBulletin: DemoProgram = {
   },
 
   check(output) {
-    return checked(async () => {
+    return runCheck(async () => {
       const { utterances, sha256 } = (await spokenBulletin.expected()) as { utterances: number; sha256: string };
       const lines = new TextDecoder("utf-8", { fatal: true }).decode(output).trim().split("\n");
       assert.equal(lines.length, utterances);

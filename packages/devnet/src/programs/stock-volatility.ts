@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { newestEngine } from "@quorate/sandbox";
-import { checked, type DemoProgram, readDataset } from "./program.ts";
+import { type DemoProgram, readDataset, runCheck } from "./program.ts";
 import { stockVolatilitySource } from "./stock-volatility-source.ts";
 
 const BASELINE = "MSFT";
@@ -119,7 +119,7 @@ export const stockVolatility: DemoProgram = {
   },
 
   check(output) {
-    return checked(async () => {
+    return runCheck(async () => {
       const actual = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(output)) as StocksResult;
       const expected = (await stockVolatility.expected()) as StocksResult;
       assert.equal(actual.baseline, expected.baseline);

@@ -7,7 +7,7 @@ import { runDomain } from "@quorate/domain";
 import { createProver } from "@quorate/proofs/node";
 import { createLogger, runService } from "@quorate/service";
 import { parseSettings } from "../channel.ts";
-import type { DomainEvent } from "./messages.ts";
+import type { DataProviderEvent } from "./messages.ts";
 
 const config = parseSettings(readFileSync(process.argv[2] as string, "utf8"));
 const logger = createLogger({ level: "info", stream: process.stdout });
@@ -22,7 +22,7 @@ process.exitCode = await runService(
         async prove(circuit, inputs, options) {
           const began = performance.now();
           const proved = await prover.prove(circuit, inputs, options);
-          const event: DomainEvent = {
+          const event: DataProviderEvent = {
             type: "proved",
             query: proved.signals[3],
             ms: Math.round(performance.now() - began),

@@ -5,13 +5,13 @@ import { importRecords, initDomain, registerSubject, signDomainProfile } from "@
 import type { KeyAccount } from "@quorate/service";
 import { encodeProfile } from "@quorate/wire";
 import { dollars } from "../organizations.ts";
-import type { DomainConfig, QuerySite } from "./messages.ts";
-import { type Person, papersOf } from "./people.ts";
-import { type DomainSlug, datasets } from "./stories.ts";
+import type { DataProviderConfig, QuerySite } from "./messages.ts";
+import { getIdentityDocument, type Person } from "./people.ts";
+import { type DataProviderSlug, datasets } from "./stories.ts";
 
 /** A data provider's initial state. */
-export type DomainSetupOptions = {
-  readonly slug: DomainSlug;
+export type DataProviderSetupOptions = {
+  readonly slug: DataProviderSlug;
   readonly home: string;
   readonly name: string;
   readonly site: QuerySite;
@@ -34,7 +34,7 @@ export type DomainSetupOptions = {
 };
 
 const DAY_S = 86_400;
-const PROFILE_S = 30 * DAY_S;
+const PROFILE_LIFETIME_S = 30 * DAY_S;
 /** How many answers one record may give. */
 const BUDGET = 5;
 /** The demo person's budget. */
@@ -56,15 +56,15 @@ const records = {
  * Sets up a data provider as its operator would: the dataset, a CSV import and enrollment codes. Returns the agent's
  * settings and the codes.
  */
-export async function setUpDomain(
-  options: DomainSetupOptions,
-): Promise<{ readonly config: DomainConfig; readonly codes: ReadonlyMap<Person, string> }> {
+export async function setUpDataProvider(
+  options: DataProviderSetupOptions,
+): Promise<{ readonly config: DataProviderConfig; readonly codes: ReadonlyMap<Person, string> }> {
   const { slug, home, site, provider, agent } = options;
   const { chainId, market, fromBlock, rpc, token } = site;
   const access = { dataDir: join(home, "data"), account: agent };
   await initDomain({ ...access, chainId, market, provider: provider.address, definition: datasets[slug] });
   const path = join(home, "records.csv");
-  writeFileSync(path, csvOf(options), { mode: 0o600 });
+  writeFileSync(path, toCsv(options), { mode: 0o600 });
   await importRecords({
     ...access,
     source: { format: "csv", path },
@@ -88,10 +88,14 @@ export async function setUpDomain(
   });
   const codes = new Map<Person, string>();
   for (const person of options.enrolling) {
-    const { code } = await registerSubject({ ...access, reference: person.number, papers: papersOf(person) });
+    const { code } = await registerSubject({
+      ...access,
+      reference: person.number,
+      papers: getIdentityDocument(person),
+    });
     codes.set(person, code);
   }
-  const named = { name: options.name, agent: agent.address, lifetimeS: PROFILE_S };
+  const named = { name: options.name, agent: agent.address, lifetimeS: PROFILE_LIFETIME_S };
   const profile = await signDomainProfile(named, provider, { chainId, market });
   const config = {
     chainId,
@@ -125,7 +129,7 @@ export async function setUpDomain(
   return { config, codes };
 }
 
-function csvOf({ people, stale, demo, now }: DomainSetupOptions): string {
+function toCsv({ people, stale, demo, now }: DataProviderSetupOptions): string {
   const day = (time: number): string => new Date(time * 1000).toISOString().slice(0, 10);
   const rows = people.map((person) =>
     [

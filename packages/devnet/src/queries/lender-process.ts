@@ -12,7 +12,7 @@ import { getAsker, type QueryClient, type QueryEvent, runQuery } from "@quorate/
 import { createLogger, type KeyAccount, loadKeystore, runService } from "@quorate/service";
 import { createPublicClient, http, type PublicClient, type WalletClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
-import { marketClient } from "../keys.ts";
+import { createSigningClient } from "../keys.ts";
 import type { LenderCommand, LenderConfig, LenderEvent } from "./messages.ts";
 
 const config = parseSettings<LenderConfig>(readFileSync(process.argv[2] as string, "utf8"));
@@ -38,7 +38,7 @@ async function connect(): Promise<Lender> {
   const passphrase = readFileSync(config.passphraseFile, "utf8").trim();
   const account = await loadKeystore(join(config.home, "keys", "lender.json"), passphrase);
   const publicClient = createPublicClient({ transport: http(config.rpc), pollingInterval: 500 }) as PublicClient;
-  const client = marketClient({ ...config, client: publicClient, account });
+  const client = createSigningClient({ ...config, client: publicClient, account });
   const store = fileQueryStore({ directory: join(config.home, "queries"), passphrase });
   const network = { chainId: config.chainId, queryMarket: config.market, verifiers: config.verifiers };
   const queries = { client, network, queryStore: store, pollIntervalMs: 500 };

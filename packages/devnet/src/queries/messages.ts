@@ -69,7 +69,7 @@ export type ApplicantCommand =
     };
 
 /** What an applicant's client showed before they decided. */
-export type ReviewWords = {
+export type ReviewText = {
   readonly statement: string;
   readonly record: string;
   readonly learns: string;
@@ -81,12 +81,12 @@ export type ReviewWords = {
 export type ApplicantEvent =
   | { readonly type: "ready" }
   | { readonly type: "enrolled"; readonly subjectKey: readonly [bigint, bigint] }
-  | { readonly type: "consented"; readonly sealed: string; readonly words?: ReviewWords }
-  | { readonly type: "refused"; readonly words: ReviewWords }
+  | { readonly type: "consented"; readonly sealed: string; readonly words?: ReviewText }
+  | { readonly type: "refused"; readonly words: ReviewText }
   | FailedEvent;
 
 /** The settings of a data provider's process, as `runDomain` takes them. */
-export type DomainConfig = Readonly<Record<string, unknown>>;
+export type DataProviderConfig = Readonly<Record<string, unknown>>;
 
 /** An event from a data provider's process. */
-export type DomainEvent = { readonly type: "proved"; readonly query: bigint; readonly ms: number };
+export type DataProviderEvent = { readonly type: "proved"; readonly query: bigint; readonly ms: number };

@@ -21,7 +21,7 @@ export type Person = {
 };
 
 /** A person's identity document. */
-export function papersOf({ name, birthDate, documentNumber }: Person): Papers {
+export function getIdentityDocument({ name, birthDate, documentNumber }: Person): Papers {
   return { name, birthDate, documentNumber };
 }
 
@@ -39,7 +39,7 @@ const FAMILY_NAMES =
 
 /** The Pareto tail of the top income group: twice the income is a quarter as frequent. */
 const TAIL_EXPONENT = 2;
-const HIGHEST_INCOME = 5_000_000;
+const MAX_INCOME = 5_000_000;
 
 /**
  * Samples people with unique document numbers, deterministically from a seed. Incomes follow the US household shares in
@@ -56,7 +56,7 @@ export async function generatePeople(count: number, seed: number): Promise<reado
   return Array.from({ length: count }, (_, index) => {
     const ticket = draw(1, sum);
     const share = shares[cumulative.findIndex((bound) => ticket <= bound)] as IncomeShare;
-    const income = incomeIn(share.group, draw);
+    const income = sampleIncome(share.group, draw);
     return {
       number: `E-${String(index + 1).padStart(6, "0")}`,
       name: `${pick(GIVEN_NAMES)} ${pick(FAMILY_NAMES)}`,
@@ -70,12 +70,12 @@ export async function generatePeople(count: number, seed: number): Promise<reado
   });
 }
 
-function incomeIn(group: string, draw: (from: number, to: number) => number): number {
+function sampleIncome(group: string, draw: (from: number, to: number) => number): number {
   if (group.startsWith("<")) return draw(1_000, Number(group.slice(1)) - 1);
   if (group.endsWith("+")) {
     const least = Number(group.slice(0, -1));
     const uniform = draw(1, 1_000_000) / 1_000_000;
-    return Math.min(HIGHEST_INCOME, Math.floor(least * uniform ** (-1 / TAIL_EXPONENT)));
+    return Math.min(MAX_INCOME, Math.floor(least * uniform ** (-1 / TAIL_EXPONENT)));
   }
   const [from, to] = group.split(" to ").map(Number) as [number, number];
   return draw(from, to);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { concatHex, hexToBytes, numberToHex } from "viem";
-import { findLeaks, folderBytes, type PublicBytes, wordsOf } from "./public-bytes.ts";
+import { findLeaks, type PublicBytes, readFolderBytes, splitIntoWords } from "./public-bytes.ts";
 
 const word = (value: bigint): `0x${string}` => numberToHex(value, { size: 32 });
 const input = (...parts: readonly `0x${string}`[]): PublicBytes => ({
@@ -40,14 +40,14 @@ test("finds text as is, in hex and in base64", () => {
 
 test("splits calldata into words after the selector, and logs from their start", () => {
   const log = { where: "log of transaction 0x1", bytes: hexToBytes(concatHex([word(7n), word(8n)])) };
-  assert.deepEqual([...wordsOf([input(word(5n), word(6n)), log])], [5n, 6n, 7n, 8n]);
+  assert.deepEqual([...splitIntoWords([input(word(5n), word(6n)), log])], [5n, 6n, 7n, 8n]);
 });
 
 test("reads every file in a folder, recursively", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bytes-"));
   try {
     writeFileSync(join(folder, "messages.db"), "secret income 120205");
-    assert.equal(findLeaks(folderBytes(folder), [{ name: "income", value: 120_205n }]).length, 1);
+    assert.equal(findLeaks(readFolderBytes(folder), [{ name: "income", value: 120_205n }]).length, 1);
   } finally {
     rmSync(folder, { recursive: true });
   }

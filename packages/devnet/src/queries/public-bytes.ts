@@ -17,7 +17,7 @@ export type Canary = {
 export type Leak = { readonly canary: string; readonly form: string; readonly where: string };
 
 /** All calldata and logs on a chain, from a given block. */
-export async function chainBytes(client: PublicClient, fromBlock: number): Promise<readonly PublicBytes[]> {
+export async function readChainBytes(client: PublicClient, fromBlock: number): Promise<readonly PublicBytes[]> {
   const last = await client.getBlockNumber({ cacheTime: 0 });
   const found: PublicBytes[] = [];
   for (let blockNumber = BigInt(fromBlock); blockNumber <= last; blockNumber++) {
@@ -34,7 +34,7 @@ export async function chainBytes(client: PublicClient, fromBlock: number): Promi
 }
 
 /** The contents of every file in a folder, such as a relay's data folder. */
-export function folderBytes(folder: string): readonly PublicBytes[] {
+export function readFolderBytes(folder: string): readonly PublicBytes[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .flatMap((entry) => {
@@ -49,8 +49,8 @@ export function folderBytes(folder: string): readonly PublicBytes[] {
     });
 }
 
-/** Splits the output of {@link chainBytes} into 32-byte words: topics, calldata after the selector, and log data. */
-export function wordsOf(all: readonly PublicBytes[]): ReadonlySet<bigint> {
+/** Splits the output of {@link readChainBytes} into 32-byte words: topics, calldata after the selector, and log data. */
+export function splitIntoWords(all: readonly PublicBytes[]): ReadonlySet<bigint> {
   const words = new Set<bigint>();
   for (const { where, bytes } of all) {
     for (let at = where.startsWith("input") ? 4 : 0; at + 32 <= bytes.length; at += 32) {
@@ -66,7 +66,7 @@ export function wordsOf(all: readonly PublicBytes[]): ReadonlySet<bigint> {
  */
 export function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary[]): readonly Leak[] {
   const leaks: Leak[] = [];
-  const forms = canaries.flatMap(({ name, value }) => formsOf(value).map((form) => ({ canary: name, ...form })));
+  const forms = canaries.flatMap(({ name, value }) => listEncodings(value).map((form) => ({ canary: name, ...form })));
   for (const { where, bytes } of all) {
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     for (const { canary, form, needle, isDigits } of forms) {
@@ -79,11 +79,11 @@ export function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary
 type Form = { readonly form: string; readonly needle: Buffer; readonly isDigits: boolean };
 
 /** Shorter texts occur by chance, so they aren't searched for. */
-const LEAST_CHARACTERS = 5;
+const MIN_CHARACTERS = 5;
 /** The length of the shortest number that is written in hex: 16 bytes. */
 const HEX_KEY_DIGITS = 32;
 
-function formsOf(value: bigint | string): readonly Form[] {
+function listEncodings(value: bigint | string): readonly Form[] {
   if (typeof value === "string") {
     const utf8 = Buffer.from(value, "utf8");
     return [
@@ -91,13 +91,13 @@ function formsOf(value: bigint | string): readonly Form[] {
       { form: "hex", needle: Buffer.from(utf8.toString("hex")), isDigits: false },
       // The last base64 group depends on what follows.
       { form: "base64", needle: Buffer.from(utf8.toString("base64").slice(0, -4)), isDigits: false },
-    ].filter(({ needle }) => needle.length >= LEAST_CHARACTERS);
+    ].filter(({ needle }) => needle.length >= MIN_CHARACTERS);
   }
   const digits = value.toString(16).padStart(64, "0");
   const word = { form: "word", needle: Buffer.from(digits, "hex"), isDigits: false };
   const hexWord = { form: "hex word", needle: Buffer.from(digits), isDigits: false };
   const decimal = { form: "decimal", needle: Buffer.from(value.toString()), isDigits: true };
-  return decimal.needle.length >= LEAST_CHARACTERS ? [word, hexWord, decimal] : [word, hexWord];
+  return decimal.needle.length >= MIN_CHARACTERS ? [word, hexWord, decimal] : [word, hexWord];
 }
 
 function occurs(buffer: Buffer, needle: Buffer, isDigits: boolean): boolean {

@@ -5,13 +5,13 @@ import { depositWithPermit } from "@quorate/sdk";
 import { keyAccountFrom } from "@quorate/service";
 import type { PublicClient } from "viem";
 import { generatePrivateKey } from "viem/accounts";
-import { writeSettings } from "../channel.ts";
+import { serializeSettings } from "../channel.ts";
 import { deployDesk } from "../deploy.ts";
 import { createFaucet } from "../faucet.ts";
-import { makeKey, marketClient } from "../keys.ts";
+import { createKey, createSigningClient } from "../keys.ts";
 import type { LocalMarket } from "../market.ts";
 import { dollars } from "../organizations.ts";
-import { listenTo, type Tells } from "../tells.ts";
+import { type EventQueue, listenTo } from "../tells.ts";
 import type {
   ApplicantCommand,
   ApplicantConfig,
@@ -20,12 +20,12 @@ import type {
   LenderConfig,
   LenderEvent,
 } from "./messages.ts";
-import { type Person, papersOf } from "./people.ts";
-import { ETHER, type QuerySide, START_TIMEOUT_MS, writePrivate } from "./query-side.ts";
-import { type DomainSlug, datasets, enrolments, LEAST_INCOME } from "./stories.ts";
+import { getIdentityDocument, type Person } from "./people.ts";
+import { GAS_ETHER, type QueryServices, START_TIMEOUT_MS, writePrivate } from "./query-side.ts";
+import { type DataProviderSlug, datasets, enrollments, MIN_INCOME } from "./stories.ts";
 
 /** The events from an applicant's process. */
-export type ApplicantTells = Tells<ApplicantCommand, ApplicantEvent>;
+export type ApplicantEventQueue = EventQueue<ApplicantCommand, ApplicantEvent>;
 
 /** A mortgage applicant. */
 export type Applicant = {
@@ -38,9 +38,9 @@ export type Applicant = {
 };
 
 /** The asker and the subjects in the query scenarios. */
-export type QueryPlayers = {
-  readonly lender: Tells<LenderCommand, LenderEvent>;
-  readonly applicants: Readonly<Record<string, ApplicantTells>>;
+export type QueryActors = {
+  readonly lender: EventQueue<LenderCommand, LenderEvent>;
+  readonly applicants: Readonly<Record<string, ApplicantEventQueue>>;
   /** The contract that acts on an answer, and its deployment transactions. */
   readonly desk: Address;
   readonly deskDeployment: readonly Hex[];
@@ -53,46 +53,49 @@ export type QueryPlayers = {
  *
  * @throws FatalError `ACTOR_NOT_READY`
  */
-export async function startQueryPlayers(
+export async function startQueryActors(
   market: LocalMarket,
-  side: QuerySide,
+  services: QueryServices,
   onStep: (text: string) => void,
-): Promise<QueryPlayers> {
+): Promise<QueryActors> {
   const { client, rpc, deployment, folder } = market;
-  const { site, players } = side;
+  const { site, players } = services;
   const lenderHome = join(folder, "lender");
-  const lenderKey = await makeKey(lenderHome, "lender");
+  const lenderKey = await createKey(lenderHome, "lender");
   await createFaucet(client, deployment.token).fund([
-    { account: lenderKey.address, ether: ETHER, tokens: dollars(1_000) },
+    { account: lenderKey.address, ether: GAS_ETHER, tokens: dollars(1_000) },
   ]);
   await depositWithPermit(
-    marketClient({ rpc, client, chainId: site.chainId, market: site.market, account: lenderKey }),
+    createSigningClient({ rpc, client, chainId: site.chainId, market: site.market, account: lenderKey }),
     { token: site.token, amount: dollars(500) },
   );
 
   onStep("starting a lender and the applicants. Each applicant gets a key from their wallet and enrolls");
   const lenderFile = join(lenderHome, "lender.json");
   const lenderConfig: LenderConfig = { ...site, home: lenderHome, passphraseFile: join(lenderHome, "passphrase") };
-  writePrivate(lenderFile, writeSettings(lenderConfig));
-  const lender: QueryPlayers["lender"] = listenTo(side.start("lender", "lender-process", [lenderFile]), "The lender");
+  writePrivate(lenderFile, serializeSettings(lenderConfig));
+  const lender: QueryActors["lender"] = listenTo(
+    services.start("lender", "lender-process", [lenderFile]),
+    "The lender",
+  );
   const signal = AbortSignal.timeout(START_TIMEOUT_MS * 2);
   await lender.until("ready", START_TIMEOUT_MS, signal);
 
   const wallets = Object.fromEntries(Object.keys(players).map((slug) => [slug, generatePrivateKey()]));
-  const applicants: Record<string, ApplicantTells> = {};
+  const applicants: Record<string, ApplicantEventQueue> = {};
   const subjectKeys: Record<string, PublicKey[]> = {};
-  for (const [at, slugs] of Object.entries(enrolments) as [DomainSlug, readonly string[]][]) {
+  for (const [at, slugs] of Object.entries(enrollments) as [DataProviderSlug, readonly string[]][]) {
     await Promise.all(
       slugs.map(async (slug) => {
         const person = players[slug] as Person;
         const home = join(folder, "applicants", slug);
-        const tells = startApplicant(side, home, slug, person, wallets[slug] as Hex);
-        applicants[slug] = tells;
-        const { codes, address, url } = side.providers[at];
+        const eventQueue = startApplicant(services, home, slug, person, wallets[slug] as Hex);
+        applicants[slug] = eventQueue;
+        const { codes, address, url } = services.providers[at];
         const known = { provider: address, url };
-        await tells.until("ready", START_TIMEOUT_MS, signal);
-        tells.send({ type: "enrol", at: known, code: codes.get(person) as string });
-        const { subjectKey } = await tells.until("enrolled", START_TIMEOUT_MS, signal);
+        await eventQueue.until("ready", START_TIMEOUT_MS, signal);
+        eventQueue.send({ type: "enrol", at: known, code: codes.get(person) as string });
+        const { subjectKey } = await eventQueue.until("enrolled", START_TIMEOUT_MS, signal);
         subjectKeys[slug] = [subjectKey];
       }),
     );
@@ -104,23 +107,23 @@ export async function startQueryPlayers(
   const desk = await deployDesk(rpc, join(folder, "ignition", "desk"), {
     market: site.market,
     lender: lenderKey.address,
-    provider: side.providers.payroll.address,
-    verifier: side.deployment.verifiers["sealed-answer"],
+    provider: services.providers.payroll.address,
+    verifier: services.deployment.verifiers["sealed-answer"],
     attribute: attributeOf(income),
-    minimum: encodeValue(String(LEAST_INCOME), income),
+    minimum: encodeValue(String(MIN_INCOME), income),
     maxAge: 86_400,
   });
   return {
     lender,
     applicants,
     desk,
-    deskDeployment: await deploymentOf(client, desk, deskFrom),
+    deskDeployment: await findDeployment(client, desk, deskFrom),
     cast: Object.fromEntries(
       Object.entries(players).map(([slug, person]) => [
         slug,
         {
           person,
-          shown: { papers: papersOf(person) },
+          shown: { papers: getIdentityDocument(person) },
           subjectKeys: subjectKeys[slug] ?? [],
           wallet: keyAccountFrom(wallets[slug] as Hex).address,
         },
@@ -130,22 +133,22 @@ export async function startQueryPlayers(
 }
 
 function startApplicant(
-  { site, start }: QuerySide,
+  { site, start }: QueryServices,
   home: string,
   slug: string,
   person: Person,
   wallet: Hex,
-): ApplicantTells {
+): ApplicantEventQueue {
   const secretFile = join(home, "wallet.key");
   writePrivate(secretFile, `${wallet}\n`);
-  const config: ApplicantConfig = { ...site, name: person.name, home, secretFile, papers: papersOf(person) };
+  const config: ApplicantConfig = { ...site, name: person.name, home, secretFile, papers: getIdentityDocument(person) };
   const file = join(home, "applicant.json");
-  writePrivate(file, writeSettings(config));
+  writePrivate(file, serializeSettings(config));
   return listenTo(start(`applicant-${slug}`, "applicant-process", [file]), person.name);
 }
 
 /** The transaction that created a contract. */
-async function deploymentOf(client: PublicClient, contract: Address, fromBlock: bigint): Promise<readonly Hex[]> {
+async function findDeployment(client: PublicClient, contract: Address, fromBlock: bigint): Promise<readonly Hex[]> {
   const last = await client.getBlockNumber({ cacheTime: 0 });
   const found: Hex[] = [];
   for (let blockNumber = fromBlock; blockNumber <= last; blockNumber++) {

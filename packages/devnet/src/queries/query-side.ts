@@ -6,29 +6,37 @@ import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk
 import type { KeyAccount } from "@quorate/service";
 import type { DemoPerson } from "@quorate/web";
 import { bytesToHex, keccak256, type PublicClient } from "viem";
-import { writeSettings } from "../channel.ts";
+import { serializeSettings } from "../channel.ts";
 import { deployQueryMarket, type QueryDeployment } from "../deploy.ts";
 import { createFaucet } from "../faucet.ts";
-import { makeKey, marketClient } from "../keys.ts";
+import { createKey, createSigningClient } from "../keys.ts";
 import type { LocalMarket } from "../market.ts";
 import { dollars } from "../organizations.ts";
 import {
   type Actor,
-  type Casualty,
-  casualtiesOf,
+  type CrashedActor,
+  findCrashedActors,
   type Restartable,
   siblingModule,
   startActor,
   startRestartable,
   waitForServer,
 } from "../processes.ts";
-import { setUpDomain } from "./domain-setup.ts";
-import type { DomainEvent, QuerySite } from "./messages.ts";
-import { type Person, papersOf } from "./people.ts";
-import { castPeople, DEMO_PERSON, type DomainSlug, datasets, enrolments, STALE_APPLICANT, VISITOR } from "./stories.ts";
+import { setUpDataProvider } from "./domain-setup.ts";
+import type { DataProviderEvent, QuerySite } from "./messages.ts";
+import { getIdentityDocument, type Person } from "./people.ts";
+import {
+  createPopulation,
+  type DataProviderSlug,
+  DEMO_PERSON,
+  datasets,
+  enrollments,
+  STALE_APPLICANT,
+  VISITOR,
+} from "./stories.ts";
 
 /** A running data provider. */
-export type DomainProvider = Restartable & {
+export type DataProvider = Restartable & {
   readonly name: string;
   readonly address: Address;
   readonly url: string;
@@ -39,11 +47,11 @@ export type DomainProvider = Restartable & {
 };
 
 /** The local market's running query services. */
-export type QuerySide = {
+export type QueryServices = {
   readonly client: PublicClient;
   readonly site: QuerySite;
   readonly deployment: QueryDeployment;
-  readonly providers: Readonly<Record<DomainSlug, DomainProvider>>;
+  readonly providers: Readonly<Record<DataProviderSlug, DataProvider>>;
   readonly relayFolders: readonly string[];
   /**
    * People with an enrollment code but no client, for web app users to play. `file` has the code and identity document
@@ -59,18 +67,18 @@ export type QuerySide = {
   /** Starts another process, which stops with these services. */
   start(name: string, module: string, args: readonly string[]): Actor;
   /** The processes that exited unexpectedly, each with the end of its log. */
-  casualties(): readonly Casualty[];
+  casualties(): readonly CrashedActor[];
   stop(): Promise<void>;
 };
 
 export const START_TIMEOUT_MS = 120_000;
 /** Ether for each account's gas. */
-export const ETHER = "10";
-const AUTHORIZATION_S = 365 * 86_400;
+export const GAS_ETHER = "10";
+const AUTHORIZATION_LIFETIME_S = 365 * 86_400;
 /** How long a superseded Merkle root can still be queried. */
 const GRACE_S = 3_600;
 
-const providerNames: Readonly<Record<DomainSlug, string>> = {
+const providerNames: Readonly<Record<DataProviderSlug, string>> = {
   payroll: "Tidewater Payroll",
   credit: "Granite Credit",
 };
@@ -87,12 +95,12 @@ const CREDIT_FILES = 2_000;
  * @param count - The number of people on the payroll. Up to 2,000 of them have a credit file.
  * @throws FatalError `ACTOR_NOT_READY`
  */
-export async function startQuerySide(
+export async function startQueryServices(
   market: LocalMarket,
   port: number,
   count: number,
   onStep: (text: string) => void,
-): Promise<QuerySide> {
+): Promise<QueryServices> {
   const { client, rpc, deployment, folder } = market;
   const actors: Actor[] = [];
   const start = (name: string, module: string, args: readonly string[]): Actor => {
@@ -120,42 +128,42 @@ export async function startQuerySide(
       fromBlock: deployment.fromBlock,
       verifiers: await codeHashes(client, queries),
     };
-    const { people, applicants: players } = await castPeople(count);
+    const { people, applicants: players } = await createPopulation(count);
     onStep(
       `two data providers import records of ${people.length.toLocaleString("en")} made-up people, based on the household incomes in vega-datasets`,
     );
     const homes = { payroll: join(folder, "payroll"), credit: join(folder, "credit") };
     const keys = {
-      payroll: await makeDomainKeys(homes.payroll),
-      credit: await makeDomainKeys(homes.credit),
+      payroll: await createDataProviderKeys(homes.payroll),
+      credit: await createDataProviderKeys(homes.credit),
     };
     await createFaucet(client, deployment.token).fund([
       ...Object.values(keys).flatMap(({ provider, agent }) => [
-        { account: provider.address, ether: ETHER, tokens: dollars(1_000) },
-        { account: agent.address, ether: ETHER },
+        { account: provider.address, ether: GAS_ETHER, tokens: dollars(1_000) },
+        { account: agent.address, ether: GAS_ETHER },
       ]),
     ]);
-    const clientOf = (account: KeyAccount): ReturnType<typeof marketClient> =>
-      marketClient({ rpc, client, chainId: site.chainId, market: site.market, account });
+    const getClient = (account: KeyAccount): ReturnType<typeof createSigningClient> =>
+      createSigningClient({ rpc, client, chainId: site.chainId, market: site.market, account });
     const { timestamp } = await client.getBlock();
 
-    const startProvider = async (slug: DomainSlug, number: number): Promise<DomainProvider> => {
+    const startProvider = async (slug: DataProviderSlug, number: number): Promise<DataProvider> => {
       const { provider, agent } = keys[slug];
-      const own = clientOf(provider);
+      const own = getClient(provider);
       await depositWithPermit(own, { token: site.token, amount: dollars(1_000) });
       await authorizeAgent(own, {
         agent: agent.address,
         token: site.token,
         maxBondPerSeat: dollars(100),
         minCommitWindow: 10,
-        validUntil: Number(timestamp) + AUTHORIZATION_S,
+        validUntil: Number(timestamp) + AUTHORIZATION_LIFETIME_S,
       });
       await registerDataset(own, {
         definition: definitionHash(datasets[slug]),
         grace: GRACE_S,
         publisher: agent.address,
       });
-      const { config, codes } = await setUpDomain({
+      const { config, codes } = await setUpDataProvider({
         slug,
         home: homes[slug],
         name: providerNames[slug],
@@ -169,11 +177,11 @@ export async function startQuerySide(
         people:
           slug === "payroll"
             ? people
-            : filesOf(
+            : selectCreditFiles(
                 people,
-                enrolments.credit.map((name) => players[name]),
+                enrollments.credit.map((name) => players[name]),
               ),
-        enrolling: [...enrolments[slug], ...(slug === "payroll" ? [VISITOR, DEMO_PERSON] : [])].map(
+        enrolling: [...enrollments[slug], ...(slug === "payroll" ? [VISITOR, DEMO_PERSON] : [])].map(
           (name) => players[name] as Person,
         ),
         stale: players[STALE_APPLICANT],
@@ -181,12 +189,12 @@ export async function startQuerySide(
         now: Number(timestamp),
       });
       const file = join(homes[slug], "domain.json");
-      writePrivate(file, writeSettings(config));
+      writePrivate(file, serializeSettings(config));
       const listeners = new Set<(query: bigint, ms: number) => void>();
       const launch = (): Actor => {
         const launched = start(slug, "domain-process", [file]);
         launched.onMessage((message) => {
-          const { query, ms } = message as DomainEvent;
+          const { query, ms } = message as DataProviderEvent;
           for (const listener of listeners) listener(query, ms);
         });
         return launched;
@@ -214,7 +222,7 @@ export async function startQuerySide(
     const code = payroll.codes.get(visitor) as string;
     writePrivate(
       visitorFile,
-      `${JSON.stringify({ code, papers: papersOf(visitor), provider: payroll.address, providerUrl: payroll.url }, null, 2)}\n`,
+      `${JSON.stringify({ code, papers: getIdentityDocument(visitor), provider: payroll.address, providerUrl: payroll.url }, null, 2)}\n`,
     );
 
     return {
@@ -224,7 +232,7 @@ export async function startQuerySide(
       providers,
       visitors: [{ name: visitor.name, code, file: visitorFile }],
       demo: {
-        ...papersOf(demo),
+        ...getIdentityDocument(demo),
         provider: payroll.address,
         providerUrl: payroll.url,
         code: payroll.codes.get(demo) as string,
@@ -234,7 +242,7 @@ export async function startQuerySide(
       people,
       players,
       start,
-      casualties: () => casualtiesOf(actors),
+      casualties: () => findCrashedActors(actors),
       stop,
     };
   } catch (error) {
@@ -245,8 +253,8 @@ export async function startQuerySide(
 
 export type Codes = ReadonlyMap<Person, string>;
 
-async function makeDomainKeys(home: string): Promise<{ provider: KeyAccount; agent: KeyAccount }> {
-  return { provider: await makeKey(home, "provider"), agent: await makeKey(home, "agent") };
+async function createDataProviderKeys(home: string): Promise<{ provider: KeyAccount; agent: KeyAccount }> {
+  return { provider: await createKey(home, "provider"), agent: await createKey(home, "agent") };
 }
 
 async function codeHashes(
@@ -263,7 +271,7 @@ async function codeHashes(
 }
 
 /** The people with a credit file: the first ones, plus the applicants. */
-function filesOf(people: readonly Person[], applicants: readonly (Person | undefined)[]): readonly Person[] {
+function selectCreditFiles(people: readonly Person[], applicants: readonly (Person | undefined)[]): readonly Person[] {
   const files = new Set(people.slice(0, CREDIT_FILES));
   for (const person of applicants) if (person !== undefined) files.add(person);
   return [...files];

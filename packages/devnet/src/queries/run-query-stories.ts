@@ -6,11 +6,11 @@ import type { PublicClient } from "viem";
 import { unaccountedMoney } from "../balances.ts";
 import type { Narrator } from "../narrator.ts";
 import { guess, type Knowledge } from "./guesser.ts";
-import { papersOf } from "./people.ts";
-import { type Canary, chainBytes, findLeaks, folderBytes, wordsOf } from "./public-bytes.ts";
-import type { ApplicantTells, QueryPlayers } from "./query-players.ts";
-import type { DomainProvider, QuerySide } from "./query-side.ts";
-import { datasets, type QueryOutcome, type QueryStory, queryStories, statementFor } from "./stories.ts";
+import { getIdentityDocument } from "./people.ts";
+import { type Canary, findLeaks, readChainBytes, readFolderBytes, splitIntoWords } from "./public-bytes.ts";
+import type { ApplicantEventQueue, QueryActors } from "./query-players.ts";
+import type { DataProvider, QueryServices } from "./query-side.ts";
+import { datasets, getStatement, type QueryOutcome, type QueryScenario, queryScenarios } from "./stories.ts";
 
 /** One query in the summary. */
 export type QuerySummary = {
@@ -35,7 +35,7 @@ export type QueriesSummary = {
 
 /** What an observer of the chain sees of a query. */
 type Observed = {
-  readonly story: QueryStory;
+  readonly story: QueryScenario;
   readonly statement: Statement;
   readonly queryId: Hex;
   /** The answer key, for the leak search. */
@@ -58,7 +58,7 @@ type Sent = {
 };
 
 /** The environment that the query scenarios run in. */
-type QueryStage = QuerySide & QueryPlayers;
+type ScenarioEnvironment = QueryServices & QueryActors;
 
 const STEP_TIMEOUT_MS = 120_000;
 
@@ -67,29 +67,29 @@ const STEP_TIMEOUT_MS = 120_000;
  *
  * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
-export async function runQueryStories(
-  side: QueryStage,
+export async function runQueryScenarios(
+  services: ScenarioEnvironment,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<QueriesSummary> {
-  const { client, site } = side;
+  const { client, site } = services;
   const observed: Observed[] = [];
-  for (const [index, story] of queryStories.entries()) {
-    narrator.chapter(`Question ${index + 1} of ${queryStories.length}: ${story.title}`, story.explanation);
-    const result = await runStory(side, story, narrator, signal);
+  for (const [index, scenario] of queryScenarios.entries()) {
+    narrator.chapter(`Question ${index + 1} of ${queryScenarios.length}: ${scenario.title}`, scenario.explanation);
+    const result = await runScenario(services, scenario, narrator, signal);
     const { outcome, answer } = result;
-    expect(outcome === story.outcome, story.name, `it ended as ${outcome}, expected ${story.outcome}`);
-    expect(answer === story.expected, story.name, `the answer is ${answer}, expected ${story.expected}`);
+    expect(outcome === scenario.outcome, scenario.name, `it ended as ${outcome}, expected ${scenario.outcome}`);
+    expect(answer === scenario.expected, scenario.name, `the answer is ${answer}, expected ${scenario.expected}`);
     observed.push(result);
   }
   const unaccounted = await unaccountedMoney(client, site.token, site.fromBlock);
   expect(unaccounted === 0n, "conservation", `all balances together are ${unaccounted} more than was minted`);
-  const leaks = await searchLeaks(side, observed, narrator);
+  const leaks = await searchLeaks(services, observed, narrator);
   return {
-    queries: observed.map(({ story, statement, answer, outcome, ask, settled, proveMs }) => ({
-      name: story.name,
+    queries: observed.map(({ story: scenario, statement, answer, outcome, ask, settled, proveMs }) => ({
+      name: scenario.name,
       statement: describeStatement(statement),
-      expected: story.expected,
+      expected: scenario.expected,
       answer,
       status: outcome,
       askGas: ask?.gas ?? null,
@@ -100,37 +100,37 @@ export async function runQueryStories(
   };
 }
 
-async function runStory(
-  side: QueryStage,
-  story: QueryStory,
+async function runScenario(
+  services: ScenarioEnvironment,
+  scenario: QueryScenario,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<Observed> {
-  const { lender, client, site } = side;
-  const provider = side.providers[story.at];
-  const ownerSlug = story.lentBy ?? story.applicant;
-  const owner = applicantOf(side, ownerSlug);
-  const { papers } = side.cast[story.applicant]?.shown ?? fail(story.name, "nobody plays this applicant");
+  const { lender, client, site } = services;
+  const provider = services.providers[scenario.at];
+  const ownerSlug = scenario.lentBy ?? scenario.applicant;
+  const owner = getApplicant(services, ownerSlug);
+  const { papers } = services.cast[scenario.applicant]?.shown ?? fail(scenario.name, "nobody plays this applicant");
   const { timestamp } = await client.getBlock();
-  const statement = statementFor(story.at, Number(timestamp));
+  const statement = getStatement(scenario.at, Number(timestamp));
   narrator.item("statement", `${describeStatement(statement)}?`);
 
   const at = { provider: provider.address, url: provider.url };
-  const [subjectKey] = side.cast[ownerSlug]?.subjectKeys ?? [];
-  if (subjectKey === undefined) fail(story.name, `${ownerSlug} hasn't enrolled anywhere`);
+  const [subjectKey] = services.cast[ownerSlug]?.subjectKeys ?? [];
+  if (subjectKey === undefined) fail(scenario.name, `${ownerSlug} hasn't enrolled anywhere`);
   lender.send({
     type: "prepare",
     providerUrl: provider.url,
     statement,
     papers,
     subjectKey,
-    label: story.title,
+    label: scenario.title,
   });
   const { queryId, request, secret } = await lender.until("prepared", STEP_TIMEOUT_MS, signal);
-  const begun = { story, statement, queryId, secret };
+  const begun = { story: scenario, statement, queryId, secret };
   narrator.item("question", `${short(queryId)}, about ${papers.name}. The lender asks for consent`);
 
-  owner.send({ type: "consent", at, request, manner: story.manner });
+  owner.send({ type: "consent", at, request, manner: scenario.manner });
   const said = await owner.until(["consented", "refused"], STEP_TIMEOUT_MS, signal);
   if (said.words !== undefined) {
     const { record, learns, together, forever } = said.words;
@@ -138,7 +138,7 @@ async function runStory(
   }
   if (said.type === "refused") {
     narrator.item("refused", `${papers.name} says no`);
-    await expectUntouched(side, provider, queryId, story);
+    await expectUntouched(services, provider, queryId, scenario);
     return { ...begun, outcome: "RefusedBySubject", answer: null };
   }
   narrator.item("consent", "signed, and encrypted for the provider. The lender passes it on but can't read it");
@@ -150,16 +150,16 @@ async function runStory(
   } catch (error) {
     if (!(error instanceof FatalError && error.code === "CANNOT_ANSWER")) throw error;
     narrator.item("no quote", "the provider only says that it can't answer");
-    await expectUntouched(side, provider, queryId, story);
+    await expectUntouched(services, provider, queryId, scenario);
     return { ...begun, outcome: "RefusedByProvider", answer: null };
   }
 
   const proofs = new Map<bigint, number>();
   const stopListening = provider.onProved((query, ms) => proofs.set(query, ms));
   try {
-    if (story.goesSilent) await provider.kill();
+    if (scenario.goesSilent) await provider.kill();
     const { transaction } = await lender.until("asked", STEP_TIMEOUT_MS, signal);
-    if (story.goesSilent) narrator.mishap(`${provider.name} is shut down`);
+    if (scenario.goesSilent) narrator.mishap(`${provider.name} is shut down`);
     const ask = await readSent(client, transaction);
     narrator.item("asked", `the contract holds the payment and the provider's bond, ${gas(ask.gas)}`);
     const end = await lender.until(["answered", "refunded"], STEP_TIMEOUT_MS, signal);
@@ -169,23 +169,23 @@ async function runStory(
       { provider: provider.address, query: BigInt(queryId) },
     );
     if (end.type === "refunded") {
-      expect(status === QuestionStatus.Expired, story.name, "the question is not expired on chain");
+      expect(status === QuestionStatus.Expired, scenario.name, "the question is not expired on chain");
       narrator.item("refunded", `the lender got its money back and the provider lost its bond, ${gas(settled.gas)}`);
       return { ...begun, outcome: "Refunded", answer: null, ask, settled };
     }
-    expect(status === QuestionStatus.Answered, story.name, "the question is not answered on chain");
-    const proveMs = proofs.get(BigInt(queryId)) ?? fail(story.name, "the provider didn't report a proof");
+    expect(status === QuestionStatus.Answered, scenario.name, "the question is not answered on chain");
+    const proveMs = proofs.get(BigInt(queryId)) ?? fail(scenario.name, "the provider didn't report a proof");
     narrator.item(
       "answered",
       `${end.answer}, proved in ${proveMs} ms, answered and paid in one transaction, ${gas(settled.gas)}`,
     );
     const answered = { ...begun, outcome: "Answered", answer: end.answer, ask, settled, proveMs } as const;
-    return story.actsOnChain
-      ? { ...answered, desk: await actOnChain(side, story, queryId, narrator, signal) }
+    return scenario.actsOnChain
+      ? { ...answered, desk: await actOnChain(services, scenario, queryId, narrator, signal) }
       : answered;
   } finally {
     stopListening();
-    if (story.goesSilent && !signal.aborted) {
+    if (scenario.goesSilent && !signal.aborted) {
       await provider.restart();
       narrator.mishap(`${provider.name} is back, with the data it had`);
     }
@@ -193,16 +193,16 @@ async function runStory(
 }
 
 async function actOnChain(
-  { lender, desk, cast }: QueryStage,
-  story: QueryStory,
+  { lender, desk, cast }: ScenarioEnvironment,
+  scenario: QueryScenario,
   queryId: Hex,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<readonly Hex[]> {
-  const applicant = cast[story.applicant]?.wallet ?? fail(story.name, "the applicant has no wallet");
+  const applicant = cast[scenario.applicant]?.wallet ?? fail(scenario.name, "the applicant has no wallet");
   lender.send({ type: "act", queryId, desk, applicant });
   const { transactions, approved } = await lender.until("acted", STEP_TIMEOUT_MS, signal);
-  expect(approved, story.name, "the contract did not approve the loan");
+  expect(approved, scenario.name, "the contract did not approve the loan");
   narrator.item(
     "contract",
     "rebuilt the question, checked the asker and the verifier, decrypted the answer and approved the loan",
@@ -212,10 +212,10 @@ async function actOnChain(
 
 /** A query that was never asked leaves no trace on chain. */
 async function expectUntouched(
-  { client, site }: QueryStage,
-  provider: DomainProvider,
+  { client, site }: ScenarioEnvironment,
+  provider: DataProvider,
   queryId: Hex,
-  story: QueryStory,
+  scenario: QueryScenario,
 ): Promise<void> {
   const { status } = await client
     .readContract({
@@ -225,7 +225,7 @@ async function expectUntouched(
       args: [provider.address, BigInt(queryId)],
     })
     .then(([found]) => ({ status: found }));
-  expect(status === QuestionStatus.None, story.name, "the chain knows of a question that nobody asked");
+  expect(status === QuestionStatus.None, scenario.name, "the chain knows of a question that nobody asked");
 }
 
 async function readSent(client: PublicClient, hash: Hex): Promise<Sent> {
@@ -237,20 +237,24 @@ async function readSent(client: PublicClient, hash: Hex): Promise<Sent> {
   return { hash, gas: Number(gasUsed), input, shape };
 }
 
-async function searchLeaks(side: QueryStage, observed: readonly Observed[], narrator: Narrator): Promise<number> {
-  const { client, site, desk } = side;
+async function searchLeaks(
+  services: ScenarioEnvironment,
+  observed: readonly Observed[],
+  narrator: Narrator,
+): Promise<number> {
+  const { client, site, desk } = services;
   narrator.chapter(
     "What the chain saw, and what it didn't",
     "We search every byte of every transaction and log, and everything the relays store, for leaked secrets. We skip what the contract was told in the last question, because that's public on purpose.",
   );
-  const toDesk = new Set(observed.flatMap((item) => item.desk ?? []).concat(side.deskDeployment));
-  const all = await chainBytes(client, site.fromBlock);
+  const toDesk = new Set(observed.flatMap((item) => item.desk ?? []).concat(services.deskDeployment));
+  const all = await readChainBytes(client, site.fromBlock);
   const isOnPurpose = ({ where }: { readonly where: string }): boolean =>
     [...toDesk].some((hash) => where.endsWith(hash));
   const onChain = all.filter((item) => !isOnPurpose(item));
-  const relayed = side.relayFolders.flatMap((folder) => folderBytes(folder));
+  const relayed = services.relayFolders.flatMap((folder) => readFolderBytes(folder));
 
-  const canaries = canariesOf(side, observed);
+  const canaries = listCanaries(services, observed);
   // Positive control: the threshold and the person were sent to the contract, so the search must find them.
   const told = findLeaks(all.filter(isOnPurpose), canaries);
   expect(told.length > 0, "leaks", `the search does not find what ${desk} was told`);
@@ -258,7 +262,7 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   for (const { canary, form, where } of found) narrator.item("LEAK", `${canary} as ${form} in ${where}`);
 
   const questions = await publicQuestions(client, site.market, site.fromBlock);
-  const hits = guess(knowledgeOf(side, observed), wordsOf(onChain), questions);
+  const hits = guess(collectKnowledge(services, observed), splitIntoWords(onChain), questions);
   for (const { what, word } of hits) narrator.item("LEAK", `${what} is guessed: ${word}`);
 
   const differences = compareTwins(observed);
@@ -269,8 +273,8 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   const sample = questions[0];
   narrator.item("saw", `that the lender asked a provider ${questions.length} times, the prices, and when`);
   if (sample !== undefined) {
-    narrator.item("saw", `query  ${hexOf(sample.query)}`);
-    narrator.item("saw", `cipher ${hexOf(sample.cipher)}`);
+    narrator.item("saw", `query  ${toHexWord(sample.query)}`);
+    narrator.item("saw", `cipher ${toHexWord(sample.cipher)}`);
   }
   narrator.item("didn't see", "who was asked about, what was asked, what the record says, what the answer is");
   narrator.item(
@@ -279,7 +283,7 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   );
   narrator.item(
     "guessed",
-    `with all ${side.people.length.toLocaleString("en")} people, thresholds and dates known: ${hits.length} hits`,
+    `with all ${services.people.length.toLocaleString("en")} people, thresholds and dates known: ${hits.length} hits`,
   );
   narrator.item(
     "twins",
@@ -288,9 +292,9 @@ async function searchLeaks(side: QueryStage, observed: readonly Observed[], narr
   return found.length + hits.length + differences.length;
 }
 
-function canariesOf(side: QueryStage, observed: readonly Observed[]): readonly Canary[] {
+function listCanaries(services: ScenarioEnvironment, observed: readonly Observed[]): readonly Canary[] {
   const canaries: Canary[] = [];
-  for (const [slug, { person, shown, subjectKeys }] of Object.entries(side.cast)) {
+  for (const [slug, { person, shown, subjectKeys }] of Object.entries(services.cast)) {
     canaries.push(
       { name: `income of ${slug}`, value: BigInt(person.income) },
       { name: `debt service of ${slug}`, value: BigInt(person.debtService) },
@@ -303,23 +307,23 @@ function canariesOf(side: QueryStage, observed: readonly Observed[]): readonly C
       ]),
     );
   }
-  for (const { story, statement, secret } of observed) {
+  for (const { story: scenario, statement, secret } of observed) {
     const { topic, params, nullifierTopic } = encodeStatement(statement);
-    if (story.actsOnChain !== true) canaries.push({ name: `answer key of ${story.name}`, value: secret });
+    if (scenario.actsOnChain !== true) canaries.push({ name: `answer key of ${scenario.name}`, value: secret });
     canaries.push(
-      { name: `topic of ${story.name}`, value: topic },
-      { name: `attribute or schema of ${story.name}`, value: nullifierTopic },
-      { name: `parameters of ${story.name}`, value: params },
+      { name: `topic of ${scenario.name}`, value: topic },
+      { name: `attribute or schema of ${scenario.name}`, value: nullifierTopic },
+      { name: `parameters of ${scenario.name}`, value: params },
     );
     if (statement.kind === "attribute" && "value" in statement) {
       canaries.push({ name: "threshold", value: BigInt(statement.value) });
     }
-    canaries.push({ name: `answer of ${story.name}`, value: `"answer":${story.expected}` });
+    canaries.push({ name: `answer of ${scenario.name}`, value: `"answer":${scenario.expected}` });
   }
   return canaries;
 }
 
-function knowledgeOf({ cast, people }: QueryStage, observed: readonly Observed[]): Knowledge {
+function collectKnowledge({ cast, people }: ScenarioEnvironment, observed: readonly Observed[]): Knowledge {
   const encoded = observed.map(({ statement }) => encodeStatement(statement));
   const dates = observed.map(({ statement }) => statement.asOf);
   const day = 86_400;
@@ -331,11 +335,11 @@ function knowledgeOf({ cast, people }: QueryStage, observed: readonly Observed[]
   );
   const params = [...new Set(around)].flatMap((asOf) =>
     [...new Set(thresholds)].map(
-      (value) => encodeStatement({ ...statementFor("payroll", asOf), value: String(value) } as Statement).params,
+      (value) => encodeStatement({ ...getStatement("payroll", asOf), value: String(value) } as Statement).params,
     ),
   );
   return {
-    persons: people.map((person) => personOf(papersOf(person))),
+    persons: people.map((person) => personOf(getIdentityDocument(person))),
     subjects: Object.values(cast).flatMap(({ shown, subjectKeys }) =>
       subjectKeys.map((key) => ({ key, person: personOf(shown.papers) })),
     ),
@@ -370,7 +374,7 @@ async function publicQuestions(
  * Returns on-chain differences between two queries with the same statement but different answers. There must be none.
  */
 function compareTwins(observed: readonly Observed[]): readonly string[] {
-  const named = (name: string): Observed | undefined => observed.find(({ story }) => story.name === name);
+  const named = (name: string): Observed | undefined => observed.find(({ story: scenario }) => scenario.name === name);
   // The very first query writes to fresh storage, so it has no twin.
   const [no, yes] = [named("income-false"), named("contract")];
   const differences: string[] = [];
@@ -393,8 +397,8 @@ function calldataGas(input: Hex): number {
   return bytes.reduce((sum, byte) => sum + (byte === "00" ? 4 : 16), 0);
 }
 
-function applicantOf(side: QueryStage, slug: string): ApplicantTells {
-  return side.applicants[slug] ?? fail("queries", `no applicant ${slug} runs`);
+function getApplicant(services: ScenarioEnvironment, slug: string): ApplicantEventQueue {
+  return services.applicants[slug] ?? fail("queries", `no applicant ${slug} runs`);
 }
 
 function money(amount: bigint): string {
@@ -405,7 +409,7 @@ function gas(used: number): string {
   return `${used.toLocaleString("en")} gas`;
 }
 
-function hexOf(number: bigint): string {
+function toHexWord(number: bigint): string {
   return `0x${number.toString(16).padStart(64, "0")}`;
 }
 
@@ -413,13 +417,13 @@ function short(id: Hex): string {
   return `${id.slice(0, 10)}…${id.slice(-6)}`;
 }
 
-function fail(story: string, message: string): never {
+function fail(scenario: string, message: string): never {
   throw new FatalError(
     "EXPECTATION_FAILED",
-    `${story}: ${message}. See the logs of the processes in the market's folder.`,
+    `${scenario}: ${message}. See the logs of the processes in the market's folder.`,
   );
 }
 
-function expect(condition: boolean, story: string, message: string): void {
-  if (!condition) fail(story, message);
+function expect(condition: boolean, scenario: string, message: string): void {
+  if (!condition) fail(scenario, message);
 }

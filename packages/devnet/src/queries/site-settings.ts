@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
 import type { ExpectedStatement, Papers } from "@quorate/proofs";
 import type { LocalMarket } from "../market.ts";
-import { papersOf } from "./people.ts";
-import type { QuerySide } from "./query-side.ts";
-import { statementFor, VISITOR } from "./stories.ts";
+import { getIdentityDocument } from "./people.ts";
+import type { QueryServices } from "./query-side.ts";
+import { getStatement, VISITOR } from "./stories.ts";
 
 /** What a website needs to verify answers from a local market, ready to paste. */
 export type SiteSettings = {
@@ -37,11 +37,11 @@ export type SiteSettings = {
  */
 export function writeSiteSettings(
   market: LocalMarket,
-  { site, providers, players }: QuerySide,
+  { site, providers, players }: QueryServices,
   app: string | undefined,
 ): { readonly settings: SiteSettings; readonly file: string } {
   const { chainId } = site;
-  const { asOf: _, ...statement } = statementFor("payroll", 0);
+  const { asOf: _, ...statement } = getStatement("payroll", 0);
   const settings: SiteSettings = {
     accepts: {
       chainId,
@@ -53,7 +53,7 @@ export function writeSiteSettings(
     app,
     relays: { urls: market.relays.map(({ url }) => url), domain: { chainId, market: market.deployment.market } },
     statement: statement as ExpectedStatement,
-    papers: papersOf(players[VISITOR] as NonNullable<(typeof players)[string]>),
+    papers: getIdentityDocument(players[VISITOR] as NonNullable<(typeof players)[string]>),
   };
   const file = join(market.folder, "site.json");
   writeFileSync(file, `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 });

@@ -2,13 +2,13 @@ import type { AttributeDefinition, DatasetDefinition, ScorecardDefinition, State
 import { generatePeople, type Person } from "./people.ts";
 
 /** The local market's data providers. */
-export type DomainSlug = "payroll" | "credit";
+export type DataProviderSlug = "payroll" | "credit";
 
 /** How a query ends. */
 export type QueryOutcome = "Answered" | "RefusedBySubject" | "RefusedByProvider" | "Refunded";
 
 /** A query scenario: who asks what, what goes wrong, and the expected outcome. */
-export type QueryStory = {
+export type QueryScenario = {
   /** Name in the summary. */
   readonly name: string;
   /** A one-line title. */
@@ -19,7 +19,7 @@ export type QueryStory = {
   readonly applicant: string;
   /** Whose key and record are presented instead of the applicant's own. */
   readonly lentBy?: string;
-  readonly at: DomainSlug;
+  readonly at: DataProviderSlug;
   readonly manner: "looks" | "refuses" | "blindly";
   /** Kills the provider's process once it's asked. */
   readonly goesSilent?: true;
@@ -30,10 +30,10 @@ export type QueryStory = {
 };
 
 /** The income that the lender requires, in dollars a year. */
-export const LEAST_INCOME = 104_250;
+export const MIN_INCOME = 104_250;
 /** The share of income that may go to loan payments. */
-const HIGHEST_DEBT_PERCENT = 36;
-const LEAST_SCORE = 700;
+const MAX_DEBT_PERCENT = 36;
+const MIN_SCORE = 700;
 
 const income: AttributeDefinition = {
   name: "annual income",
@@ -59,7 +59,7 @@ const creditFile: ScorecardDefinition = {
 };
 
 /** The providers' datasets. */
-export const datasets: Readonly<Record<DomainSlug, DatasetDefinition>> = {
+export const datasets: Readonly<Record<DataProviderSlug, DatasetDefinition>> = {
   payroll: { version: 1, name: "Payroll", history: false, attributes: [income], scorecards: [] },
   credit: { version: 1, name: "Credit files", history: false, attributes: [], scorecards: [creditFile] },
 };
@@ -69,9 +69,9 @@ export const datasets: Readonly<Record<DomainSlug, DatasetDefinition>> = {
  *
  * @param asOf - The statement's date, in Unix seconds.
  */
-export function statementFor(at: DomainSlug, asOf: number): Statement {
+export function getStatement(at: DataProviderSlug, asOf: number): Statement {
   if (at === "payroll") {
-    return { kind: "attribute", attribute: income, relation: "at-least", value: String(LEAST_INCOME), asOf };
+    return { kind: "attribute", attribute: income, relation: "at-least", value: String(MIN_INCOME), asOf };
   }
   return {
     kind: "scorecard",
@@ -79,23 +79,23 @@ export function statementFor(at: DomainSlug, asOf: number): Statement {
     clauses: [
       // debt <= 36 % of income
       {
-        coefficients: { "annual income": String(HIGHEST_DEBT_PERCENT), "debt service": "-100" },
+        coefficients: { "annual income": String(MAX_DEBT_PERCENT), "debt service": "-100" },
         atLeast: "0",
         weight: 1,
       },
-      { coefficients: { "credit score": "1" }, atLeast: String(LEAST_SCORE), weight: 1 },
+      { coefficients: { "credit score": "1" }, atLeast: String(MIN_SCORE), weight: 1 },
     ],
     cutoff: 2,
     asOf,
   };
 }
 
-const earns = ({ income: dollars }: Person): boolean => dollars >= LEAST_INCOME;
+const earns = ({ income: dollars }: Person): boolean => dollars >= MIN_INCOME;
 const qualifies = ({ income: dollars, debtService, score }: Person): boolean =>
-  debtService * 100 <= dollars * HIGHEST_DEBT_PERCENT && score >= LEAST_SCORE;
+  debtService * 100 <= dollars * MAX_DEBT_PERCENT && score >= MIN_SCORE;
 
 /** Each applicant is the first person who meets the condition and isn't chosen yet. */
-const casting: Readonly<Record<string, (person: Person) => boolean>> = {
+const applicantCriteria: Readonly<Record<string, (person: Person) => boolean>> = {
   ada: earns,
   bruno: (person) => !earns(person),
   chiara: () => true,
@@ -114,7 +114,7 @@ export const STALE_APPLICANT = "dario";
 const BORROWER = "eva";
 
 /** The people of the local market. */
-export type Cast = {
+export type Population = {
   /** Everyone on the payroll. */
   readonly people: readonly Person[];
   readonly applicants: Readonly<Record<string, Person>>;
@@ -123,11 +123,11 @@ export type Cast = {
 const SEED = 20_261_122;
 
 /** Generates `count` people, and chooses the applicants. */
-export async function castPeople(count: number): Promise<Cast> {
+export async function createPopulation(count: number): Promise<Population> {
   const people = await generatePeople(count, SEED);
   const taken = new Set<Person>();
   const applicants = Object.fromEntries(
-    Object.entries(casting).map(([slug, fits]) => {
+    Object.entries(applicantCriteria).map(([slug, fits]) => {
       const person = people.find((candidate) => !taken.has(candidate) && fits(candidate));
       if (person === undefined) throw new Error(`nobody of ${count} people can play ${slug}`);
       taken.add(person);
@@ -144,13 +144,15 @@ export const VISITOR = "selma";
 export const DEMO_PERSON = "nadia";
 
 /** The applicants who enroll with each provider using their own client. */
-export const enrolments: Readonly<Record<DomainSlug, readonly string[]>> = {
-  payroll: Object.keys(casting).filter((slug) => ![BORROWER, VISITOR, DEMO_PERSON, "greta", "hugo"].includes(slug)),
+export const enrollments: Readonly<Record<DataProviderSlug, readonly string[]>> = {
+  payroll: Object.keys(applicantCriteria).filter(
+    (slug) => ![BORROWER, VISITOR, DEMO_PERSON, "greta", "hugo"].includes(slug),
+  ),
   credit: ["greta", "hugo"],
 };
 
 /** The query scenarios, in order. */
-export const queryStories: readonly QueryStory[] = [
+export const queryScenarios: readonly QueryScenario[] = [
   {
     name: "income-true",
     title: "Is the income high enough? Yes",

@@ -1,0 +1,19 @@
+import { getMoneyFlow } from "./observer.ts";
+import { runScenarios, type ScenariosSummary } from "./run-stories.ts";
+import { type Fault, type Scenario, scenarios } from "./stories.ts";
+import type { RequesterEventQueue } from "./tells.ts";
+
+/** @deprecated Use {@link getMoneyFlow}. */
+export const moneyOf: typeof getMoneyFlow = getMoneyFlow;
+/** @deprecated Use {@link runScenarios}. */
+export const runStories: typeof runScenarios = runScenarios;
+/** @deprecated Use {@link scenarios}. */
+export const stories: typeof scenarios = scenarios;
+/** @deprecated Use {@link Scenario}. */
+export type Story = Scenario;
+/** @deprecated Use {@link ScenariosSummary}. */
+export type StoriesSummary = ScenariosSummary;
+/** @deprecated Use {@link Fault}. */
+export type Mishap = Fault;
+/** @deprecated Use {@link RequesterEventQueue}. */
+export type RequesterTells = RequesterEventQueue;
