@@ -1,6 +1,6 @@
 // `npm run bench -- programs`: whether providers agree on real programs, and what metering and starting take.
 import { newestPrograms as ready } from "@quorate/programs";
-import { loadPackage } from "../packages/cli/src/ready-program.ts";
+import { loadPackage } from "../packages/cli/src/package/load-package.ts";
 import { readOptions } from "../scripts/lib/check.ts";
 import { bundledSandbox } from "../scripts/lib/programs.ts";
 import { meteringRatio } from "./lib/metering.ts";

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
-import { ExitCode } from "../packages/cli/src/exit-codes.ts";
+import { ExitCode } from "../packages/cli/src/framework/exit-codes.ts";
 import { relocateLinks } from "./docs/markdown.ts";
 import { isMain, readOptions } from "./lib/check.ts";
 import { buildCommand } from "./lib/command.ts";

@@ -28,13 +28,13 @@ export const commandLine: Readonly<Record<string, string>> = {
   devnet: "packages/devnet/src/index.ts",
   ...Object.fromEntries(
     [
-      "leash",
+      "exit-with-parent",
       "agent-process",
       "chain-process",
       "relay-process",
       "requester-process",
       "web-process",
-      ...["applicant-process", "domain-process", "lender-process"].map((name) => `queries/${name}`),
+      ...["applicant-process", "data-provider-process", "lender-process"].map((name) => `queries/${name}`),
     ].map((name) => [name, `packages/devnet/src/${name}.ts`]),
   ),
 };

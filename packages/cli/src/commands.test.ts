@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { startRpcNode, testAddress, testHash } from "@quorate/testkit";
-import { createContext } from "./context.ts";
-import { createOutput } from "./output.ts";
+import { createContext } from "./framework/context.ts";
+import { createOutput } from "./output/output.ts";
 import { run } from "./program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate commands "));

@@ -1,1 +1,1 @@
-export { ExitCode } from "./exit-codes.ts";
+export { ExitCode } from "./framework/exit-codes.ts";

@@ -1,7 +1,7 @@
 /** The CLI's process entry point. The commands are in `program.ts`. */
 import { FatalError } from "@quorate/core";
-import { createProcessOutput } from "./action.ts";
-import { ExitCode } from "./exit-codes.ts";
+import { createProcessOutput } from "./framework/action.ts";
+import { ExitCode } from "./framework/exit-codes.ts";
 import { type Part, PartMissing } from "./parts.ts";
 import { run } from "./program.ts";
 

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { assertCode, assertParser, testAddress, testHash } from "@quorate/testkit";
-import { readConfig } from "./config.ts";
-import { findDataProviderSettings } from "./domain-files.ts";
-import { readProvider } from "./provider-files.ts";
-import { openTokenCache } from "./token-file.ts";
-import { readTrust } from "./trust-file.ts";
+import { openTokenCache } from "./chain/token-cache.ts";
+import { findDataProviderSettings } from "./data-provider/settings.ts";
+import { readProvider } from "./provider/settings.ts";
+import { readConfig } from "./state/config.ts";
+import { readTrust } from "./state/trust-file.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-settings-"));
 after(() => rmSync(home, { recursive: true, force: true }));

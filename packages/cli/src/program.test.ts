@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Command } from "commander";
-import { ExitCode } from "./exit-codes.ts";
-import { createOutput } from "./output.ts";
+import { ExitCode } from "./framework/exit-codes.ts";
+import { createOutput } from "./output/output.ts";
 import { createProgram, run } from "./program.ts";
 
 /** Every command with the words that lead to it. */

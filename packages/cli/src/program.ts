@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { FatalError } from "@quorate/core";
 import { Argument, Command, CommanderError, Help } from "commander";
-import { redirectOutput } from "./action.ts";
 import { backupCommands } from "./commands/backup.ts";
-import { completionScript, SHELLS, type Shell } from "./completion.ts";
-import { ExitCode, getExitCode, withErrorCode } from "./exit-codes.ts";
-import type { Output } from "./output.ts";
+import { redirectOutput } from "./framework/action.ts";
+import { completionScript, SHELLS, type Shell } from "./framework/completion.ts";
+import { ExitCode, getExitCode, withErrorCode } from "./framework/exit-codes.ts";
+import type { Output } from "./output/output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
 
 const { version } = JSON.parse(readFileSync(fileURLToPath(new URL("../package.json", import.meta.url)), "utf8")) as {
@@ -50,7 +50,7 @@ const groups: Readonly<Record<string, Group>> = {
   ],
   "data-provider": [
     "answer questions about records you hold",
-    async () => (await import("./commands/domain.ts")).dataProviderCommand,
+    async () => (await import("./commands/data-provider.ts")).dataProviderCommand,
     "sqlite",
   ],
   account: ["manage your keys and money", async () => (await import("./commands/account.ts")).accountCommand],

@@ -7,12 +7,12 @@ import { type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { loadKeystore } from "@quorate/service";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import type { Context } from "./context.ts";
-import { readSavedJobs } from "./kept-jobs.ts";
-import { keyFile } from "./key-files.ts";
-import { createOutput } from "./output.ts";
+import { keyFile } from "./account/key-files.ts";
+import type { Context } from "./framework/context.ts";
+import { jobStore } from "./job/client.ts";
+import { readSavedJobs } from "./job/saved-jobs.ts";
+import { createOutput } from "./output/output.ts";
 import { run } from "./program.ts";
-import { jobStore } from "./requester.ts";
 
 const released = fileURLToPath(new URL("./fixtures/released", import.meta.url));
 const passphrase = "correct horse";

@@ -12,7 +12,7 @@ import { startLocalMarket } from "./market.ts";
 import { createNarrator, formatMoney } from "./narrator.ts";
 import { getMoneyFlow, type ObservedJob, summarizeJob } from "./observer.ts";
 import { siblingModule, startActor, waitForLine } from "./processes.ts";
-import { scenarios } from "./stories.ts";
+import { scenarios } from "./scenarios.ts";
 
 const pkg: Package = { manifest: buildManifest(), files: new Map() };
 

@@ -9,6 +9,7 @@ export {
   type Story,
   stories,
 } from "./deprecated.ts";
+export { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
 export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
 export {
   type LocalAgentConfig,
@@ -35,6 +36,5 @@ export { type Actor, siblingModule, startActor, waitForLine } from "./processes.
 export { connectRequester } from "./requester-client.ts";
 export type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
 export { type RunDevnetOptions, runDevnet } from "./run-devnet.ts";
-export { runScenarios, type ScenariosSummary } from "./run-stories.ts";
-export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./stories.ts";
-export { listenToRequester, type RequesterEventQueue } from "./tells.ts";
+export { runScenarios, type ScenariosSummary } from "./run-scenarios.ts";
+export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./scenarios.ts";

@@ -2,11 +2,11 @@ import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/
 import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
 import pc from "picocolors";
 import { formatUnits } from "viem";
-import type { OutputStream } from "./hold-back.ts";
+import type { OutputStream } from "./buffer-output.ts";
 import { getMoneyFlow, type MoneyFlow, type ObservedJob } from "./observer.ts";
 import { DECIMALS } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
-import type { Scenario } from "./stories.ts";
+import type { Scenario } from "./scenarios.ts";
 
 /** Prints what happens on the local market. */
 export type Narrator = {

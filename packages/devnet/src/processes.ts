@@ -59,7 +59,7 @@ export function startActor(spec: ActorSpec): Actor {
   const log = openSync(spec.logFile, "a");
   let child: ChildProcess;
   try {
-    const preloaded = [siblingModule("leash"), spec.preload].flatMap((module) =>
+    const preloaded = [siblingModule("exit-with-parent"), spec.preload].flatMap((module) =>
       module === undefined ? [] : ["--import", isAbsolute(module) ? pathToFileURL(module).href : module],
     );
     const sourceMaps = existsSync(`${spec.main}.map`) ? ["--enable-source-maps"] : [];

@@ -15,7 +15,7 @@ import { toFailedEvent } from "./channel.ts";
 import { findProgram } from "./programs/index.ts";
 import { connectJobClient } from "./requester-client.ts";
 import type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
-import { type Scenario, WALL_TIME_MS } from "./stories.ts";
+import { type Scenario, WALL_TIME_MS } from "./scenarios.ts";
 
 const config = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as RequesterConfig;
 

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, isQuorateError, shellWord } from "@quorate/core";
-import { bufferOutput, type OutputStream } from "./hold-back.ts";
+import { bufferOutput, type OutputStream } from "./buffer-output.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
-import { buildNetworkCommand } from "./network-line.ts";
+import { buildNetworkCommand } from "./network-command.ts";
 import type { CrashedActor } from "./processes.ts";
-import type { QueryServices } from "./queries/query-side.ts";
-import type { QueriesSummary } from "./queries/run-query-stories.ts";
-import { runScenarios, type ScenariosSummary } from "./run-stories.ts";
-import { startWebApp, type WebApp } from "./web-side.ts";
+import type { QueriesSummary } from "./queries/run-scenarios.ts";
+import type { QueryServices } from "./queries/services.ts";
+import { runScenarios, type ScenariosSummary } from "./run-scenarios.ts";
+import { startWebApp, type WebApp } from "./web-app.ts";
 
 /** The outcome of the job and query scenarios. */
 export type DevnetSummary = ScenariosSummary & Partial<QueriesSummary>;

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { until } from "@quorate/testkit";
-import { createOutput } from "../../../packages/cli/src/output.ts";
+import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 
 const binary = fileURLToPath(new URL("../../../scripts/quorate.ts", import.meta.url));

@@ -30,9 +30,9 @@ import {
   toHex,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { chooseKeys } from "../../../packages/cli/src/choose-prover.ts";
-import { createContext } from "../../../packages/cli/src/context.ts";
-import { createOutput } from "../../../packages/cli/src/output.ts";
+import { chooseKeys } from "../../../packages/cli/src/data-provider/choose-prover.ts";
+import { createContext } from "../../../packages/cli/src/framework/context.ts";
+import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
 import { lazy, step } from "../../support/fixtures.ts";

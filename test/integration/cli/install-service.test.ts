@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { createKeystore } from "@quorate/service";
 import { assertCode, testAddress } from "@quorate/testkit";
-import { createContext } from "../../../packages/cli/src/context.ts";
-import { install } from "../../../packages/cli/src/install-service.ts";
-import { createOutput } from "../../../packages/cli/src/output.ts";
-import { renderUnit } from "../../../packages/cli/src/service-unit.ts";
+import { createContext } from "../../../packages/cli/src/framework/context.ts";
+import { createOutput } from "../../../packages/cli/src/output/output.ts";
+import { install } from "../../../packages/cli/src/server/install-service.ts";
+import { renderUnit } from "../../../packages/cli/src/server/service-unit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate services "));
 after(() => rmSync(folder, { recursive: true, force: true }));

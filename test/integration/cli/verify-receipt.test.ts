@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { type MockReceiptParameters, mockQueryMarket } from "@quorate/receipt-check/testing";
 import { startRpcNode } from "@quorate/testkit";
-import { createOutput } from "../../../packages/cli/src/output.ts";
+import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };

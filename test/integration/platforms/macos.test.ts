@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { availableIsolations, checkHost } from "@quorate/sandbox/node";
-import { readRunning, recordRunning } from "../../../packages/cli/src/provider-files.ts";
+import { readRunning, recordRunning } from "../../../packages/cli/src/provider/settings.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { pretendPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 

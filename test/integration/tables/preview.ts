@@ -4,9 +4,9 @@ import { findProgram, settingsOf } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 import type { FileReport } from "@quorate/sdk/node";
 import { Command } from "commander";
+import { parseTableOptions } from "../../../packages/cli/src/input/table-options.ts";
 import { withPackageOptions } from "../../../packages/cli/src/job/options.ts";
-import { FLAG_SPELLING } from "../../../packages/cli/src/job-files.ts";
-import { parseTableOptions } from "../../../packages/cli/src/table-options.ts";
+import { FLAG_SPELLING } from "../../../packages/cli/src/package/package-options.ts";
 import { withPreparedTables } from "../../../packages/sdk/src/load/ready-tables.ts";
 
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };

@@ -1,10 +1,10 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { action, lazyAction } from "../action.ts";
-import { rememberKey, writeConfig } from "../config.ts";
-import { keyFile, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "../key-files.ts";
+import { keyFile, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "../account/key-files.ts";
+import { action, lazyAction } from "../framework/action.ts";
+import { rememberKey, writeConfig } from "../state/config.ts";
 
-const funds = () => import("../funds.ts");
+const funds = () => import("../account/funds.ts");
 
 /** `quorate account`: key files, balances, deposits, withdrawals. */
 export function accountCommand(command: Command): void {

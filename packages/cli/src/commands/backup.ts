@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
-import { action } from "../action.ts";
+import { action } from "../framework/action.ts";
 import { requirePart } from "../parts.ts";
 
 /** `quorate backup` and `quorate restore`: the whole state folder, keys and votes included. */

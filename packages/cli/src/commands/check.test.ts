@@ -10,10 +10,10 @@ import { newestEngine, runPackage } from "@quorate/sandbox";
 import { checkCertificate, makePackage, parseTrustPolicy } from "@quorate/sdk";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { buildPackage } from "@quorate/testkit";
-import { proposeShows } from "../job/propose-shows.ts";
-import { createOutput } from "../output.ts";
+import { proposeShows } from "../job/certificate-prompt.ts";
+import { createOutput } from "../output/output.ts";
 import { run } from "../program.ts";
-import { writeTrust } from "../trust-file.ts";
+import { writeTrust } from "../state/trust-file.ts";
 
 const market = mockJobMarket();
 const script = buildPackage({ engine: newestEngine("quickjs"), args: [], env: {} });

@@ -14,8 +14,8 @@ import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import { getVerdictName } from "@quorate/sdk/jobs";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
 import {
   type OutOptions,
   requireDestination,
@@ -25,7 +25,7 @@ import {
   withOutOptions,
 } from "../job/save-result.ts";
 import { requirePart } from "../parts.ts";
-import { readTrust } from "../trust-file.ts";
+import { readTrust } from "../state/trust-file.ts";
 
 type CheckOptions = OutOptions & {
   readonly market?: string;
@@ -68,10 +68,10 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   if (options.again === true) requirePart("node");
   const [{ readTextFile }, { previewApart }, { SHARED, writeFileAtomicSync }, { badge }, { withInterpreter }] =
     await Promise.all([
-      import("../json-file.ts"),
-      import("../preview.ts"),
-      import("../write-whole.ts"),
-      import("../badge.ts"),
+      import("../input/json-file.ts"),
+      import("../package/preview.ts"),
+      import("../state/atomic-write.ts"),
+      import("../output/badge.ts"),
       import("@quorate/runtimes"),
     ]);
   requireDestination(options);
@@ -158,7 +158,10 @@ async function parseRequirements({
   provider,
   offline,
 }: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "draw" | "providers">> {
-  const [{ parseAddress }, { findProgram }] = await Promise.all([import("../units.ts"), import("@quorate/programs")]);
+  const [{ parseAddress }, { findProgram }] = await Promise.all([
+    import("../input/units.ts"),
+    import("@quorate/programs"),
+  ]);
   // A script would mistake exit code 0 for success.
   if (offline === true && (program ?? requester ?? provider) !== undefined) {
     throw new FatalError(
@@ -184,7 +187,7 @@ async function parseRequirements({
 
 /** Anyone can build the certificate of a public job. */
 async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate> {
-  const { getRequester } = await import("../requester.ts");
+  const { getRequester } = await import("../job/client.ts");
   const requester = await getRequester(context, { signs: false, watches: jobId });
   try {
     return await requester.certify(jobId, { shows: "everything", signal: context.signal });
@@ -200,7 +203,7 @@ async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate>
 /** A certificate link contains the certificate. Any other URL is downloaded. */
 async function readLink(link: string, signal: AbortSignal): Promise<string> {
   if (link.includes("#")) return link;
-  const bytes = await (await import("../download.ts")).download(link, MAX_CERTIFICATE_BYTES, signal);
+  const bytes = await (await import("../input/download.ts")).download(link, MAX_CERTIFICATE_BYTES, signal);
   if (bytes === undefined) throw new FatalError("USAGE_FILE", `There is no certificate at ${link}. Check the address.`);
   return new TextDecoder().decode(bytes);
 }
@@ -235,7 +238,7 @@ async function resolveTrustedMarket(
   { chainId, market }: Certificate,
   options: CheckOptions,
 ): Promise<{ readonly market: Address; readonly rpc: readonly string[] }> {
-  const { parseAddress } = await import("../units.ts");
+  const { parseAddress } = await import("../input/units.ts");
   // A draw's name is unique per chain, so the certificate must not choose among the user's networks.
   const chosen = typed ?? (options.draw === undefined ? undefined : config.network);
   const networks = Object.entries(config.networks)

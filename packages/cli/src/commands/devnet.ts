@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Command, Option } from "commander";
-import { action } from "../action.ts";
-import { isLocal } from "../config.ts";
-import { addRenamedOption } from "../deprecated-flags.ts";
+import { chooseToken } from "../chain/token.ts";
+import { action } from "../framework/action.ts";
+import { addRenamedOption } from "../framework/deprecated-flags.ts";
+import { parsePorts } from "../input/ports.ts";
+import { parseAddress, parseInteger } from "../input/units.ts";
 import { requirePart } from "../parts.ts";
-import { parsePorts } from "../ports.ts";
-import { chooseToken } from "../token.ts";
-import { parseAddress, parseInteger } from "../units.ts";
+import { isLocal } from "../state/config.ts";
 
 type DevnetOptions = {
   readonly port: string;

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { lazyAction } from "../action.ts";
+import { lazyAction } from "../framework/action.ts";
 import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
 import { withOutOptions } from "../job/save-result.ts";
 import { withSecondPanelOptions } from "../job/second-panel.ts";

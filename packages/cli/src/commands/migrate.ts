@@ -4,13 +4,13 @@ import type { Bucket, Holdings, Moved } from "@quorate/cluster";
 import { FatalError } from "@quorate/core";
 import { lockState } from "@quorate/service";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { loadDataProvider } from "../domain-access.ts";
-import { dataProviderDataFolder } from "../domain-files.ts";
+import { loadDataProvider } from "../data-provider/access.ts";
+import { dataProviderDataFolder } from "../data-provider/settings.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
-import { hasProvider } from "../provider-files.ts";
-import { parseDatabase, readWorkers, warnOfSharedDatabase } from "../workers-file.ts";
+import { hasProvider } from "../provider/settings.ts";
+import { parseDatabase, readWorkers, warnOfSharedDatabase } from "../server/workers-file.ts";
 
 type MigrateOptions = {
   readonly to: string;

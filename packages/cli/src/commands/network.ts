@@ -1,11 +1,11 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import { writeConfig } from "../config.ts";
-import { type Context, createContext } from "../context.ts";
-import { omitUndefined } from "../given.ts";
+import { action } from "../framework/action.ts";
+import { type Context, createContext } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
 import type { DeployOptions } from "../network/plan.ts";
 import type { NetworkOptions } from "../network/settings.ts";
+import { writeConfig } from "../state/config.ts";
 
 /** `quorate network`: selects the chain, market and relays. */
 export function networkCommand(command: Command): void {

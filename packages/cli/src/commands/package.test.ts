@@ -16,10 +16,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { runPackage } from "@quorate/sandbox";
-import { createOutput } from "../output.ts";
+import { createOutput } from "../output/output.ts";
+import { loadPackage } from "../package/load-package.ts";
+import { examples, findProject } from "../package/project.ts";
 import { run } from "../program.ts";
-import { examples, findProject } from "../project.ts";
-import { loadPackage } from "../ready-program.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate package "));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,13 +3,13 @@ import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs
 import { join } from "node:path";
 import { FatalError, ownFiles, shellWord } from "@quorate/core";
 import type { Command } from "commander";
-import { action } from "../action.ts";
+import { chooseToken } from "../chain/token.ts";
+import { action } from "../framework/action.ts";
 import { previewJob } from "../job/result.ts";
 import { showPrices } from "../job/terms.ts";
-import { checkStartup } from "../preview.ts";
-import { examples, findProject, PROJECT_FILE, type Project, resolveInside } from "../project.ts";
-import { loadPackage } from "../ready-program.ts";
-import { chooseToken } from "../token.ts";
+import { loadPackage } from "../package/load-package.ts";
+import { checkStartup } from "../package/preview.ts";
+import { examples, findProject, PROJECT_FILE, type Project, resolveInside } from "../package/project.ts";
 
 /** `quorate package`: creates, builds and tests projects, which hold a program, its data and its limits. */
 export function packageCommand(command: Command): void {
@@ -56,7 +56,7 @@ export function packageCommand(command: Command): void {
     .option("--out <file>", "of a single file: where it goes (default: its name with .bundle.js)")
     .action(
       action(async ({ output }, path: string = ".", { out }: { readonly out?: string }) => {
-        const { buildProject, bundleProgram } = await import("../build-program.ts");
+        const { buildProject, bundleProgram } = await import("../package/build-program.ts");
         const project = findProject(path);
         const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
         if (project === undefined && !isFile) throw noProject(path);

@@ -3,10 +3,10 @@ import { getSettingName, newestPrograms, type Program, type ProgramDescription }
 import type { PublishedProgram } from "@quorate/sdk";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { findAnyProgram, listAddedPrograms, removeProgram, saveProgram } from "../own-programs.ts";
-import { getRelayClient } from "../relay-client.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { getRelayClient } from "../network/relay-client.ts";
+import { findAnyProgram, listAddedPrograms, removeProgram, saveProgram } from "../package/added-programs.ts";
 
 /** `quorate program`: ready programs and programs published by others. */
 export function programCommand(command: Command): void {
@@ -52,8 +52,8 @@ export function programCommand(command: Command): void {
     .addHelpText("after", "\nThe description is JSON, as quorate program show draw --json prints it.")
     .action(
       action(async (context, file: string, description: string) => {
-        const { readJsonFile, readTextFile } = await import("../json-file.ts");
-        const { publishProgram, signProgram } = await import("../published-programs.ts");
+        const { readJsonFile, readTextFile } = await import("../input/json-file.ts");
+        const { publishProgram, signProgram } = await import("../package/published-programs.ts");
         if (engineOf(file) !== "quickjs")
           throw new FatalError(
             "USAGE_PROGRAM",
@@ -106,14 +106,14 @@ export function programCommand(command: Command): void {
 
 /** Resolves the argument to exactly one program, from a file or by name from the relays. */
 async function findPublished(context: Context, text: string, author: string | undefined): Promise<PublishedProgram> {
-  const { findPrograms, PROGRAM_NAME, readProgram } = await import("../published-programs.ts");
-  const { parseAddress } = await import("../units.ts");
+  const { findPrograms, PROGRAM_NAME, readProgram } = await import("../package/published-programs.ts");
+  const { parseAddress } = await import("../input/units.ts");
   const wanted = author === undefined ? undefined : parseAddress(author, "--author");
   const isWanted = (program: PublishedProgram): boolean =>
     wanted === undefined || isAddressEqual(program.author, wanted);
   const [, name = "", version] = /^([^@]*)(?:@([\d.]*))?$/.exec(text) ?? [];
   if (!PROGRAM_NAME.test(name)) {
-    const { readTextFile } = await import("../json-file.ts");
+    const { readTextFile } = await import("../input/json-file.ts");
     const program = await readProgram(readTextFile(text, "program"));
     if (isWanted(program)) return program;
     throw new FatalError("USAGE_PROGRAM", `${text} is by ${program.author}, not by ${wanted}. It wasn't added.`);

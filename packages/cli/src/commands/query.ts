@@ -1,12 +1,14 @@
 import { type Address, FatalError, type Hex, isQuorateError, type Quote, RetryableError } from "@quorate/core";
 import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import { type Context, requireQueryMarket } from "../context.ts";
-import { Interrupted } from "../exit-codes.ts";
-import { readJsonFile } from "../json-file.ts";
-import { askTerminal } from "../passphrase.ts";
-import { findQueryId, getQueryClient, loadDataset, loadQueries } from "../queries.ts";
+import { askTerminal } from "../account/passphrase.ts";
+import { chooseToken, readToken, type Token } from "../chain/token.ts";
+import { action } from "../framework/action.ts";
+import { type Context, requireQueryMarket } from "../framework/context.ts";
+import { Interrupted } from "../framework/exit-codes.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import { formatDuration, parseDuration } from "../input/units.ts";
+import { findQueryId, getQueryClient, loadDataset, loadQueries } from "../query/queries.ts";
 import {
   type IdentityOptions,
   parseIdentityDocument,
@@ -14,11 +16,9 @@ import {
   type StatementOptions,
   withIdentityOptions,
   withStatementOptions,
-} from "../statement-options.ts";
-import { chooseToken, readToken, type Token } from "../token.ts";
-import { formatDuration, parseDuration } from "../units.ts";
-import { verify } from "../verify-receipt.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+} from "../query/statement-options.ts";
+import { verify } from "../query/verify-receipt.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
 
 type AskOptions = StatementOptions &
   IdentityOptions & {

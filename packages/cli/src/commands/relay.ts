@@ -2,13 +2,13 @@ import { join, resolve } from "node:path";
 import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { omitUndefined } from "../given.ts";
-import { type InstallOptions, install, installCommand } from "../install-service.ts";
-import { parsePort } from "../ports.ts";
-import { readRelaySettings } from "../relay-files.ts";
-import { setupCommand } from "./relay-setup.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
+import { parsePort } from "../input/ports.ts";
+import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
+import { readRelaySettings } from "../server/relay-settings.ts";
+import { setupCommand } from "../server/relay-setup.ts";
 
 type RelayOptions = {
   readonly host?: string;

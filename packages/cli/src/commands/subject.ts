@@ -3,20 +3,20 @@ import type { ConsentReview } from "@quorate/proofs";
 import type { OwnRecordView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { readJsonFile } from "../json-file.ts";
-import { askTerminal } from "../passphrase.ts";
-import { loadDataset, loadQueries } from "../queries.ts";
-import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../statement-options.ts";
+import { askTerminal } from "../account/passphrase.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import { parseAddress, parseDuration } from "../input/units.ts";
+import { loadDataset, loadQueries } from "../query/queries.ts";
+import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
 import {
   chooseDataProvider,
   getSubjectClient,
   type KnownDataProvider,
   rememberDataProvider,
-} from "../subject-files.ts";
-import { parseAddress, parseDuration } from "../units.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+} from "../query/subject-files.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
 
 type DataProviderOptions = { readonly provider?: string; readonly url?: string; readonly dataset?: string };
 

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { action } from "../action.ts";
-import { readTrust, trustFile, withoutProvider, writeTrust } from "../trust-file.ts";
-import { parseAddress } from "../units.ts";
+import { action } from "../framework/action.ts";
+import { parseAddress } from "../input/units.ts";
+import { readTrust, trustFile, withoutProvider, writeTrust } from "../state/trust-file.ts";
 
 /** `quorate trust`: which providers may see packages and vote on results. */
 export function trustCommand(command: Command): void {

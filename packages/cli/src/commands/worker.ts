@@ -3,16 +3,16 @@ import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import { type Command, Option } from "commander";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { loadDataProvider } from "../domain-access.ts";
-import { dataProviderDataFolder } from "../domain-files.ts";
-import { omitUndefined } from "../given.ts";
-import { type InstallOptions, install, installCommand } from "../install-service.ts";
+import { loadDataProvider } from "../data-provider/access.ts";
+import { dataProviderDataFolder } from "../data-provider/settings.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
+import { parseInteger, parseSize, toSizeFlag } from "../input/units.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
 import { countProgramsThatFit } from "../provider/memory.ts";
-import { parseInteger, parseSize, toSizeFlag } from "../units.ts";
-import { parseDatabase, readWorkers, warnOfSharedDatabase, writeWorkers } from "../workers-file.ts";
+import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
+import { parseDatabase, readWorkers, warnOfSharedDatabase, writeWorkers } from "../server/workers-file.ts";
 
 type WorkerOptions = {
   readonly database?: string;

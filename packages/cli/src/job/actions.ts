@@ -1,16 +1,16 @@
 // Handlers for `quorate job`.
 import { FatalError } from "@quorate/core";
 import { findRun, gatherOffers } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { findJobId, readSavedJob } from "../kept-jobs.ts";
-import { getJobClient } from "../requester.ts";
-import { parseDuration } from "../units.ts";
+import type { Context } from "../framework/context.ts";
+import { parseDuration } from "../input/units.ts";
+import { getJobClient } from "./client.ts";
 import { describeOutcome, settle, watch } from "./follow.ts";
 import { type MapOptions, mapProgram, resumeMap } from "./map.ts";
 import { diagnose, type OfferOptions, requireTrust, requireYes } from "./panel.ts";
 import { describeSelection, showOffer } from "./progress.ts";
 import { type RepeatOptions, repeat } from "./repeat.ts";
 import { getJobToken, withResumeHint } from "./run.ts";
+import { findJobId, readSavedJob } from "./saved-jobs.ts";
 
 /** `job offers` */
 export async function showOffers(context: Context, job: string, options: OfferOptions): Promise<void> {

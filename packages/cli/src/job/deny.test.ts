@@ -6,8 +6,8 @@ import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
 import { parseTrustPolicy } from "@quorate/sdk";
 import { testAddress, testHash } from "@quorate/testkit";
-import { createOutput } from "../output.ts";
-import { readTrust, writeTrust } from "../trust-file.ts";
+import { createOutput } from "../output/output.ts";
+import { readTrust, writeTrust } from "../state/trust-file.ts";
 import { offerToDeny } from "./deny.ts";
 
 const [liar, honest] = [testAddress(1), testAddress(2)];

@@ -1,7 +1,7 @@
 import type { Address, Hex } from "@quorate/core";
-import type { Context } from "../context.ts";
-import { askTerminal } from "../passphrase.ts";
-import { readTrust, withoutProvider, writeTrust } from "../trust-file.ts";
+import { askTerminal } from "../account/passphrase.ts";
+import type { Context } from "../framework/context.ts";
+import { readTrust, withoutProvider, writeTrust } from "../state/trust-file.ts";
 import { nameProviders, shortId } from "./progress.ts";
 
 /**

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { Outcome } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import type { Context } from "../context.ts";
+import type { Context } from "../framework/context.ts";
 import { watch } from "./follow.ts";
 import { describeStatus } from "./progress.ts";
 

@@ -2,13 +2,13 @@ import { sleep } from "@quorate/chain";
 import { FatalError, type Hex, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { readSavedJob } from "../kept-jobs.ts";
-import { formatTable } from "../output.ts";
-import { getRequester } from "../requester.ts";
-import type { Token } from "../token.ts";
-import { formatDuration } from "../units.ts";
+import type { Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { formatDuration } from "../input/units.ts";
+import { formatTable } from "../output/output.ts";
+import { getRequester } from "./client.ts";
 import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
+import { readSavedJob } from "./saved-jobs.ts";
 
 /**
  * Follows a job until it's settled, and reports each change.

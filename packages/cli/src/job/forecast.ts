@@ -1,7 +1,7 @@
 import type { TermsAnswer } from "@quorate/sdk";
 import { estimateCost, type JobOptions } from "@quorate/sdk/jobs";
-import type { Token } from "../token.ts";
-import { formatDuration } from "../units.ts";
+import type { Token } from "../chain/token.ts";
+import { formatDuration } from "../input/units.ts";
 
 /**
  * Describes the expected cost and duration of a batch of equal jobs.

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
-import { parseFile } from "../json-file.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { parseFile } from "../input/json-file.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
 
 /** A saved command. Its file names are relative to `cwd`. */
 type LatestBatch = {

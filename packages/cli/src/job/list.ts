@@ -1,10 +1,10 @@
 import type { Address, Hex } from "@quorate/core";
 import { type AttemptOutcome, listRuns } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { readSavedJobs } from "../kept-jobs.ts";
-import { formatTable } from "../output.ts";
-import { getRunStore } from "../run-store.ts";
-import type { Token } from "../token.ts";
+import type { Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { formatTable } from "../output/output.ts";
+import { getRunStore } from "../state/run-store.ts";
+import { readSavedJobs } from "./saved-jobs.ts";
 
 /** A job in the output of `job list --json`. */
 export type ListedJob = {

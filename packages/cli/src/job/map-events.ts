@@ -1,9 +1,9 @@
 import { isQuorateError } from "@quorate/core";
 import type { Requester } from "@quorate/sdk";
 import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { withErrorCode } from "../exit-codes.ts";
-import { formatBalanceError, type Token } from "../token.ts";
+import { formatBalanceError, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { withErrorCode } from "../framework/exit-codes.ts";
 import { diagnose } from "./panel.ts";
 import { pluralize } from "./task-trial.ts";
 

@@ -13,10 +13,10 @@ import {
 } from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
-import { omitUndefined } from "../given.ts";
-import { parseFile } from "../json-file.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
-import { toLegacyPackage } from "./as-released.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
+import { parseFile } from "../input/json-file.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { toLegacyPackage } from "./legacy-package.ts";
 
 /**
  * Which batch a results folder belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a

@@ -1,9 +1,9 @@
 import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { type Command, Option } from "commander";
-import { addRenamedOption } from "../deprecated-flags.ts";
-import { runtimeNames } from "../runtime-names.ts";
-import { withTableOptions } from "../table-options.ts";
-import { toDurationFlag } from "../units.ts";
+import { addRenamedOption } from "../framework/deprecated-flags.ts";
+import { withTableOptions } from "../input/table-options.ts";
+import { toDurationFlag } from "../input/units.ts";
+import { runtimeNames } from "../package/runtime-names.ts";
 
 /** Adds the options for the program, its input and its limits. */
 export function withPackageOptions(command: Command): Command {

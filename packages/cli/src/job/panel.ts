@@ -1,9 +1,9 @@
 import { FatalError, type Hex } from "@quorate/core";
 import type { ReceivedOffer, Requester } from "@quorate/sdk";
-import type { Context } from "../context.ts";
-import { askTerminal } from "../passphrase.ts";
-import type { Token } from "../token.ts";
-import { readTrust } from "../trust-file.ts";
+import { askTerminal } from "../account/passphrase.ts";
+import type { Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { readTrust } from "../state/trust-file.ts";
 import { createOptionFormatter } from "./terms.ts";
 
 export type OfferOptions = { readonly wait: string };

@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FatalError, isSafeFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
-import { download } from "../download.ts";
-import { toLocalName } from "../file-names.ts";
+import { download } from "../input/download.ts";
+import { toLocalName } from "./file-names.ts";
 
 /** The placeholder for the period in paths, URLs and arguments. */
 export const PERIOD = "{period}";

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { findProgram } from "@quorate/programs";
-import type { Context } from "../context.ts";
-import { findAnyProgram } from "../own-programs.ts";
-import { findProject } from "../project.ts";
+import type { Context } from "../framework/context.ts";
+import { findAnyProgram } from "../package/added-programs.ts";
+import { findProject } from "../package/project.ts";
 
 /** The program that a series or batch runs. */
 export type PinnedProgram = {

@@ -9,11 +9,11 @@ import {
   type RunEvent,
   type RunProposal,
 } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { oneLine } from "../output.ts";
-import type { Token } from "../token.ts";
-import { readTrust } from "../trust-file.ts";
-import { formatDuration } from "../units.ts";
+import type { Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { formatDuration } from "../input/units.ts";
+import { oneLine } from "../output/output.ts";
+import { readTrust } from "../state/trust-file.ts";
 
 /** Whether details are left out. */
 export function isQuiet({ output, options }: Context): boolean {

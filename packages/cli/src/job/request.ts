@@ -4,21 +4,21 @@ import type { RunResult } from "@quorate/sandbox";
 import { checkSeed, getFunds, identifyProgram, type JobWishes, MAX_LABEL } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { getDefaultWindows, getMaxJobCost, JOB_LIMITS } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { getPackageWarnings, getUnsetValueWarnings } from "../job-files.ts";
-import { oneLine } from "../output.ts";
-import { checkStartup, requireResult } from "../preview.ts";
-import { loadPackage, type ProgramOptions, withNumber } from "../ready-program.ts";
-import { createAsk, reportTables } from "../table-doubts.ts";
-import { chooseToken, type Token } from "../token.ts";
-import { parseAddress, parseDuration, parseInteger, parsePercent } from "../units.ts";
+import { chooseToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { createAsk, reportTables } from "../input/table-prompts.ts";
+import { parseAddress, parseDuration, parseInteger, parsePercent } from "../input/units.ts";
+import { oneLine } from "../output/output.ts";
+import { loadPackage, type ProgramOptions, withNumber } from "../package/load-package.ts";
+import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
+import { checkStartup, requireResult } from "../package/preview.ts";
 import {
   checkDrawOptions,
   commitAndAwaitSeed,
   type DrawOptions,
   findLockedVersion,
   typedSeedWarnings,
-} from "./later-number.ts";
+} from "./draw-seed.ts";
 import { type OutOptions, requireDestination } from "./save-result.ts";
 import { checkTerms } from "./terms.ts";
 

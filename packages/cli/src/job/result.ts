@@ -9,17 +9,17 @@ import {
   type Requester,
 } from "@quorate/sdk";
 import type { RunOutput } from "@quorate/sdk/jobs";
-import { isLocal, type Network } from "../config.ts";
-import type { Context } from "../context.ts";
-import { getPackageWarnings, getUnsetValueWarnings } from "../job-files.ts";
-import { formatTable, oneLine } from "../output.ts";
-import { EMPTY_RESULT, tryProgram } from "../preview.ts";
-import { loadPackage, type ProgramOptions } from "../ready-program.ts";
-import { createAsk, reportTables } from "../table-doubts.ts";
-import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
-import { typedSeedWarnings } from "./later-number.ts";
+import type { Context } from "../framework/context.ts";
+import { createAsk, reportTables } from "../input/table-prompts.ts";
+import { formatTable, oneLine } from "../output/output.ts";
+import { loadPackage, type ProgramOptions } from "../package/load-package.ts";
+import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
+import { EMPTY_RESULT, tryProgram } from "../package/preview.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { isLocal, type Network } from "../state/config.ts";
+import { proposeShows } from "./certificate-prompt.ts";
+import { typedSeedWarnings } from "./draw-seed.ts";
 import { detail, shortId } from "./progress.ts";
-import { proposeShows } from "./propose-shows.ts";
 import { type OutOptions, requireDestination, requireWritableFile, saveResult } from "./save-result.ts";
 import { describeCost } from "./terms.ts";
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
-import { loadPackage } from "../ready-program.ts";
-import type { Token } from "../token.ts";
+import type { Token } from "../chain/token.ts";
+import { loadPackage } from "../package/load-package.ts";
 import { parseJobOptions, type RequestOptions } from "./request.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 

@@ -20,12 +20,11 @@ import {
   runJob,
   startRun,
 } from "@quorate/sdk/jobs";
-import type { Context } from "../context.ts";
-import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../exit-codes.ts";
-import { findJobId, readSavedJob } from "../kept-jobs.ts";
-import { getJobClient } from "../requester.ts";
-import { chooseToken, readToken, type Token } from "../token.ts";
-import { parseDuration, parseInteger } from "../units.ts";
+import { chooseToken, readToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../framework/exit-codes.ts";
+import { parseDuration, parseInteger } from "../input/units.ts";
+import { getJobClient } from "./client.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
 import { confirm, type OpenOptions, requireTrust, requireYes } from "./panel.ts";
@@ -34,6 +33,7 @@ import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from ".
 import { type CertifyOptions, certify, type PackageSource, showResult } from "./result.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 import { type OutOptions, requireDestination } from "./save-result.ts";
+import { findJobId, readSavedJob } from "./saved-jobs.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { createOptionFormatter } from "./terms.ts";
 

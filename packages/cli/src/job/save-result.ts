@@ -2,8 +2,8 @@ import { accessSync, constants, existsSync, lstatSync, readFileSync, statSync } 
 import { dirname, join, resolve } from "node:path";
 import { FatalError, readProgramResult } from "@quorate/core";
 import type { Command } from "commander";
-import { toLocalName } from "../file-names.ts";
-import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { toLocalName } from "./file-names.ts";
 
 export type OutOptions = { readonly out?: string; readonly overwrite?: boolean };
 

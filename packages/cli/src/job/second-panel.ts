@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { RunParameters } from "@quorate/sdk/jobs";
 import { type Command, Option } from "commander";
-import type { Token } from "../token.ts";
+import type { Token } from "../chain/token.ts";
 
 /** The flags of {@link withSecondPanelOptions}, and `--yes`. */
 export type SecondPanelOptions = {

@@ -14,9 +14,9 @@ import {
 import { encodeCertificate } from "@quorate/sdk";
 import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk/jobs";
 import * as z from "zod";
-import { escapeHtml } from "../escape-html.ts";
-import { parseFile } from "../json-file.ts";
-import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
+import { parseFile } from "../input/json-file.ts";
+import { escapeHtml } from "../output/escape-html.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
 
 /** The outcome of one period. */
 export type Run = {

@@ -4,9 +4,9 @@ import { type GetJobReturnType, getJob, type MarketClient } from "@quorate/sdk";
 import { getJobOutcome, readJobCosts } from "@quorate/sdk/jobs";
 import type { JobSummary } from "@quorate/sdk/node";
 import { createPublicClient } from "viem";
-import { isLocal } from "../config.ts";
-import type { Context } from "../context.ts";
-import { readToken, type Token } from "../token.ts";
+import { readToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { isLocal } from "../state/config.ts";
 
 const LIST_TIMEOUT_MS = 3_000;
 

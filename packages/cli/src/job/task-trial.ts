@@ -12,9 +12,9 @@ import {
   type TriedTask,
   trialOf,
 } from "@quorate/sdk/tasks";
-import type { Context } from "../context.ts";
-import { findNeededLimits, preview, tryProgram, withAdvice } from "../preview.ts";
-import { parseInteger } from "../units.ts";
+import type { Context } from "../framework/context.ts";
+import { parseInteger } from "../input/units.ts";
+import { findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;

@@ -11,8 +11,8 @@ import {
   tasksOfRows,
 } from "@quorate/sdk/tasks";
 import { readCells, selectColumns } from "@quorate/tables";
-import { FLAG_SPELLING } from "../job-files.ts";
-import { parseTableOptions, type TableOptions } from "../table-options.ts";
+import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
+import { FLAG_SPELLING } from "../package/package-options.ts";
 
 export type TaskOptions = TableOptions & {
   readonly each?: string;

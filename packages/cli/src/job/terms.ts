@@ -11,11 +11,11 @@ import {
 } from "@quorate/sdk";
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
-import type { Context } from "../context.ts";
-import { getRelayClient } from "../relay-client.ts";
-import { readToken, type Token } from "../token.ts";
-import { readTrust } from "../trust-file.ts";
-import { toDurationFlag, toSizeFlag } from "../units.ts";
+import { readToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { toDurationFlag, toSizeFlag } from "../input/units.ts";
+import { getRelayClient } from "../network/relay-client.ts";
+import { readTrust } from "../state/trust-file.ts";
 
 /** How long to wait for providers' terms. A job can be requested without them. */
 const TIMEOUT_MS = 5_000;

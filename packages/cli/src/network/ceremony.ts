@@ -4,8 +4,8 @@ import { join, resolve } from "node:path";
 import { FatalError, type Hex } from "@quorate/core";
 import { isHex, keccak256 } from "viem";
 import * as z from "zod";
-import { readJsonFile, readTextFile } from "../json-file.ts";
-import { loadQueries } from "../queries.ts";
+import { readJsonFile, readTextFile } from "../input/json-file.ts";
+import { loadQueries } from "../query/queries.ts";
 
 /** A ceremony's output for one circuit. */
 export type CeremonyVerifier = {

@@ -4,10 +4,10 @@ import { type Address, addressSetting, FatalError, type Hex, hashSetting } from 
 import { deployContract, finishTransaction, type SignedTransaction } from "@quorate/sdk";
 import { getAddress, keccak256 } from "viem";
 import * as z from "zod";
-import type { Context } from "../context.ts";
-import { readJsonFile } from "../json-file.ts";
-import { signedSchema } from "../pay-once.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { signedSchema } from "../chain/pay-once.ts";
+import type { Context } from "../framework/context.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
 
 export type Deployed = { readonly address: Address; readonly hash: Hex; readonly block: number };
 

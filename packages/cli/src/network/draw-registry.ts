@@ -1,6 +1,6 @@
 import type { Address } from "@quorate/core";
 import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk";
-import type { Context } from "../context.ts";
+import type { Context } from "../framework/context.ts";
 
 /**
  * Deploys the draw registry, unless the chain already has it.

@@ -1,10 +1,10 @@
 import { FatalError, urlSetting } from "@quorate/core";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
-import type { Network } from "../config.ts";
-import type { Context } from "../context.ts";
-import { omitUndefined } from "../given.ts";
-import { readJsonFile } from "../json-file.ts";
-import { listNetworkTokens, readToken } from "../token.ts";
+import { listNetworkTokens, readToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import type { Network } from "../state/config.ts";
 
 /**
  * Reads a network file.

@@ -1,7 +1,7 @@
 import { FatalError, foundingProvidersSetting } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
-import type { Network } from "../config.ts";
-import { parseAddress } from "../units.ts";
+import { parseAddress } from "../input/units.ts";
+import type { Network } from "../state/config.ts";
 
 /**
  * Reads the values of `--founding-provider`.

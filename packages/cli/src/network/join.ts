@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
-import type { Network } from "../config.ts";
-import { type Context, createContext } from "../context.ts";
-import { listNetworkTokens, readToken } from "../token.ts";
+import { listNetworkTokens, readToken } from "../chain/token.ts";
+import { type Context, createContext } from "../framework/context.ts";
+import type { Network } from "../state/config.ts";
 import { describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
 /**

@@ -2,9 +2,9 @@ import { jobMarketArtifact, poseidon2Artifact, queryMarketArtifact } from "@quor
 import { type Address, FatalError, type Hex, isQuorateError, pause } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import { BaseError, encodeDeployData, isAddressEqual, keccak256, type PublicClient } from "viem";
-import type { Network } from "../config.ts";
-import type { Context } from "../context.ts";
-import { connect } from "../node-clients.ts";
+import { connect } from "../chain/rpc-clients.ts";
+import type { Context } from "../framework/context.ts";
+import type { Network } from "../state/config.ts";
 
 /** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
 const WINDOWS = [300, 604_800] as const;

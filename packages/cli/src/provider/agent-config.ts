@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Address } from "@quorate/core";
-import type { Context } from "../context.ts";
-import { policyFile, providerFolder, readProvider, readRunning } from "../provider-files.ts";
-import { readWorkers } from "../workers-file.ts";
+import type { Context } from "../framework/context.ts";
+import { readWorkers } from "../server/workers-file.ts";
+import { policyFile, providerFolder, readProvider, readRunning } from "./settings.ts";
 
 /** Imported lazily, because a requester never runs an agent. */
 export function loadAgent(): Promise<typeof import("@quorate/agent")> {

@@ -6,11 +6,11 @@ import { test } from "node:test";
 import { tokensOf } from "@quorate/chain";
 import { startLimitedNode, testAddress } from "@quorate/testkit";
 import { concat, numberToHex } from "viem";
-import { keyFile } from "../key-files.ts";
-import { createOutput } from "../output.ts";
+import { keyFile } from "../account/key-files.ts";
+import { createOutput } from "../output/output.ts";
 import { run } from "../program.ts";
-import { writeProvider } from "../provider-files.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { writeProvider } from "./settings.ts";
 
 test("lists your own agents and warns of the gap if the RPC endpoint can't search the whole chain", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-agents-"));

@@ -8,12 +8,12 @@ import {
   revokeAgent,
 } from "@quorate/sdk";
 import { Command } from "commander";
-import { action } from "../action.ts";
-import type { Context } from "../context.ts";
-import { keyFile, listKeyNames, readKeyAddress } from "../key-files.ts";
-import { readProvider } from "../provider-files.ts";
-import { chooseToken, listNetworkTokens, readToken } from "../token.ts";
-import { parseAddress, parseDuration } from "../units.ts";
+import { keyFile, listKeyNames, readKeyAddress } from "../account/key-files.ts";
+import { chooseToken, listNetworkTokens, readToken } from "../chain/token.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { parseAddress, parseDuration } from "../input/units.ts";
+import { readProvider } from "./settings.ts";
 
 /** `quorate provider agent`: who may sign for the provider. */
 export function agentCommand(): Command {

@@ -2,12 +2,12 @@ import { formatGasMoney } from "@quorate/chain";
 import type { Address } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
 import { formatEther, formatUnits } from "viem";
-import type { Context } from "../context.ts";
-import { readKeyAddress } from "../key-files.ts";
-import { readProvider } from "../provider-files.ts";
-import { readToken, type Token } from "../token.ts";
-import { SHARED, writeFileAtomicSync } from "../write-whole.ts";
+import { readKeyAddress } from "../account/key-files.ts";
+import { readToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
+import { readProvider } from "./settings.ts";
 import { withRpcTimeout } from "./status.ts";
 
 const columns = ["week", "token", "jobs", "paid", "settlement fees", "bonds lost", "bonds on hold", "gas"] as const;

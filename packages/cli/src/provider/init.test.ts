@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startLimitedNode, testAddress, testHash } from "@quorate/testkit";
 import { numberToHex } from "viem";
-import { createContext } from "../context.ts";
+import { chooseToken } from "../chain/token.ts";
+import { createContext } from "../framework/context.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
-import { createOutput } from "../output.ts";
-import { chooseToken } from "../token.ts";
+import { createOutput } from "../output/output.ts";
 import { createDefaultPolicy, getFinalityDepth } from "./init.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-init-"));

@@ -3,17 +3,17 @@ import { chainOf, isLocalChain, rhythmOf, viemBlockSource } from "@quorate/chain
 import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
-import type { Network } from "../config.ts";
-import type { Context } from "../context.ts";
-import { listKeyNames, readKeyAddress } from "../key-files.ts";
-import { parsePort } from "../ports.ts";
-import { hasProvider, policyFile, writeProvider } from "../provider-files.ts";
-import { chooseToken, type Token } from "../token.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
+import { chooseToken, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { parsePort } from "../input/ports.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import type { Network } from "../state/config.ts";
 import { loadAgent } from "./agent-config.ts";
 import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
 import { createSignedProfile } from "./profile.ts";
+import { hasProvider, policyFile, writeProvider } from "./settings.ts";
 import { createDefaultTerms } from "./tokens.ts";
 
 type InitOptions = {

@@ -1,9 +1,9 @@
 import type { Address, ProviderTerms } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
-import type { Context } from "../context.ts";
-import { getRelayClient } from "../relay-client.ts";
-import { chooseToken } from "../token.ts";
-import { formatDuration, toSizeFlag } from "../units.ts";
+import { chooseToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { formatDuration, toSizeFlag } from "../input/units.ts";
+import { getRelayClient } from "../network/relay-client.ts";
 
 /** `provider list`: providers' self-published profiles. */
 export async function list(context: Context, options: { readonly token?: string }): Promise<void> {

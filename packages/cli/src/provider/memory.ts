@@ -1,10 +1,10 @@
 import { totalmem } from "node:os";
 import type { Policy } from "@quorate/agent";
 import { loadPolicyFile } from "@quorate/service";
-import { policyFile } from "../provider-files.ts";
-import { toSizeFlag } from "../units.ts";
-import { readWorkers } from "../workers-file.ts";
+import { toSizeFlag } from "../input/units.ts";
+import { readWorkers } from "../server/workers-file.ts";
 import { loadAgent } from "./agent-config.ts";
+import { policyFile } from "./settings.ts";
 
 /** A run's memory beyond the program's own: its output, package and process. */
 const RUN_OVERHEAD_BYTES = 300 * 1024 ** 2;

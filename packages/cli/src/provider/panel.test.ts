@@ -4,7 +4,7 @@ import { judgePanel, type Policy, policySchema } from "@quorate/agent";
 import { leastQuorum } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { buildPlaces, buildTerms, testAddress } from "@quorate/testkit";
-import { createToken } from "../token.ts";
+import { createToken } from "../chain/token.ts";
 import { createDefaultPolicy } from "./init.ts";
 import { describeFraming } from "./panel.ts";
 

@@ -1,6 +1,6 @@
 import type { Policy } from "@quorate/agent";
 import type { Address } from "@quorate/core";
-import type { Network } from "../config.ts";
+import type { Network } from "../state/config.ts";
 
 type Founders = Pick<Network, "foundingProviders">;
 

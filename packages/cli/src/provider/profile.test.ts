@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { examplePolicy, policySchema } from "@quorate/agent";
 import { testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
-import type { Context } from "../context.ts";
+import type { Context } from "../framework/context.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 
 test("re-signs a profile when its name or price changes, or half its lifetime has passed", async (t) => {

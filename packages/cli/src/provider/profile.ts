@@ -2,7 +2,7 @@ import type { Policy } from "@quorate/agent";
 import type { Address } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { encodeProfile, profileSchema, signProfile } from "@quorate/wire";
-import type { Context } from "../context.ts";
+import type { Context } from "../framework/context.ts";
 import { loadAgent } from "./agent-config.ts";
 
 const PROFILE_LIFETIME_S = 180 * 86_400;

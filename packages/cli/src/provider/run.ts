@@ -1,11 +1,11 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import { createLogger, loadKeystore } from "@quorate/service";
-import { type Context, getPassphrase } from "../context.ts";
-import { keyFile } from "../key-files.ts";
-import { clearRunning, readRunning, recordRunning } from "../provider-files.ts";
-import { warnUnlessReady } from "../read-health.ts";
+import { keyFile } from "../account/key-files.ts";
+import { type Context, getPassphrase } from "../framework/context.ts";
+import { warnUnlessReady } from "../server/read-health.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 import { findPolicyMemoryProblem } from "./memory.ts";
+import { clearRunning, readRunning, recordRunning } from "./settings.ts";
 
 /** Runs the agent until the command is stopped. */
 export async function start(context: Context): Promise<void> {

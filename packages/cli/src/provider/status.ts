@@ -4,14 +4,14 @@ import { formatGasMoney } from "@quorate/chain";
 import { type Address, pause, RetryableError } from "@quorate/core";
 import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk";
 import { endpointName, loadPolicyFile, type WaitingCall } from "@quorate/service";
-import type { Context } from "../context.ts";
-import { readKeyAddress } from "../key-files.ts";
-import { policyFile, readProvider, readRunning } from "../provider-files.ts";
-import { readHealth } from "../read-health.ts";
-import { chooseToken } from "../token.ts";
-import { formatDuration } from "../units.ts";
-import { readWorkers } from "../workers-file.ts";
+import { readKeyAddress } from "../account/key-files.ts";
+import { chooseToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { formatDuration } from "../input/units.ts";
+import { readHealth } from "../server/read-health.ts";
+import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
+import { policyFile, readProvider, readRunning } from "./settings.ts";
 
 /** How long to wait for an RPC endpoint before showing only local data. */
 const TIMEOUT_MS = 10_000;

@@ -7,13 +7,13 @@ import { examplePolicy, policySchema } from "@quorate/agent";
 import { type KnownToken, tokensOf } from "@quorate/chain";
 import { parsePolicy } from "@quorate/service";
 import { assertCode, testAddress } from "@quorate/testkit";
-import { createContext } from "../context.ts";
+import { chooseToken } from "../chain/token.ts";
+import { createContext } from "../framework/context.ts";
 import { readMap, writeMap } from "../job/map-folder.ts";
 import { addNetwork } from "../network/settings.ts";
-import { createOutput } from "../output.ts";
-import { policyFile } from "../provider-files.ts";
-import { chooseToken } from "../token.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { createOutput } from "../output/output.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { policyFile } from "./settings.ts";
 import { addToken } from "./tokens.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-tokens-"));

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import type { Policy } from "@quorate/agent";
 import { type Address, decodeText, FatalError } from "@quorate/core";
 import { parsePolicy } from "@quorate/service";
-import type { Context } from "../context.ts";
-import { ask } from "../guided.ts";
-import { policyFile } from "../provider-files.ts";
-import { chooseToken, getDefaultAmounts, type Token } from "../token.ts";
-import { writeFileAtomicSync } from "../write-whole.ts";
+import { chooseToken, getDefaultAmounts, type Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { ask } from "../server/guided-setup.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
 import { loadAgent } from "./agent-config.ts";
+import { policyFile } from "./settings.ts";
 
 /** A token's initial terms in a policy file. */
 export function createDefaultTerms(

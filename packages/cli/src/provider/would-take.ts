@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { FatalError, type Hex, jobIdOf, type Request, type Requirements, requirementsSchema } from "@quorate/core";
 import { REQUESTS_TOPIC, requestSchema } from "@quorate/wire";
-import type { Context } from "../context.ts";
-import { parseFile } from "../json-file.ts";
-import { chooseJobId } from "../kept-jobs.ts";
-import { readKeyAddress } from "../key-files.ts";
-import { getRelayClient } from "../relay-client.ts";
-import { readToken } from "../token.ts";
+import { readKeyAddress } from "../account/key-files.ts";
+import { readToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { parseFile } from "../input/json-file.ts";
+import { chooseJobId } from "../job/saved-jobs.ts";
+import { getRelayClient } from "../network/relay-client.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 
 /** Evaluates a request as the agent would. */

@@ -4,8 +4,8 @@ import type { Address, Hex } from "@quorate/core";
 import type { ExpectedStatement, Papers } from "@quorate/proofs";
 import type { LocalMarket } from "../market.ts";
 import { getIdentityDocument } from "./people.ts";
-import type { QueryServices } from "./query-side.ts";
-import { getStatement, VISITOR } from "./stories.ts";
+import { getStatement, VISITOR } from "./scenarios.ts";
+import type { QueryServices } from "./services.ts";
 
 /** What a website needs to verify answers from a local market, ready to paste. */
 export type SiteSettings = {

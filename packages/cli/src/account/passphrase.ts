@@ -1,0 +1,118 @@
+import { readFileSync } from "node:fs";
+import { createInterface, type Interface } from "node:readline";
+import { Writable } from "node:stream";
+import { decodeText, FatalError } from "@quorate/core";
+import { Interrupted } from "../framework/exit-codes.ts";
+
+/** The sources of a passphrase, in order of precedence. */
+export type PassphraseSources = {
+  /** File whose first line is the passphrase (`--passphrase-file`). */
+  readonly file?: string | undefined;
+  /** `QUORATE_PASSPHRASE`. */
+  readonly variable?: string | undefined;
+  /** The terminal to prompt on, if there is one. */
+  readonly terminal?: { readonly input: NodeJS.ReadStream; readonly output: NodeJS.WriteStream } | undefined;
+};
+
+/**
+ * Gets a key file's passphrase, without the line ending.
+ *
+ * @throws FatalError `USAGE_NO_PASSPHRASE` without a source, `USAGE_PASSPHRASE_FILE` if the file is unreadable or
+ *   empty.
+ */
+export async function readPassphrase(sources: PassphraseSources, prompt: string, signal: AbortSignal): Promise<string> {
+  if (sources.file !== undefined) {
+    const line = readFirstLine(sources.file);
+    if (line === "")
+      throw new FatalError(
+        "USAGE_PASSPHRASE_FILE",
+        `The first line of ${sources.file} is empty. Write the passphrase there.`,
+      );
+    return line;
+  }
+  if (sources.variable !== undefined && sources.variable !== "") return sources.variable;
+  if (sources.terminal === undefined) {
+    throw new FatalError(
+      "USAGE_NO_PASSPHRASE",
+      "This needs your key's passphrase. Give it with --passphrase-file or QUORATE_PASSPHRASE.",
+    );
+  }
+  return ask(sources.terminal.input, sources.terminal.output, prompt, signal);
+}
+
+function readFirstLine(file: string): string {
+  let bytes: Uint8Array;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    throw new FatalError(
+      "USAGE_PASSPHRASE_FILE",
+      `The passphrase file ${file} cannot be read. Check the path and its permissions.`,
+      { cause: error },
+    );
+  }
+  try {
+    return decodeText(bytes).split(/\r?\n/, 1)[0] as string;
+  } catch (cause) {
+    throw new FatalError(
+      "USAGE_PASSPHRASE_FILE",
+      `The passphrase file ${file} can't be used. ${(cause as Error).message}.`,
+      {
+        cause,
+      },
+    );
+  }
+}
+
+/**
+ * Reads a passphrase file as the first release did: always as UTF-8, and including any byte order mark. Keys that it
+ * created from such a file open with nothing else.
+ */
+export function readLegacyPassphrase(file: string): string {
+  return readFileSync(file, "utf8").split(/\r?\n/, 1)[0] as string;
+}
+
+async function ask(
+  input: NodeJS.ReadStream,
+  output: NodeJS.WriteStream,
+  prompt: string,
+  signal: AbortSignal,
+): Promise<string> {
+  // readline echoes input to its output stream, so give it one that discards everything.
+  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
+  output.write(prompt);
+  try {
+    return await readAnswer(createInterface({ input, output: silent, terminal: true }), "", signal);
+  } finally {
+    output.write("\n");
+  }
+}
+
+/**
+ * Prompts in a terminal with echo, and returns the line.
+ *
+ * @throws Interrupted after Ctrl-C or the end of input.
+ */
+export async function askTerminal(
+  terminal: { readonly input: NodeJS.ReadableStream; readonly output: NodeJS.WritableStream },
+  question: string,
+  signal: AbortSignal,
+): Promise<string> {
+  return readAnswer(createInterface({ ...terminal, terminal: true }), question, signal);
+}
+
+async function readAnswer(lines: Interface, question: string, signal: AbortSignal): Promise<string> {
+  try {
+    return await new Promise<string>((resolve, reject) => {
+      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+      // In raw mode, Ctrl-C arrives as a key press rather than a signal.
+      lines.once("SIGINT", () => reject(new Interrupted("Stopped at a prompt. Nothing was done after it.")));
+      lines.once("close", () =>
+        reject(new Interrupted("The terminal was closed at a prompt. Nothing was done after it.")),
+      );
+      lines.question(question, { signal }, resolve);
+    });
+  } finally {
+    lines.close();
+  }
+}

@@ -1,0 +1,40 @@
+import { type Address, FatalError, isQuorateError } from "@quorate/core";
+import { depositTokens } from "@quorate/sdk";
+import type { Context, SigningClient } from "../framework/context.ts";
+import { type Payment, payOnce } from "./pay-once.ts";
+import type { Token } from "./token.ts";
+
+/**
+ * Rejects a zero amount, which would only cost gas.
+ *
+ * @throws FatalError `USAGE_AMOUNT` for 0
+ */
+export function requireNonZero(amount: bigint): void {
+  if (amount === 0n)
+    throw new FatalError("USAGE_AMOUNT", "There's nothing to move: the amount is 0. Nothing was sent.");
+}
+
+/**
+ * Deposits tokens exactly once, however often the command is rerun.
+ *
+ * @param account - The account to credit.
+ */
+export function depositOnce(
+  context: Context,
+  client: SigningClient,
+  token: Token,
+  amount: bigint,
+  account: Address,
+): Promise<Payment> {
+  requireNonZero(amount);
+  return payOnce(
+    context,
+    client,
+    ["deposit", token.address, account, String(amount)],
+    async (hooks) => (await depositTokens(client, { token: token.address, amount, account, ...hooks })).hash,
+  ).catch((error: unknown) => {
+    // Not retryable: a later attempt would find the same wallet balance.
+    if (!isQuorateError(error, "TOKEN_BALANCE_TOO_LOW")) throw error;
+    throw new FatalError(error.code, error.message, { details: error.details ?? {} });
+  });
+}

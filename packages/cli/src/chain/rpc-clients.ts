@@ -1,0 +1,74 @@
+import { chainOf as profileOf } from "@quorate/chain";
+import { FatalError, RetryableError } from "@quorate/core";
+import { endpointName } from "@quorate/service";
+import type { LocalAccount, WalletClient } from "viem";
+import { type Chain, createPublicClient, createWalletClient, defineChain, fallback, type PublicClient } from "viem";
+import type { Network } from "../state/config.ts";
+import { type Caller, interactiveTransport, RpcBackoffError } from "./interactive-transport.ts";
+
+function toViemChain(network: Pick<Network, "chainId" | "rpc">): Chain {
+  const { coin = "ETH" } = profileOf(network.chainId) ?? {};
+  return defineChain({
+    id: network.chainId,
+    name: `chain ${network.chainId}`,
+    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
+    rpcUrls: { default: { http: network.rpc } },
+  });
+}
+
+/** The settings that an RPC client needs. */
+type RpcSettings = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
+
+function createTransport({ rpc, rpcLimits: limits }: RpcSettings, caller: Caller): ReturnType<typeof fallback> {
+  return fallback(
+    rpc.map((url, index) =>
+      interactiveTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 }),
+    ),
+  );
+}
+
+/** Creates a wallet client for an account. */
+export function createWallet(account: LocalAccount, network: RpcSettings, caller: Caller): WalletClient {
+  return createWalletClient({ account, chain: toViemChain(network), transport: createTransport(network, caller) });
+}
+
+/**
+ * Creates a public client, and verifies that its chain ID is the configured one.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
+ */
+export async function connect(network: RpcSettings, caller: Caller): Promise<PublicClient> {
+  const client = createPublicClient({
+    chain: toViemChain(network),
+    transport: createTransport(network, caller),
+    pollingInterval: 1_000,
+  }) as PublicClient;
+  let chainId: number;
+  try {
+    chainId = await client.getChainId();
+  } catch (error) {
+    throw new RetryableError(
+      "NODE_UNREACHABLE",
+      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${describeAccessDenied(error) ?? "Check the URLs and whether the node is running."}`,
+      { cause: error },
+    );
+  }
+  if (chainId !== network.chainId) {
+    throw new FatalError(
+      "CONFIG_WRONG_CHAIN",
+      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
+    );
+  }
+  return client;
+}
+
+/** Advice for an RPC endpoint that denies access, or undefined for any other error. */
+export function describeAccessDenied(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (error instanceof RpcBackoffError)
+    return "The node says it gets too many calls. Try again later, or use another one.";
+  const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
+  const isRefused =
+    status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
+  return isRefused ? "The node refused your API key. Copy its URL again." : describeAccessDenied(error.cause);
+}

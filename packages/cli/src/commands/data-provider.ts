@@ -1,0 +1,186 @@
+import { FatalError, isQuorateError } from "@quorate/core";
+import { createLogger } from "@quorate/service";
+import type { Command } from "commander";
+import { numberToHex } from "viem";
+import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
+import { importCommand } from "../data-provider/import.ts";
+import { mappingCommand } from "../data-provider/mapping.ts";
+import { buildDataProviderConfig, readDataProviderSettings } from "../data-provider/settings.ts";
+import { setupCommands } from "../data-provider/setup.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { parseDay, parseDuration } from "../input/units.ts";
+import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
+import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
+import { warnUnlessReady } from "../server/read-health.ts";
+
+type RegisterOptions = IdentityOptions & {
+  readonly codeLife: string;
+  readonly correct?: boolean;
+  readonly new?: boolean;
+};
+
+/** `quorate data-provider`: answers queries about an organization's records. */
+export function dataProviderCommand(command: Command): void {
+  setupCommands(command);
+  mappingCommand(command);
+  importCommand(command);
+
+  withIdentityOptions(command.command("register <reference>"))
+    .description("register a person who showed you an ID, and make their code")
+    .option("--code-life <duration>", "how long the code is valid", "7d")
+    .option("--correct", "correct the ID details: they have a new ID, or there was a typo")
+    .option("--new", "it's another person, though a reference looks similar")
+    .action(
+      action(async (context, reference: string, options: RegisterOptions) => {
+        const papers = parseIdentityDocument(options);
+        const codeLifeS = parseDuration(options.codeLife, "--code-life");
+        const { registerSubject } = await loadDataProvider();
+        const { code, expiry, person, isNew, isEnrolled } = await registerSubject({
+          ...(await getDataAccess(context)),
+          reference,
+          papers,
+          correct: options.correct,
+          isNew: options.new,
+          codeLifeS,
+        });
+        const { provider, listen } = readDataProviderSettings(context.home);
+        const { host = "127.0.0.1", port = 7_500 } = (listen ?? {}) as { host?: string; port?: number };
+        const local = host === "127.0.0.1" && port !== 0 ? ` On this computer, that's http://${host}:${port}.` : "";
+        context.output.result({ reference, code, expiry, person, isNew, isEnrolled }, [
+          ...(isEnrolled && options.correct === true
+            ? [
+                "They're still enrolled. They see what changed with quorate subject record, or on the page My records, and accept it. They need the code only if they lost their key.",
+              ]
+            : []),
+          ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
+          `Code ${code}, good until ${new Date(expiry * 1_000).toISOString()}.`,
+          `Give it to this person only: quorate subject enroll ${code} --provider ${provider} --url URL`,
+          `URL is where they reach your server.${local}`,
+        ]);
+      }),
+    );
+
+  command
+    .command("rename <reference> <right-one>")
+    .description("correct a mistyped reference. The person's records, key and code stay")
+    .action(
+      action(async (context, reference: string, to: string) => {
+        const { renameSubject } = await loadDataProvider();
+        await renameSubject({ ...(await getDataAccess(context)), reference, to });
+        context.output.result({ reference: to, before: reference }, [
+          `"${reference}" is "${to}" now. Nothing changes for this person. Correct the reference in your own system, too.`,
+        ]);
+      }),
+    );
+
+  command
+    .command("publish")
+    .description("publish changes. A running server does it by itself")
+    .action(
+      action(async (context) => {
+        const { publishOnce } = await loadDataProvider();
+        const account = await context.account(readDataProviderSettings(context.home).agentKey);
+        const published = await publishOnce(buildDataProviderConfig(context), context.signal, {
+          account,
+          logger: context.logger,
+        }).catch((error: unknown) => {
+          if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
+          throw new FatalError(
+            "ALREADY_RUNNING",
+            "Your server or another command is using your records. A running server publishes by itself, and quorate data-provider status shows what's left.",
+          );
+        });
+        context.output.result(
+          { published },
+          published.length === 0
+            ? ["Nothing changed since the last publication."]
+            : published.map(
+                ({ dataset, root, changes, transaction }) =>
+                  `${dataset}: root ${root}, ${changes} leaves changed, transaction ${transaction ?? "unknown"}`,
+              ),
+        );
+      }),
+    );
+
+  command
+    .command("start")
+    .description("answer questions until Ctrl-C. The log is JSON on standard error")
+    .action(action(start));
+  installCommand(command).action(
+    action((context, options: InstallOptions) =>
+      install(context, { name: "domain", key: readDataProviderSettings(context.home).agentKey }, options),
+    ),
+  );
+
+  command
+    .command("status")
+    .description("show records, people, questions, and what needs your attention")
+    .action(
+      action(async (context) => {
+        const { domainStatus } = await loadDataProvider();
+        const status = await domainStatus(await getDataAccess(context));
+        const { datasets, subjects, enrolled, sharing, toEnrol: toEnroll, questions } = status;
+        context.output.result(status, [
+          ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
+          `${subjects} people, ${enrolled} enrolled`,
+          `Questions: ${Object.entries(questions)
+            .map(([phase, count]) => `${count} ${phase}`)
+            .join(", ")}`,
+          ...(toEnroll.length === 0
+            ? []
+            : [
+                `Their ID details became somebody else's, so nobody can ask about them: ${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. If not, register them again and hand out the new codes.`,
+              ]),
+          ...sharing.map(
+            (group) =>
+              `${group.join(", ")} enrolled with the same nullifier key, so their records share one budget. Register all but one of them again and hand out the new codes.`,
+          ),
+        ]);
+      }),
+    );
+
+  command
+    .command("audit")
+    .description("list who asked what, when, and how it ended")
+    .option("--subject <reference>", "only questions about this person")
+    .option("--since <date>", "only questions since this day, YYYY-MM-DD")
+    .action(
+      action(async (context, options: { subject?: string; since?: string }) => {
+        // Midnight in the user's time zone.
+        const since =
+          options.since === undefined
+            ? undefined
+            : new Date(`${parseDay(options.since, "--since")}T00:00:00`).getTime() / 1_000;
+        const { auditLog } = await loadDataProvider();
+        const entries = await auditLog({ ...(await getDataAccess(context)), reference: options.subject, since });
+        context.output.result(
+          { entries },
+          entries.length === 0
+            ? ["The log has no such question."]
+            : entries.map(
+                ({ reference, asker, outcome, reason, quotedAt, query }) =>
+                  `${new Date(quotedAt * 1_000).toISOString()}  ${reference}  ${asker}  ${outcome}${reason === undefined ? "" : ` (${reason})`}  ${numberToHex(query, { size: 32 })}`,
+              ),
+        );
+      }),
+    );
+}
+
+async function start(context: Context): Promise<void> {
+  const { output, signal } = context;
+  const { agentKey } = readDataProviderSettings(context.home);
+  const { runDomain } = await loadDataProvider();
+  await runDomain(buildDataProviderConfig(context), signal, {
+    account: await context.account(agentKey),
+    logger: createLogger({ level: "info", stream: process.stderr }),
+    onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
+    onReady: ({ url, healthUrl }) => {
+      output.result({ ready: true, pid: process.pid, url, healthUrl }, [
+        `Answering at ${url}${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
+      ]);
+      if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "questions");
+    },
+  });
+  output.step("stopped. Open questions are waiting: start it again before their deadlines");
+}

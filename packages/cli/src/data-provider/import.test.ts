@@ -1,0 +1,212 @@
+// `quorate data-provider import` and `mapping`, from a script and in a terminal, in-process and without a chain.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { type TestContext, test } from "node:test";
+import { initDomain } from "@quorate/domain";
+import { keyAccountFrom } from "@quorate/service";
+import { testAddress, testHash } from "@quorate/testkit";
+import type { Context } from "../framework/context.ts";
+import { createOutput } from "../output/output.ts";
+import { importRecords } from "./import.ts";
+import { writeMapping } from "./mapping.ts";
+import { dataProviderDataFolder, writeDataProviderSettings } from "./settings.ts";
+
+/** Creates a data provider without records, and captures its commands' output. */
+async function createDataProviderFixture(t: TestContext) {
+  const home = mkdtempSync(join(tmpdir(), "quorate-import-"));
+  t.after(() => rmSync(home, { recursive: true }));
+  const account = keyAccountFrom(testHash(1));
+  const provider = testAddress(1);
+  const attributes = [{ name: "income", unit: "EUR", scale: 2, signed: false, description: "" }];
+  const definition = { version: 1, name: "payroll", history: false, attributes, scorecards: [] };
+  writeDataProviderSettings(home, { version: 1, provider, agentKey: "agent", name: "Works", offers: [] });
+  await initDomain({
+    dataDir: dataProviderDataFolder(home),
+    account,
+    chainId: 1,
+    market: testAddress(2),
+    provider,
+    definition,
+  });
+  const printed = { shown: "", logged: "" };
+  const output = createOutput({
+    json: false,
+    stdout: { write: (text: unknown) => (printed.shown += text) },
+    stderr: { write: (text: unknown) => (printed.logged += text) },
+  });
+  const context = { home, output, signal: t.signal, account: async () => account } as unknown as Context;
+  const file = join(home, "export");
+  const take = async (options: object = {}): Promise<string> => {
+    printed.shown = "";
+    await importRecords(context, file, options);
+    return printed.shown;
+  };
+  return { home, file, context, printed, take };
+}
+
+/** A fake terminal that answers each prompt with the next line. */
+function createFakeTerminal(t: TestContext): string[] {
+  const lines: string[] = [];
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  t.mock.getter(process, "stdin", () => stdin);
+  t.mock.method(process.stderr, "write", (text: unknown) => {
+    if (/(Number:|as written:|\[y\/N\]) $/.test(String(text)))
+      setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
+    return true;
+  });
+  return lines;
+}
+
+test("a dry run shows what was parsed and stores nothing; answers are saved for the next import", async (t) => {
+  const { home, file, printed, take } = await createDataProviderFixture(t);
+  const mapping = join(home, "columns.jsonc");
+  const record =
+    '"attribute": "income", "value": { "column": "income" }, "validFrom": { "column": "from" }, "validUntil": "2099-12-31", "budget": 5';
+  const written = `// {ours}\n{\n  "version": 1,\n  "subject": { "column": "id" },\n  "records": [{ ${record} }],\n}\n`;
+  writeFileSync(mapping, written);
+
+  writeFileSync(file, "id;income;from\nE1;58.200;03/04/2026\nE2;41.250;03/04/2026\nSumme;99.450;\n");
+  await assert.rejects(take({ mapping, dryRun: true }), { code: "IMPORT_REFUSED" });
+  assert.match(printed.shown, /--decimal \.: 58\.20*; --decimal '?,'?: 58200/);
+  const said = { mapping, yes: true, decimal: ",", dates: "dmy" };
+  await take({ ...said, dryRun: true });
+  assert.match(printed.shown, /Line 4 is left out: it's a total\nid: E1 · from: 2026-04-03 · income: 58200\n/);
+  assert.match(printed.shown, /2 values from 41250 to 58200, 99450 in all/);
+  assert.equal(readFileSync(mapping, "utf8"), written);
+  assert.match(await take(said), /2 added/);
+  assert.match(readFileSync(mapping, "utf8"), /^\/\/ \{ours\}\n/);
+  await assert.rejects(take({ mapping, yes: true }), /Repeat with --correct/);
+  assert.match(await take({ mapping, yes: true, correct: true }), /2 unchanged/);
+  assert.doesNotMatch(printed.logged, /58.?200|41.?250/);
+});
+
+test("proposes a mapping and saves it once confirmed, so the next import takes one step", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  t.mock.getter(process, "stdin", () => new PassThrough());
+  const datev = (pay: string): Buffer =>
+    Buffer.from(
+      "Lohnjournal;;;;;;\nAbrechnungsmonat: März 2026;;;;;;\n;;;;;;\nPersonalnummer;Name;Geburtsdatum;Ausweisnummer;Gesamtbrutto;gültig ab;gültig bis\n" +
+        `00017;Müller, Jürgen;03.02.1975;L01X00T47;${pay};01.01.2026;31.12.2026\n00018;Weiß, Söhnke;09.07.1969;C01234567;41.250,75;01.01.2026;31.12.2026\nSumme;;;;99.450,75;;\n`,
+      "latin1",
+    );
+  writeFileSync(file, datev("58.200,00"));
+  await assert.rejects(take(), /"Gesamtbrutto" doesn't say what its numbers are.*--times 1 /);
+  await assert.rejects(take({ times: "1" }), { code: "USAGE_CONFIRM" });
+  assert.match(
+    printed.logged,
+    /preset: datev.*Reference: "Personalnummer".*income: "Gesamtbrutto" times 1, valid from "gültig ab"/s,
+  );
+  assert.match(
+    await take({ times: "1", dryRun: true }),
+    /00017 · Name: Müller, Jürgen · Geburtsdatum: 1975-02-03 .*: 58200(\.00)?\n/,
+  );
+  await assert.rejects(take(), /--times 1 /);
+  assert.match(await take({ times: "1", yes: true }), /2 added/);
+  writeFileSync(file, datev("60.000,00"));
+  assert.match(await take(), /1 added, 1 unchanged\. Earlier records replaced: 1/);
+  writeFileSync(file, "id,income\n00017,5\n");
+  await assert.rejects(
+    take(),
+    /no column "Personalnummer"\. Did you mean "id"\? .*jsonc, or repeat with --attribute income/,
+  );
+  await assert.rejects(take({ dryRun: true }), /repeat with --attribute income/);
+  assert.match(await take({ attribute: "income", yes: true }), /1 added/);
+  writeFileSync(file, "id,income,Termination Date\n00018,6,\n00017,5,2026-06-30\n");
+  assert.match(await take(), /ignores the column "Termination Date", which has a last day in these lines: 3\./);
+  assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /ignores|Next:/);
+});
+
+test("mapping writes a file that import accepts, also for a US payroll", async (t) => {
+  const { home, file, context, printed, take } = await createDataProviderFixture(t);
+  const rows = [
+    "Employee ID,Employee Name,DOB,Passport No.,Annual Gross,Effective From,Effective To",
+    '1001,"Sample, Ada",05/17/1990,X123456,"104,500.50",01/01/2026,12/31/2026',
+    '1002,"Ray, Lou",03/04/1985,X99,"1,234.56",01/01/2026,12/31/2026',
+  ].join("\n");
+  writeFileSync(file, rows);
+  await assert.rejects(writeMapping(context, file, { attribute: "income", preset: "sage" }), /sage isn't valid/);
+  await writeMapping(context, file, { attribute: "income" });
+  assert.match(printed.logged, /preset: adp/);
+  const options = { mapping: join(home, "columns.jsonc"), dryRun: true };
+  writeFileSync(options.mapping, printed.shown);
+  assert.match(await take(options), /Ray, Lou · DOB: 1985-03-04 .*from 1234\.56 to 104500\.5.*2 added/s);
+  await assert.rejects(take({ ...options, times: "12" }), /--times is for a new mapping/);
+  // The dataset is in euros, not dollars, and parentheses mean a negative amount.
+  writeFileSync(file, rows.replace("104,", "$104,").replace("1,234.56", "(1,234.56)"));
+  await assert.rejects(take(options), /line 2: VALUE_INVALID: .*\n.*line 3: VALUE_INVALID: .*negative/);
+});
+
+for (const [format, text] of Object.entries({
+  CSV: "id;name;born;passport;income\nE1;M\x9fller;03/04/1990;X1;58.200\n",
+  JSON: '[{"id":"E1","name":"M\x9fller","born":"03/04/1990","passport":"X1","income":"58.200"}]',
+}))
+  test(`asks once in a terminal about what is ambiguous in a ${format} file`, async (t) => {
+    const { file, printed, take } = await createDataProviderFixture(t);
+    const lines = createFakeTerminal(t);
+    writeFileSync(file, Buffer.from(text, "latin1"));
+    lines.push("9", "2", "1", "2", "n");
+    await assert.rejects(take(), { code: "USAGE_CONFIRM" });
+    assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(--encoding macintosh\)/);
+    assert.match(printed.logged, /Encoding: macintosh .*name: Müller · born: 1990-04-03 .* income: 58200\n/s);
+    lines.push("2", "1", "2", "y");
+    assert.match(await take(), /1 added/);
+    lines.push("y");
+    assert.match(await take(), /1 unchanged/);
+    assert.deepEqual(lines, []);
+  });
+
+test("rejects an end date at midnight with a time zone in a script, and the advice preserves the last day", async (t) => {
+  const { file, take } = await createDataProviderFixture(t);
+  writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01T00:00:00Z,2099-06-30T00:00:00Z\n");
+  await assert.rejects(take({ yes: true }), /line 2: DATE_INVALID: The column "until" .*--timestamps days if/);
+  await assert.rejects(take({ timestamps: "day" }), /--timestamps day isn't valid/);
+  await assert.rejects(take({ timeZone: "+01:00" }), /--time-zone \+01:00 isn't valid/);
+  assert.match(await take({ dryRun: true, timestamps: "days" }), /from: 2026-01-01 · until: 2099-06-30 /);
+  assert.match(await take({ yes: true, timestamps: "days" }), /1 added/);
+  assert.match(await take(), /1 unchanged/);
+  writeFileSync(file, "id,income,from,until\nE1,5,2026-01-01,2099-06-30\n");
+  assert.match(await take(), /1 unchanged/);
+});
+
+test("asks once in a terminal for the meaning and time zone of timestamps", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  writeFileSync(file, '[{"id":"E1","income":5,"from":"2025-12-31T23:00:00.000Z","until":"2099-06-29T22:00:00.000Z"}]');
+  lines.push("1", "Berlin", "Europe/Berlin", "y");
+  assert.match(await take(), /1 added/);
+  assert.match(printed.logged, /When does a record end\?.*1: the last day is that day in your time zone/s);
+  assert.match(printed.logged, /from: 2026-01-01 · until: 2099-06-30 /);
+  lines.push("y");
+  assert.match(await take(), /1 unchanged/);
+  assert.deepEqual(lines, []);
+});
+
+test("reports what was read to a script before storing anything, without printing values", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
+  assert.match(await take({ yes: true }), /2 added/);
+  const read =
+    /2 lines, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n.*saved the mapping/s;
+  assert.match(printed.logged, read);
+  writeFileSync(file, '[{"id":"E1","income":58200},{"id":"E2","income":41250,"bonus":{"q1":7}}]');
+  assert.match(await take(), /2 unchanged/);
+  assert.match(printed.logged, /2 lines, 2 columns used, column "bonus.q1" not used\n/);
+  assert.doesNotMatch(printed.logged, /58200|41250|Sales/);
+});
+
+test("rejects a possible totals row in a script, and asks about it every time in a terminal", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  writeFileSync(file, "id,income\nE1,10\nE2,20\nTotal,7\n");
+  await assert.rejects(
+    take({ yes: true }),
+    /Is line 4 a total, or data\? Say which with --skip-lines 4 or --keep-lines 4/,
+  );
+  assert.match(await take({ yes: true, skipLines: ["4"] }), /Rows: 2\./);
+  const lines = createFakeTerminal(t);
+  lines.push("2", "y");
+  assert.match(await take(), /Rows: 3\./);
+  assert.match(printed.logged, /line 4 counted as you said/);
+});

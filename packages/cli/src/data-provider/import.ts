@@ -1,0 +1,362 @@
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { FatalError, isQuorateError } from "@quorate/core";
+import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
+import { withMembers } from "@quorate/service";
+import { type Answers, describeReport, withAnswer } from "@quorate/tables";
+import type { Command } from "commander";
+import { askTerminal } from "../account/passphrase.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { readTextFile } from "../input/json-file.ts";
+import { listAnswerOptions } from "../input/table-options.ts";
+import { createAsk } from "../input/table-prompts.ts";
+import { confirm } from "../job/panel.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { getDataAccess, loadDataProvider } from "./access.ts";
+import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
+import {
+  type FormatChoices,
+  parseFormatChoices,
+  resolveSource,
+  type SourceOptions,
+  withSourceOptions,
+} from "./records-source.ts";
+import { dataProviderFolder } from "./settings.ts";
+
+type ImportOptions = SourceOptions &
+  ProposalOptions & {
+    readonly mapping?: string;
+    readonly dataset?: string;
+    readonly correct?: boolean;
+    readonly addUp?: boolean;
+    readonly newPapers?: readonly string[];
+    readonly new?: boolean | readonly string[];
+    readonly leaveOut?: readonly string[];
+    readonly dryRun?: boolean;
+    readonly yes?: boolean;
+  };
+
+/** Rows between progress updates. */
+const PROGRESS_ROWS = 10_000;
+
+export function importCommand(command: Command): void {
+  const take = command
+    .command("import <source>")
+    .description("import records, all or nothing, after showing how it read them")
+    .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
+    .option("--attribute <name>", "propose a new mapping for this attribute");
+  withSourceOptions(withProposalOptions(take))
+    .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
+    .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
+    .option("--dataset <id>", "dataset by ID or name, if there are several")
+    .option("--correct", "replace records and ID details that changed (always on without --mapping)")
+    .option(
+      "--new-papers <reference...>",
+      "with --correct: they're the same people, though most of their ID details changed",
+    )
+    .option("--new [reference...]", "they're new people, though they look like people you have (alone: all of them)")
+    .option("--leave-out <reference...>", "store the others, and leave these people as they are")
+    .option("--add-up", "add up rows of one person about the same time, as for two contracts")
+    .option("--dry-run", "show what would be stored, and store nothing")
+    .option("--yes", "store without asking first")
+    .action(action(importRecords));
+}
+
+/** Previews a source, then stores its records. */
+export async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
+  const { output, signal } = context;
+  // Read as text, because a mapping may have comments.
+  const own = options.mapping === undefined ? undefined : readTextFile(options.mapping, "mapping");
+  const proposal = PROPOSAL_OPTIONS.find((name) => options[name] !== undefined);
+  if (own !== undefined && proposal !== undefined)
+    throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
+  let source = resolveSource(path, options);
+  const domain = await loadDataProvider();
+  if (options.timeZone !== undefined && !domain.isTimeZone(options.timeZone))
+    throw new FatalError(
+      "USAGE_FORMAT",
+      `--time-zone ${options.timeZone} isn't valid. Use a name such as Europe/Berlin.`,
+    );
+  const access = await getDataAccess(context);
+  const { datasets, questions } = await domain.domainStatus(access);
+  const dataset = selectDataset(datasets, options.dataset);
+  const { definition } = dataset;
+  const answers = parseFormatChoices(options);
+  const ask = options.dryRun === true ? undefined : createAsk(context, options);
+  const isAsking = ask !== undefined;
+  /** Prompts until nothing in the file is ambiguous. */
+  const resolveAmbiguities = async <T extends Pick<ImportInspection, "doubts">>(
+    summarize: () => Promise<T>,
+  ): Promise<T> => {
+    for (;;) {
+      const seen = await summarize();
+      const [doubt] = seen.doubts;
+      if (ask === undefined || doubt === undefined) return seen;
+      const value = doubt.option === "timeZone" ? await askTimeZone(context, doubt) : await ask(path, doubt);
+      source = withAnswer(source as Answers, doubt, value) as typeof source;
+      // A mapping saves the file's format, not decisions about individual rows.
+      if (doubt.option !== "lines" && doubt.option !== "hiddenRows") Object.assign(answers, { [doubt.option]: value });
+    }
+  };
+
+  const file =
+    options.mapping ?? join(dataProviderFolder(context.home), `mapping-${dataset.dataset.slice(2, 10)}.jsonc`);
+  const isProposed = own === undefined && (proposal !== undefined || !existsSync(file));
+  let text: string;
+  if (isProposed) {
+    const attribute = options.attribute ?? getOnlyAttribute(definition);
+    if (isAsking) await resolveAmbiguities(async () => ({ doubts: await domain.readDoubts(source) }));
+    const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
+    const proposed = await propose(context, path, { ...options, ...said, attribute });
+    for (const line of describeMapping(proposed)) output.step(line);
+    if (!isAsking && options.yes !== true && options.dryRun !== true)
+      throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
+    text = `${JSON.stringify(proposed, null, 2)}\n`;
+  } else {
+    if (own === undefined) output.step(`using your saved mapping, ${file}`);
+    text = own ?? readTextFile(file, "mapping");
+  }
+  const written = domain.parseImportMapping(text);
+  const mapping = (): ImportMapping => ({ ...written, ...answers }) as ImportMapping;
+  for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
+    if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
+      output.warn(
+        `These records are valid until ${end}. For questions about later days, change "validUntil" in ${file}.`,
+      );
+  if (questions.quoted + questions.asked + questions.proven > 0)
+    output.step("Questions are open. If your server is running, a large import waits until they're over.");
+
+  /** Suggests what to do when the file's columns don't match the mapping. */
+  const advise = (error: unknown): never => {
+    if (!isQuorateError(error, "MAPPING_INVALID") || error.details?.column === undefined) throw error;
+    const [attribute] = written.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
+    const anew =
+      own === undefined && attribute !== undefined ? `, or repeat with --attribute ${attribute} for a new mapping` : "";
+    throw new FatalError("MAPPING_INVALID", `${error.message} Change the column's name in ${file}${anew}.`, {
+      docsPath: "operate/data-provider.md#mappings",
+      details: error.details,
+    });
+  };
+
+  /** Summarizes the source without anything that must stay out of logs. */
+  const summarize = async (): Promise<ImportInspection> => {
+    output.progress("looking through the records");
+    const preview = await resolveAmbiguities(() =>
+      domain.inspectRecords({ source, mapping: mapping(), definition }, signal),
+    ).catch(advise);
+    if (preview.read !== undefined) {
+      // A database URL may contain a password.
+      const name = source.format === "postgres" ? "query" : path;
+      output.step(`${name}: ${describeReport(preview.read)}`);
+      output.addToResult("tables", { file: name, ...preview.read });
+    }
+    return preview;
+  };
+
+  if (isAsking || options.dryRun === true) {
+    const preview = await summarize();
+    if (options.dryRun === true) {
+      const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
+        // Stderr ends up in logs, so the preview goes where the result would have gone.
+        if (!output.json) output.result(preview, describe(preview));
+        throw error;
+      });
+      output.result({ ...preview, report }, [
+        ...describe(preview),
+        `Would be stored: ${describeCounts(report)}`,
+        ...describePeople(report),
+        "Nothing was stored.",
+      ]);
+      return;
+    }
+    for (const line of describe(preview)) output.step(line);
+    const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
+    for (const line of [describeCounts(trial), ...describePeople(trial)]) output.step(line);
+    await confirm(context, "Store them?", "Nothing was stored.", options);
+    // A database query has no rows to skip, so in a script it runs only once.
+  } else if (source.format === "csv" || source.format === "json") await summarize();
+  output.progress("importing records");
+  const report = await domain
+    .importRecords(
+      {
+        ...order(),
+        onProgress: (step, rows) => {
+          if (rows % PROGRESS_ROWS === 0) output.progress(`${rows} rows ${step === "read" ? "read" : "checked"}`);
+        },
+      },
+      signal,
+    )
+    .catch(advise);
+  // Signal handlers only run between turns of the event loop.
+  await setImmediate();
+  if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
+  const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof FormatChoices] !== value);
+  if (isProposed || learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
+  output.result(report, [
+    describeCounts(report),
+    ...describePeople(report),
+    ...(report.leftOut ?? []).slice(0, 10).map(({ line, why }) => `Line ${line} was left out: ${why}.`),
+    ...((report.leftOut?.length ?? 0) > 10 ? ["More lines were left out. --json lists all of them."] : []),
+    ...(report.subjects === 0
+      ? []
+      : ["Next: give each new person a code with quorate data-provider register REFERENCE."]),
+    "Your server publishes changes by itself. If it isn't running, start it with quorate data-provider start.",
+  ]);
+
+  function order(): Parameters<typeof domain.importRecords>[0] {
+    // A saved mapping is reused for the same export every month.
+    const mode = options.correct === true || own === undefined ? "correct" : "add";
+    const { dataset, addUp, newPapers, new: isNew, leaveOut } = options;
+    return { ...access, dataset, source, mapping: mapping(), mode, addUp, newPapers, isNew, leaveOut };
+  }
+}
+
+type Dataset = StateSummary["datasets"][number];
+
+function selectDataset(datasets: readonly Dataset[], named: string | undefined): Dataset {
+  const [found, ...others] = datasets.filter(
+    ({ dataset, name }) => named === undefined || named === name || named.toLowerCase() === dataset,
+  );
+  if (found !== undefined && others.length === 0) return found;
+  const known = datasets.map(({ dataset, name }) => `${name} (${dataset})`).join(", ");
+  throw new FatalError("DATASET_UNKNOWN", `Choose one of your datasets with --dataset: ${known}.`);
+}
+
+function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
+  const [name, ...others] = new Set(attributes.map((attribute) => attribute.name));
+  if (name !== undefined && others.length === 0) return name;
+  throw new FatalError(
+    "USAGE_FORMAT",
+    name === undefined
+      ? "Scorecards need a mapping you write yourself. Name it with --mapping."
+      : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. To import several at once, use --mapping.`,
+    { docsPath: "operate/data-provider.md#mappings" },
+  );
+}
+
+function describeMapping({ subject, papers, records }: ImportMapping): readonly string[] {
+  const from = (where: string | { column: string } | { columns: readonly string[] }): string =>
+    typeof where === "string" ? where : `"${"column" in where ? where.column : where.columns.join('" and "')}"`;
+  return [
+    `Reference: ${from(subject)}`,
+    papers === undefined
+      ? "ID details: none, because a name, birth date or document number is missing"
+      : `ID details: ${from(papers.name)}, ${from(papers.birthDate)}, ${from(papers.documentNumber)}`,
+    ...records.flatMap((record) => {
+      if (!("attribute" in record)) return [];
+      const { attribute, value, validFrom, validUntil, budget } = record;
+      const times = value.times === undefined ? "" : ` times ${value.times}`;
+      return `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, for up to ${budget} answers`;
+    }),
+  ];
+}
+
+/** Describes the changes to people, and which of them need review. */
+function describePeople({
+  newPapers = [],
+  toEnrol: toEnroll = [],
+  similar = [],
+  notes = [],
+}: ImportReport): readonly string[] {
+  const wordsOf = (part: string): string => part.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  return [
+    ...newPapers.map(({ reference, parts }) => `New ID details of ${reference}: ${parts.map(wordsOf).join(", ")}`),
+    ...(toEnroll.length === 0
+      ? []
+      : [
+          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
+        ]),
+    ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
+    ...notes,
+  ];
+}
+
+function describeCounts(report: {
+  readonly rows: number;
+  readonly added: number;
+  readonly corrected: number;
+  readonly unchanged: number;
+  readonly subjects: number;
+}): string {
+  return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
+}
+
+/** The parsed format and the first few records, for the operator's terminal only. */
+function describe({ table, doubts, leftOut, rows, people, values }: ImportInspection): readonly string[] {
+  const lines: string[] = [];
+  if (table !== undefined) {
+    const { known, evidence, decimal, dates } = table;
+    const tell = (what: string, value: string | undefined, why: string | undefined): void => {
+      if (value !== undefined && value !== "") lines.push(`${what}: ${value}${why === undefined ? "" : ` (${why})`}`);
+    };
+    tell("Encoding", known.encoding, evidence.encoding);
+    tell("Delimiter", known.delimiter === "\t" ? "tabs" : known.delimiter, evidence.delimiter);
+    tell("Sheet", known.sheet, evidence.sheet);
+    tell("Column names", known.headerLine ? `line ${known.headerLine}` : undefined, undefined);
+    tell("Decimal mark", decimal.join(" and "), evidence.decimal);
+    tell(
+      "Dates begin with",
+      dates.map((order) => (order === "dmy" ? "the day" : "the month")).join(" and "),
+      evidence.dates,
+    );
+  }
+  for (const { line, why } of leftOut.slice(0, 10)) lines.push(`Line ${line} is left out: ${why}`);
+  if (leftOut.length > 10) lines.push(`and ${leftOut.length - 10} more lines`);
+  for (const person of people) {
+    lines.push(
+      Object.entries(person)
+        .map(([column, text]) => `${column}: ${text === "" ? "–" : text}`)
+        .join(" · "),
+    );
+  }
+  if (doubts.length === 0) lines.push(`Rows: ${rows}`);
+  for (const { column, times, attribute, count, invalid, smallest, largest, total } of values) {
+    const counted = times === undefined || times === 1 ? "" : `, ${times} times each,`;
+    if (attribute !== undefined) {
+      const { name, unit, description } = attribute;
+      lines.push(
+        `Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}${description === "" ? "" : `: ${description}`}`,
+      );
+    }
+    if (count > 0)
+      lines.push(
+        `${column}: ${count} ${count === 1 ? "value" : "values"} from ${smallest} to ${largest}, ${total} in all`,
+      );
+    if (invalid > 0)
+      lines.push(`${column}: ${invalid} ${invalid === 1 ? "cell isn't" : "cells aren't"} clearly a number`);
+  }
+  for (const doubt of doubts)
+    lines.push(
+      `${doubt.question} ${doubt.option === "timeZone" ? "Name it with --time-zone." : listAnswerOptions(doubt)}`,
+    );
+  return lines;
+}
+
+/** Asks for the time zone of an export's dates. */
+async function askTimeZone(
+  { output, signal }: Context,
+  { question, text }: ImportInspection["doubts"][number],
+): Promise<string> {
+  output.step(`${question}${text === undefined ? "" : ` The file has ${text}.`}`);
+  const { isTimeZone } = await loadDataProvider();
+  for (;;) {
+    const prompt = "Time zone, such as Europe/Berlin, or UTC for the days as written: ";
+    const typed = (await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal)).trim();
+    if (isTimeZone(typed)) return typed;
+  }
+}
+
+/** Saves the mapping and the file's format for the next import. The records are stored even if this fails. */
+function saveMapping({ output }: Context, file: string, text: string, answers: FormatChoices): void {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
+  const names = Object.keys(answers).join(", ");
+  const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
+  try {
+    writeFileAtomicSync(file, names === "" ? text : withMembers(text, answers), SHARED);
+    output.step(`saved ${what} for next time: ${file}`);
+  } catch {
+    output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);
+  }
+}

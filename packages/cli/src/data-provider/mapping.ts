@@ -1,0 +1,83 @@
+import { FatalError, readNumber } from "@quorate/core";
+import type { ImportMapping } from "@quorate/domain";
+import type { Command } from "commander";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { parseDay } from "../input/units.ts";
+import { loadDataProvider } from "./access.ts";
+import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
+
+/** Options that shape a proposed mapping. */
+export const PROPOSAL_OPTIONS = ["attribute", "preset", "from", "until", "times"] as const;
+
+export type ProposalOptions = { readonly [O in (typeof PROPOSAL_OPTIONS)[number]]?: string };
+
+/** Records that expire this soon are probably a mistake. */
+export const EXPIRY_WARNING_MS: number = 60 * 86_400_000;
+
+export function mappingCommand(command: Command): void {
+  const mapping = command
+    .command("mapping <source>")
+    .description("write a mapping for an export from DATEV, SAP, ADP, Workday or a spreadsheet")
+    .requiredOption("--attribute <name>", "attribute the records are about");
+  withSourceOptions(withProposalOptions(mapping))
+    .addHelpText(
+      "after",
+      "\nIn ADP and Workday you choose a report's columns. Include the person's number, legal name, birth date, passport number and annual pay. Check the mapping before you import, and change any column it got wrong.",
+    )
+    .action(action(writeMapping));
+}
+
+/** Adds the options that shape a proposed mapping, except `--attribute`. */
+export function withProposalOptions(command: Command): Command {
+  return command
+    .option("--preset <name>", "datev, sap, adp, workday or spreadsheet (default: detected)")
+    .option("--from <date>", "first day of records if no column says it (default: 1 January)")
+    .option(
+      "--until <date>",
+      "last day of records if no column says it (default: the next 31 December at least 60 days away)",
+    )
+    .option("--times <number>", "multiply each number: 12 turns monthly pay into yearly pay, 1000 is for thousands");
+}
+
+/** Prints a mapping for a source. */
+export async function writeMapping(
+  context: Context,
+  path: string,
+  options: SourceOptions & ProposalOptions & { readonly attribute: string },
+): Promise<void> {
+  const mapping = await propose(context, path, options);
+  context.output.result(mapping, [JSON.stringify(mapping, null, 2)]);
+}
+
+/** Proposes a mapping from the source's column names. */
+export async function propose(
+  { output }: Context,
+  path: string,
+  options: SourceOptions & ProposalOptions & { readonly attribute: string },
+): Promise<ImportMapping> {
+  const { presets, proposeMapping, readColumns } = await loadDataProvider();
+  if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
+    throw new FatalError(
+      "USAGE_FORMAT",
+      `--preset ${options.preset} isn't valid. Use one of ${Object.keys(presets).join(", ")}.`,
+    );
+  const year = new Date().getFullYear();
+  const lastYear = new Date(Date.now() + EXPIRY_WARNING_MS).getFullYear();
+  const { preset, mapping } = proposeMapping(await readColumns(resolveSource(path, options)), {
+    attribute: options.attribute,
+    preset: options.preset as keyof typeof presets | undefined,
+    times: options.times === undefined ? undefined : parseTimes(options.times),
+    validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
+    validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
+  });
+  output.step(`recognized the column names (preset: ${preset})`);
+  return { ...parseFormatChoices(options), ...mapping } as ImportMapping;
+}
+
+function parseTimes(typed: string): number {
+  const { value, problem } = readNumber(typed);
+  if (problem !== undefined || Number(value) <= 0)
+    throw new FatalError("USAGE_FORMAT", `--times ${typed} ${problem ?? "isn't above 0."}`);
+  return Number(value);
+}

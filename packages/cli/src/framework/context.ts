@@ -1,0 +1,248 @@
+import { join } from "node:path";
+import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
+import type { MarketClient } from "@quorate/sdk";
+import type { FileSendingStore, KeyAccount } from "@quorate/service";
+import type { PublicClient } from "viem";
+import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";
+import { type PassphraseSources, readLegacyPassphrase, readPassphrase } from "../account/passphrase.ts";
+import type { Output } from "../output/output.ts";
+import { createLazyLogger, createWarningLogger } from "../output/warning-logger.ts";
+import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from "../state/config.ts";
+import { omitUndefined } from "./omit-undefined.ts";
+
+// Imported lazily, so that commands that only read files start faster.
+const loadRpcClients = () => import("../chain/rpc-clients.ts");
+const keys = () => import("../account/keystores.ts");
+
+/** Options that every command has. */
+export type GlobalOptions = {
+  readonly home?: string;
+  readonly network?: string;
+  readonly account?: string;
+  readonly passphraseFile?: string;
+  readonly json: boolean;
+  /** Only commands that follow a job have it. */
+  readonly verbose?: boolean;
+};
+
+/** Signs with a key file, and records the account's pending transactions in the state folder. */
+export type SigningClient = MarketClient & { readonly account: KeyAccount; readonly sending: FileSendingStore };
+
+/** What a command works with. Anything that is slow or prompts the user is created on first use. */
+export type Context = {
+  readonly home: string;
+  readonly config: Config;
+  readonly output: Output;
+  readonly logger: Logger;
+  /** Aborted by Ctrl-C and SIGTERM. */
+  readonly signal: AbortSignal;
+  readonly options: GlobalOptions;
+  network(): { readonly name: string; readonly network: Network };
+  /** RPC client for the selected network, after its chain ID has been verified. */
+  publicClient(): Promise<PublicClient>;
+  /** Read-only job market client. */
+  reader(): Promise<MarketClient>;
+  /** Job market client that signs with the selected account. */
+  signer(name?: string): Promise<SigningClient>;
+  /** Read-only query market client. */
+  queryReader(): Promise<MarketClient>;
+  /** Query market client that signs with the selected account. */
+  querySigner(): Promise<SigningClient>;
+  /** Unlocks a key file in the state folder. */
+  account(name?: string): Promise<KeyAccount>;
+  /** The selected key's passphrase. Prompts at most once. */
+  passphrase(): Promise<string>;
+  /**
+   * Creates a key file with a new passphrase, for a random key by default. This command can sign with it right away.
+   */
+  createKey(name: string, privateKey?: Hex): Promise<Address>;
+  /** The selected key's address. Needs no passphrase. */
+  address(): Address;
+  /** Runs code that sends transactions under the state folder's lock. */
+  sending<T>(body: () => Promise<T>): Promise<T>;
+  /** A follow-up command line with the same state folder, network and key. */
+  next(words: string): string;
+};
+
+/** @param draft - A network that isn't saved yet. */
+export function createContext(
+  options: GlobalOptions,
+  output: Output,
+  signal: AbortSignal,
+  draft?: ReturnType<Context["network"]>,
+): Context {
+  const home = homeFolder(options.home, process.env);
+  const config = readConfig(home);
+  const logger = output.json ? createLazyLogger() : createWarningLogger(output);
+  const accounts = new Map<string, Promise<KeyAccount>>();
+  const passphrases = new Map<string, Promise<string>>();
+  let publicClient: Promise<PublicClient> | undefined;
+
+  const context: Context = {
+    home,
+    config,
+    output,
+    logger,
+    signal,
+    options,
+    network: () => draft ?? chooseNetwork(config, options.network),
+    publicClient() {
+      const { network } = context.network();
+      publicClient ??= loadRpcClients().then(({ connect }) => connect(network, context));
+      return publicClient;
+    },
+    next: (words) => `quorate ${words}${formatGlobalOptions(options)}`,
+    async reader() {
+      const { network } = context.network();
+      const { chainId, market, agreement } = network;
+      return {
+        public: await context.publicClient(),
+        chainId,
+        market,
+        ...(agreement === undefined ? {} : { agreement }),
+      };
+    },
+    async signer(name) {
+      const { network } = context.network();
+      const account = await context.account(name);
+      const wallet = (await loadRpcClients()).createWallet(account, network, context);
+      const { maxFeeGwei } = network;
+      const limit = maxFeeGwei === undefined ? {} : { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) };
+      const sending = (await keys()).fileSendingStore(join(home, "sending"));
+      return { ...(await context.reader()), ...limit, sending, wallet, account };
+    },
+    async queryReader() {
+      return { ...(await context.reader()), market: requireQueryMarket(context) };
+    },
+    async querySigner() {
+      const market = requireQueryMarket(context);
+      return { ...(await context.signer()), market };
+    },
+    passphrase: () => passphraseFor(chooseAccount(config, home, options.account)),
+    async createKey(name, privateKey) {
+      newKeyFile(home, name);
+      const passphrase = await getNewPassphrase(context, name);
+      const { address } = await (await keys()).createKeystore(keyFolder(home), {
+        passphrase,
+        name: `${name}.json`,
+        ...omitUndefined({ privateKey }),
+      });
+      passphrases.set(name, Promise.resolve(passphrase));
+      return address;
+    },
+    address: () => readKeyAddress(home, chooseAccount(config, home, options.account)),
+    sending: async (body) =>
+      (await import("../state/locks.ts")).withStateLock(
+        home,
+        { signal, onWait: () => output.step("waiting for another command that is sending") },
+        body,
+      ),
+    account(name) {
+      const chosen = chooseAccount(config, home, name ?? options.account);
+      const opened = accounts.get(chosen) ?? openAccount(chosen);
+      accounts.set(chosen, opened);
+      return opened;
+    },
+  };
+  return context;
+
+  async function openAccount(name: string): Promise<KeyAccount> {
+    const file = keyFile(home, name);
+    try {
+      return await (await keys()).loadKeystore(file, await passphraseFor(name));
+    } catch (error) {
+      const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
+      if (options.passphraseFile === undefined || !isText) throw error;
+      const opened = await unlockLegacyKey(file, options.passphraseFile).catch(() => Promise.reject(error));
+      passphrases.set(name, Promise.resolve(opened.passphrase));
+      return opened.account;
+    }
+  }
+
+  function passphraseFor(name: string): Promise<string> {
+    const known = passphrases.get(name) ?? getPassphrase(context, `Passphrase of ${name}: `);
+    passphrases.set(name, known);
+    return known;
+  }
+}
+
+/** Unlocks a key file from the first release, which decoded passphrase files differently. */
+async function unlockLegacyKey(
+  file: string,
+  passphraseFile: string,
+): Promise<{ readonly account: KeyAccount; readonly passphrase: string }> {
+  const passphrase = readLegacyPassphrase(passphraseFile);
+  // Trying takes a second, so skip it if both decodings are the same.
+  if (!/[\ufeff\ufffd\0]/.test(passphrase)) throw new TypeError("it read the same");
+  return { account: await (await keys()).loadKeystore(file, passphrase), passphrase };
+}
+
+/**
+ * The selected network's query market.
+ *
+ * @throws FatalError `CONFIG_NO_QUERY_MARKET`
+ */
+export function requireQueryMarket(context: Pick<Context, "network">): Address {
+  const { name, network } = context.network();
+  if (network.queryMarket !== undefined) return network.queryMarket;
+  throw new FatalError(
+    "CONFIG_NO_QUERY_MARKET",
+    `Network "${name}" has no query market. Name it: quorate network add ${name} --query-market ADDRESS.`,
+  );
+}
+
+function passphraseSources({ options }: Pick<Context, "options">): PassphraseSources {
+  return {
+    file: options.passphraseFile,
+    variable: process.env.QUORATE_PASSPHRASE,
+    terminal: process.stdin.isTTY ? { input: process.stdin, output: process.stderr as NodeJS.WriteStream } : undefined,
+  };
+}
+
+/** Gets the passphrase for an existing key file. */
+export function getPassphrase(context: Pick<Context, "options" | "signal">, prompt: string): Promise<string> {
+  return readPassphrase(passphraseSources(context), prompt, context.signal);
+}
+
+/**
+ * Gets the passphrase for a new key file. A terminal asks twice.
+ *
+ * @throws FatalError `USAGE_PASSPHRASES_DIFFER`
+ */
+async function getNewPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
+  const sources = passphraseSources(context);
+  const first = await readPassphrase(sources, `New passphrase of ${name}: `, context.signal);
+  if (sources.file !== undefined || sources.variable || sources.terminal === undefined) return first;
+  if (first !== (await readPassphrase(sources, "Again: ", context.signal))) {
+    throw new FatalError("USAGE_PASSPHRASES_DIFFER", "The two passphrases don't match. Try again.");
+  }
+  return first;
+}
+
+function chooseAccount(config: Config, home: string, option: string | undefined): string {
+  const names = listKeyNames(home);
+  const name = option ?? config.account ?? (names.length === 1 ? names[0] : undefined);
+  if (name === undefined) {
+    throw new FatalError(
+      "CONFIG_NO_ACCOUNT",
+      names.length === 0
+        ? "You don't have a key yet. Make one with quorate account new NAME, or import one with quorate account import NAME."
+        : `There are several keys (${names.join(", ")}). Name one with --account, or: quorate account use NAME.`,
+    );
+  }
+  if (!names.includes(name)) {
+    throw new FatalError(
+      "CONFIG_UNKNOWN_ACCOUNT",
+      `There is no key "${name}" in ${keyFolder(home)}. Known: ${names.join(", ") || "none"}.`,
+    );
+  }
+  return name;
+}
+
+/** The global options to repeat in a follow-up command. */
+function formatGlobalOptions({ home, network, account, passphraseFile }: GlobalOptions): string {
+  return Object.entries({ home, network, account, "passphrase-file": passphraseFile })
+    .filter((option): option is [string, string] => option[1] !== undefined)
+    .map(([name, value]) => ` --${name} ${shellWord(value)}`)
+    .join("");
+}

@@ -1,0 +1,25 @@
+import { type Hex, isQuorateError } from "@quorate/core";
+import { type CertificateShows, identifyProgram, type Requester } from "@quorate/sdk";
+import { askTerminal } from "../account/passphrase.ts";
+import type { Context } from "../framework/context.ts";
+
+/**
+ * Asks whether a certificate should show a job's ready program. Without the program, a verifier can't tell the result
+ * from a made-up one.
+ *
+ * @returns `result` for any other program, or if the relays have dropped the package.
+ */
+export async function proposeShows(
+  { signal }: Pick<Context, "signal">,
+  requester: Pick<Requester, "fetchPackage">,
+  jobId: Hex,
+  terminal: Parameters<typeof askTerminal>[0] = { input: process.stdin, output: process.stderr },
+): Promise<CertificateShows> {
+  const pkg = await requester.fetchPackage(jobId, { signal }).catch((error: unknown) => {
+    if (!isQuorateError(error, "PACKAGE_NOT_ON_RELAYS")) throw error;
+  });
+  const program = pkg && identifyProgram(pkg);
+  if (program?.kind !== "ready") return "result";
+  const question = `Show that ${program.title} ${program.version} made this result, and its settings? The data stays secret. [Y/n] `;
+  return /^(y|yes)?$/i.test((await askTerminal(terminal, question, signal)).trim()) ? "program" : "result";
+}

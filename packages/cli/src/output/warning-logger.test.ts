@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { RetryableError } from "@quorate/core";
+import { createWarningLogger } from "./warning-logger.ts";
+
+test("warns only once about an unresponsive RPC endpoint", () => {
+  const told: string[] = [];
+  const logger = createWarningLogger({ warn: (text) => told.push(text) });
+  const error = new RetryableError("SOURCE_UNAVAILABLE", "node:8545 did not answer latest block.");
+  for (const failures of [1, 2, 3]) {
+    logger.warn("source.unavailable", { error });
+    logger.child({ jobId: "0x1" }).warn("follower.poll-failed", { failures, error });
+  }
+  logger.warn("help.failed", { code: "HELP", message: "The job couldn't be settled yet." });
+  logger.warn("offers.too-many", { examined: 100 });
+  logger.child({ relay: "https://relay.example" }).warn("relay_failed", { code: "RELAY_TIMEOUT" });
+  assert.deepEqual(told, [
+    "The node doesn't answer. Trying again.",
+    "The job couldn't be settled yet.",
+    "offers.too-many",
+    "The relay https://relay.example doesn't answer. Trying again.",
+  ]);
+});

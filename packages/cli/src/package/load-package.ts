@@ -1,0 +1,68 @@
+import { FatalError } from "@quorate/core";
+import { settingsOf } from "@quorate/programs";
+import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
+import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
+import { findAnyProgram } from "./added-programs.ts";
+import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
+import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
+
+export { type LaterNumber, type LoadedProgram as ReadyPackage, laterSettingsOf, withNumber } from "@quorate/sdk/node";
+
+/** Package options, including those for ready programs. */
+export type ProgramOptions = PackageOptions &
+  TableOptions & {
+    readonly set?: readonly string[];
+    /** `name=Schüler`: what a column of the program is called in the table. */
+    readonly column?: readonly string[] | undefined;
+  };
+
+/**
+ * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
+ *
+ * @throws FatalError `USAGE_SERIES`
+ */
+export async function rejectFixedSeed(program: string, { set = [] }: ProgramOptions, home: string): Promise<void> {
+  const settings = settingsOf(set);
+  const known = (await findAnyProgram(home, program))?.options.find(
+    ({ name, comesLater }) => comesLater && name in settings,
+  );
+  if (known === undefined) return;
+  throw new FatalError(
+    "USAGE_SERIES",
+    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then a later beacon round decides, a different one each time.`,
+  );
+}
+
+/**
+ * Builds a package from the program argument.
+ *
+ * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
+ * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
+ * @param ask - Resolves ambiguities in a table. Without it, they're errors.
+ * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
+ */
+export async function loadPackage(
+  program: string,
+  options: ProgramOptions,
+  home: string,
+  mayRehearse: boolean = false,
+  ask?: AskAboutTable,
+): Promise<LoadedProgram> {
+  const project = findProject(program);
+  if (project !== undefined) {
+    const found = getProjectOptions(program, project, options);
+    const pkg = await loadPackage(found.program, found.options, home, mayRehearse, ask);
+    const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
+    return notes.length === 0 ? pkg : { ...pkg, notes };
+  }
+  const { set, column } = options;
+  const unclear = set?.find((text) => text.indexOf("=") < 1);
+  if (unclear !== undefined) {
+    throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
+  }
+  const table = { ...parseTableOptions(options), columns: column && settingsOf(column) };
+  return await loadProgram(
+    { program, ...parsePackageOptions(options), settings: set && settingsOf(set), table },
+    { rehearse: mayRehearse, ask, findProgram: (name) => findAnyProgram(home, name), spelling: FLAG_SPELLING },
+  );
+}

@@ -1,0 +1,71 @@
+import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core";
+import { cautionsOf } from "@quorate/runtimes";
+import {
+  findGarbledTexts,
+  findUnsetValues,
+  type LoadedProgram,
+  type OptionSpelling,
+  type ProgramSource,
+} from "@quorate/sdk/node";
+import { toFlag } from "@quorate/tables";
+import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
+
+/** Options that build a package from files. */
+export type PackageOptions = {
+  readonly runtime?: string;
+  readonly data?: readonly string[];
+  readonly stdin?: string;
+  readonly arg?: readonly string[];
+  readonly env?: readonly string[];
+  /** Defaults to what fits in the wall time. */
+  readonly fuel?: string;
+  /** The default depends on the program's language. */
+  readonly memory?: string;
+  /** Defaults to 4 MiB. */
+  readonly output?: string;
+  /** Defaults to one minute. */
+  readonly wallTime?: string;
+};
+
+const FLAGS: Readonly<Record<string, string>> = { args: "arg", settings: "set", columns: "column" };
+
+/** Makes the SDK's messages name flags. */
+export const FLAG_SPELLING: OptionSpelling = {
+  option(name, value) {
+    const flag = `--${FLAGS[name] ?? name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
+    return value === undefined ? flag : `${flag} ${value}`;
+  },
+  answer: toFlag,
+};
+
+/** Warnings to show before a package runs. */
+export function getPackageWarnings(pkg: LoadedProgram): readonly string[] {
+  return [...(pkg.notes ?? []), ...findGarbledTexts(pkg, FLAG_SPELLING), ...cautionsOf(pkg)];
+}
+
+/** Warns about each value that a single run's SQL script uses but doesn't get. */
+export function getUnsetValueWarnings(pkg: Package): readonly string[] {
+  return findUnsetValues(pkg, FLAG_SPELLING);
+}
+
+/**
+ * Parses the flags of a package.
+ *
+ * @throws FatalError `USAGE_ENV`, `USAGE_NUMBER`, `USAGE_SIZE`, `USAGE_DURATION`
+ */
+export function parsePackageOptions(options: PackageOptions): Omit<ProgramSource, "program"> {
+  const { runtime, data, stdin, arg, env = [], fuel, memory, output, wallTime } = options;
+  const limits = {
+    fuel: fuel === undefined ? undefined : parseInteger(fuel, "--fuel", 1, Number.MAX_SAFE_INTEGER),
+    memoryBytes: memory === undefined ? undefined : parseSize(memory, "--memory", MAX_MEMORY_BYTES),
+    outputBytes: output === undefined ? undefined : parseSize(output, "--output", MAX_OUTPUT_BYTES),
+    wallTimeMs: wallTime === undefined ? undefined : parseDuration(wallTime, "--wall-time") * 1_000,
+  };
+  return { runtime, data, stdin, args: arg, env: Object.fromEntries(env.map(parseVariable)), limits };
+}
+
+function parseVariable(text: string): [string, string] {
+  const at = text.indexOf("=");
+  if (at < 1) throw new FatalError("USAGE_ENV", `"${text}" is not a variable. Write NAME=VALUE.`);
+  return [text.slice(0, at), text.slice(at + 1)];
+}

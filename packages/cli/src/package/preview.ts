@@ -1,0 +1,200 @@
+import { existsSync } from "node:fs";
+import { normalize } from "node:path";
+import {
+  FailureCause,
+  FatalError,
+  fuelFor,
+  isQuorateError,
+  isSafeFileName,
+  type Package,
+  ReportCode,
+  type RunLimits,
+  shellWord,
+} from "@quorate/core";
+import { isFolder, toPackageName } from "@quorate/core/node";
+import type { RunResult } from "@quorate/sandbox";
+import { runIsolated } from "@quorate/sandbox/node";
+import { hitLimit, measureLimits } from "@quorate/sdk";
+import { nameInPackage, previewOwn as preview, previewApart } from "@quorate/sdk/node";
+import type { Output } from "../output/output.ts";
+import { providePinnedNode } from "../parts.ts";
+import { adviseOnLimits } from "./limit-advice.ts";
+
+export { preview, previewApart };
+
+/** Fuel for the startup check: enough for a program to load, and used up almost instantly. */
+const STARTUP_CHECK_FUEL = 1_000_000_000;
+
+/**
+ * Runs a package on exactly the providers' engine, and downloads their Node if it's missing.
+ *
+ * @throws FatalError `ENGINE_UNAVAILABLE`
+ */
+export async function runOnProvidersEngine(
+  pkg: Package,
+  signal: AbortSignal,
+  isolated: typeof runIsolated = runIsolated,
+  provideNode: () => Promise<string> = providePinnedNode,
+): Promise<RunResult> {
+  try {
+    return await previewApart(pkg, signal, isolated).catch(async (error: unknown) => {
+      if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
+      const pinnedNode = await provideNode();
+      return previewApart(pkg, signal, (given, options) => isolated(given, { ...options, pinnedNode }));
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new FatalError(
+      "ENGINE_UNAVAILABLE",
+      `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${(error as Error).message}`,
+    );
+  }
+}
+
+/** Advice for a program with no output. */
+export const EMPTY_RESULT =
+  "The program's result is empty. console.log and standard error don't count. Use print(), standard output or a file.";
+
+/** Failure reasons, worded so that the user can fix them. */
+const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits) => string>> = {
+  [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
+  [FailureCause.Trap]: () => "it crashed",
+  [FailureCause.FuelExhausted]: (_, { fuel, wallTimeMs }) =>
+    `it does more work than ${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}`,
+  [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
+  [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
+  [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
+};
+
+/**
+ * Runs a program locally to completion, and returns the result that providers would agree on.
+ *
+ * @throws FatalError `JOB_FAILED` if they would agree on a failure, or couldn't run it
+ */
+export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
+  return await requireGood(pkg, await preview(pkg, context.signal), context);
+}
+
+export type PreviewContext = { readonly signal: AbortSignal; readonly output: Pick<Output, "progress"> };
+
+type GoodResult = Extract<RunResult, { kind: "ok" }>;
+
+async function requireGood(pkg: Package, result: RunResult, context: PreviewContext): Promise<GoodResult> {
+  if (result.kind === "ok") return result;
+  const { limits, tasks } = pkg.manifest;
+  const [why, said] =
+    result.kind === "failed"
+      ? [CAUSES[result.cause](result.exitCode, limits), result.diagnostics.trimEnd()]
+      : result.code === ReportCode.WallTime
+        ? [`it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here`, ""]
+        : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
+  const refusal = `The program doesn't give a result: ${why}. Nothing was requested or paid.`;
+  if (hitLimit(result) && tasks === undefined) {
+    throw new FatalError("JOB_FAILED", `${refusal} ${await findNeededLimits(pkg, context)}`);
+  }
+  const todo = hitLimit(result) ? "Raise the limit, or change the program" : "Fix it first";
+  throw new FatalError("JOB_FAILED", `${refusal} ${todo}.${withAdvice(said)}`);
+}
+
+/** Reruns a program that hit a limit with higher limits, and returns a sentence with options that work. */
+export async function findNeededLimits(pkg: Package, { signal, output }: PreviewContext): Promise<string> {
+  output.progress("it hit a limit, so running it with higher ones to see how much it needs (Ctrl-C stops this)");
+  return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => preview(raised, signal) }));
+}
+
+/** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
+export function withAdvice(said: string): string {
+  // The interpreter's own advice on modules doesn't know which one is missing.
+  const shown = said.replace(/\nThe standard library is here.*/g, "");
+  return said === ""
+    ? ""
+    : `${explainMissingFile(said)}${explainMissingModule(said)}${explainStackOverflow(said)} It said:\n${shown}`;
+}
+
+function explainStackOverflow(said: string): string {
+  if (said.includes("InternalError: stack overflow")) return " Below 256 MiB of --memory, JavaScript has less stack.";
+  // Ruby fails this way at a few hundred levels.
+  return said.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
+}
+
+/** Detects a file that the program couldn't find, and that exists locally but was left out of the command. */
+function explainMissingFile(said: string): string {
+  const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
+  if (name === undefined || !existsSync(name)) return "";
+  const inside = toPackageName(normalize(name));
+  const there = nameInPackage(inside);
+  if (there !== inside && isSafeFileName(there))
+    return ` A program can't get a file called "${name}". Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`;
+  // Passing just the file would drop its folder from the path.
+  const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
+  return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;
+}
+
+/** Alternatives to well-known Python modules whose wheels wouldn't work. */
+const ALTERNATIVES: readonly (readonly [names: string, advice: string])[] = [
+  ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
+  ["matplotlib seaborn PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
+  [
+    "scipy sklearn statsmodels torch tensorflow numba polars pyarrow",
+    "It has compiled parts. Use numpy, pandas or statistics.",
+  ],
+  ["_multiprocessing _posixsubprocess", "A program is one process. To spread the work, use quorate job map."],
+];
+
+/** Detects a Python module that providers don't have, and says how to include it. */
+function explainMissingModule(said: string): string {
+  const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(said) ?? [];
+  if (name === undefined) return "";
+  const own = existsSync(`${name}.py`) ? `${name}.py` : isFolder(name) ? name : undefined;
+  if (own !== undefined) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
+  if (name === "openpyxl")
+    return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
+  const instead = ALTERNATIVES.find(([names]) => names.split(" ").includes(name))?.[1];
+  if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
+  // The interpreter already gave advice.
+  if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
+  return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;
+}
+
+/**
+ * Runs a program locally before it costs anything, and rejects a result that isn't worth paying for.
+ *
+ * @param seen - The startup check's result, if the program already finished there.
+ * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
+ */
+export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<GoodResult> {
+  const result = seen ?? (await preview(pkg, context.signal));
+  requireProgram(pkg, result);
+  const good = await requireGood(pkg, result, context);
+  if (good.output.length > 0) return good;
+  throw new FatalError(
+    "RESULT_EMPTY",
+    `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, add --no-preview.`,
+  );
+}
+
+/**
+ * Rejects a program that can't start. Every provider would report that, and be paid for it.
+ *
+ * @returns The result, if the program finished during the check.
+ * @throws FatalError `PROGRAM_UNUSABLE`
+ */
+export async function checkStartup(pkg: Package, signal: AbortSignal): Promise<RunResult | undefined> {
+  const { manifest } = pkg;
+  const limits = { ...manifest.limits, fuel: Math.min(manifest.limits.fuel, STARTUP_CHECK_FUEL) };
+  const result = await preview({ ...pkg, manifest: { ...manifest, limits } }, signal);
+  requireProgram(pkg, result);
+  const isCut = result.kind === "failed" && result.cause === FailureCause.FuelExhausted;
+  return isCut && limits.fuel < manifest.limits.fuel ? undefined : result;
+}
+
+function requireProgram({ manifest }: Package, result: RunResult): void {
+  if (result.kind !== "failed") return;
+  const { cause, diagnostics } = result;
+  // A script is valid once it parses. What it throws later may be its intended result.
+  if (cause !== FailureCause.ProgramInvalid && !/^(Uncaught SyntaxError| {2}File ")/.test(diagnostics)) return;
+  throw new FatalError(
+    "PROGRAM_UNUSABLE",
+    `${manifest.program} can't run: ${diagnostics.trim()}. Nothing was requested or paid. Fix it, or name its kind with --runtime.`,
+  );
+}

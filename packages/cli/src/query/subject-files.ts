@@ -1,0 +1,104 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Address, addressSetting, FatalError, type Hex, hashSetting, urlSetting } from "@quorate/core";
+import { fileSubjectStore } from "@quorate/sdk/node";
+import type { SubjectClient } from "@quorate/sdk/queries";
+import * as z from "zod";
+import type { Context } from "../framework/context.ts";
+import { parseFile } from "../input/json-file.ts";
+import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { getFileSecrets, loadQueries } from "./queries.ts";
+
+/** A data provider that the subject has used. */
+export type KnownDataProvider = {
+  readonly provider: Address;
+  readonly url: string;
+  /** Default: the provider's only dataset. */
+  readonly dataset?: string | undefined;
+};
+
+const dataProvidersSchema = z.strictObject({
+  version: z.literal(1),
+  providers: z.array(
+    z.strictObject({
+      provider: addressSetting,
+      url: urlSetting,
+      dataset: hashSetting.optional(),
+    }),
+  ),
+});
+
+function subjectFolder(context: Context): string {
+  return join(context.home, "subject", context.address().toLowerCase());
+}
+
+/**
+ * The data providers that the selected key has used as a subject.
+ *
+ * @throws FatalError `CONFIG_INVALID`
+ */
+export function readKnownDataProviders(context: Context): readonly KnownDataProvider[] {
+  const file = join(subjectFolder(context), "providers.json");
+  if (!existsSync(file)) return [];
+  try {
+    return dataProvidersSchema.parse(parseFile(file)).providers;
+  } catch (error) {
+    throw new FatalError("CONFIG_INVALID", `${file} is not usable. Repair it, or name provider and URL again.`, {
+      cause: error,
+    });
+  }
+}
+
+/** Saves a data provider, replacing any earlier entry for it. */
+export function rememberDataProvider(context: Context, domain: KnownDataProvider): void {
+  const others = readKnownDataProviders(context).filter(
+    ({ provider }) => provider.toLowerCase() !== domain.provider.toLowerCase(),
+  );
+  const text = `${JSON.stringify({ version: 1, providers: [...others, domain] }, null, 2)}\n`;
+  writeFileAtomicSync(join(subjectFolder(context), "providers.json"), text);
+}
+
+/**
+ * Selects a data provider by address, or the only known one.
+ *
+ * @throws FatalError `USAGE_DOMAIN`
+ */
+export function chooseDataProvider(context: Context, provider: string | undefined): KnownDataProvider {
+  const known = readKnownDataProviders(context);
+  const [found, ...others] = known.filter(
+    (domain) => provider === undefined || domain.provider.toLowerCase() === provider.toLowerCase(),
+  );
+  if (found !== undefined && others.length === 0) return found;
+  if (known.length === 0 && provider === undefined) {
+    throw new FatalError(
+      "USAGE_DOMAIN",
+      `You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: ${context.next("subject enroll CODE --provider 0x… --url https://…")}`,
+    );
+  }
+  throw new FatalError(
+    "USAGE_DOMAIN",
+    found === undefined
+      ? "This key hasn't been used with that data provider. Name it once with its address and URL: quorate subject card --provider 0x… --url https://…"
+      : `This key is used with ${known.length} data providers: ${known.map((domain) => domain.provider).join(", ")}. Name one with --provider.`,
+  );
+}
+
+/**
+ * Creates the subject client for the selected key and a data provider. Its secret is derived from a signature by that
+ * key.
+ */
+export async function getSubjectClient(context: Context, domain: KnownDataProvider): Promise<SubjectClient> {
+  const { network } = context.network();
+  const { proofs, sdk } = await loadQueries();
+  const account = await context.account();
+  return sdk.createSubject({
+    client: await context.queryReader(),
+    secret: await proofs.deriveSubjectSecret(account, domain.provider),
+    provider: domain.provider,
+    providerUrl: domain.url,
+    dataset: domain.dataset as Hex | undefined,
+    store: fileSubjectStore({ directory: subjectFolder(context), ...(await getFileSecrets(context)) }),
+    verifiers: sdk.getTrustedProofs(network).verifiers,
+    signal: context.signal,
+  });
+}

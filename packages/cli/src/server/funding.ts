@@ -1,0 +1,230 @@
+import { chainOf, formatGasMoney } from "@quorate/chain";
+import { type Address, FatalError, RetryableError } from "@quorate/core";
+import {
+  authorizeAgent,
+  depositTokens,
+  type GetAuthorizationReturnType,
+  getAuthorization,
+  getFunds,
+  type MarketClient,
+  sendGasMoney,
+} from "@quorate/sdk";
+import { formatEther, zeroAddress } from "viem";
+import { payShortfall } from "../chain/pay-once.ts";
+import { createToken, type Token } from "../chain/token.ts";
+import type { Context, SigningClient } from "../framework/context.ts";
+import { roundUp } from "../input/units.ts";
+import { confirm, requireYes } from "../job/panel.ts";
+import { isLocal } from "../state/config.ts";
+
+/** Gas for all of an organization's setup transactions, with room for rising fees. */
+const SETUP_GAS = 500_000n;
+
+/** An authorization is renewed once it has this much time left. */
+const RENEWAL_THRESHOLD_S = 28 * 86_400;
+
+/** A target balance, and the threshold for topping it up. */
+export type TargetBalance = {
+  readonly min: bigint;
+  readonly target: bigint;
+};
+
+/** How many jobs or queries a server's gas should cover, and the threshold for a top-up. */
+const GAS_RUNWAY = { least: 3n, full: 10n };
+
+/**
+ * A server's target gas balance.
+ *
+ * @param text - `--gas`.
+ * @param wei - The gas cost of one job or query.
+ * @param reserve - Wei to keep on top of that.
+ */
+export function getGasTarget(chainId: number, text: string | undefined, wei: bigint, reserve = 0n): TargetBalance {
+  const coin = createToken(zeroAddress, chainOf(chainId)?.coin ?? "ETH", 18);
+  return parseTarget(text, "--gas", coin, [reserve + wei * GAS_RUNWAY.least, reserve + wei * GAS_RUNWAY.full]);
+}
+
+/** The level given with an option, or else the default. */
+export function parseTarget(
+  text: string | undefined,
+  option: string,
+  token: Pick<Token, "parse">,
+  usual: readonly [least: bigint, full: bigint],
+): TargetBalance {
+  const named = text === undefined ? undefined : token.parse(text, option);
+  const [min, full] = usual;
+  return { min: named ?? min, target: named ?? full };
+}
+
+/** What a server needs on chain before it can work. */
+export type ServerNeeds = {
+  /** The server's signing address. */
+  readonly agent: Address;
+  readonly token: Token;
+  /** The balance in the market, free or locked in bonds, in base units. */
+  readonly bond: TargetBalance;
+  /** The server's gas balance, in wei. */
+  readonly gas: TargetBalance;
+  /** What the server may sign. Absent if the caller handles authorization. */
+  readonly limits?: Limits;
+  /** Descriptions of the transactions that the caller sends afterward. They also need confirmation and gas. */
+  readonly also?: readonly string[];
+};
+
+/** What an agent may sign, and for how long from now on. */
+export type Limits = {
+  readonly maxBondPerSeat: bigint;
+  /** Seconds. */
+  readonly minCommitWindow: number;
+  readonly lifetimeS: number;
+};
+
+/**
+ * The limits for an agent's next authorization. Existing limits and revocations are respected.
+ *
+ * @param found - The authorization on chain.
+ * @param now - Unix seconds.
+ * @param limits - The defaults for a new agent.
+ * @returns Undefined while the current authorization has weeks left.
+ * @throws FatalError `AGENT_REVOKED`
+ */
+export function getNextLimits(
+  agent: Address,
+  found: GetAuthorizationReturnType,
+  now: number,
+  limits: Limits,
+): Limits | undefined {
+  const { maxBondPerSeat, minCommitWindow, validUntil } = found;
+  if (validUntil === 0) return limits;
+  if (isRevoked(found, now)) {
+    throw new FatalError(
+      "AGENT_REVOKED",
+      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again: quorate provider agent add. Otherwise make another one: quorate provider init --force --name NAME --agent-key NEW`,
+    );
+  }
+  return validUntil < now + RENEWAL_THRESHOLD_S
+    ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS }
+    : undefined;
+}
+
+/** Whether an authorization was revoked, rather than never granted or expired. `now` is in Unix seconds. */
+export function isRevoked({ maxBondPerSeat, validUntil }: GetAuthorizationReturnType, now: number): boolean {
+  return maxBondPerSeat === 0n && validUntil > 0 && validUntil <= now;
+}
+
+/** What is missing on chain. Zero or absent where there is enough. */
+type Shortfall = {
+  readonly bond: bigint;
+  readonly gas: bigint;
+  readonly authorization: Limits | undefined;
+  /** What the organization's own account lacks to pay for the rest. */
+  readonly own: { readonly tokens: bigint; readonly ether: bigint };
+};
+
+/** Works out what a server lacks on chain. */
+async function findShortfall(client: MarketClient, provider: Address, needs: ServerNeeds): Promise<Shortfall> {
+  const { agent, token, limits, also = [] } = needs;
+  const [bond, gas, found, { timestamp }, { wallet }, ether, price] = await Promise.all([
+    missingBond(client, provider, needs),
+    missingGas(client, needs),
+    getAuthorization(client, { provider, agent, token: token.address }),
+    client.public.getBlock(),
+    getFunds(client, { token: token.address, account: provider }),
+    client.public.getBalance({ address: provider }),
+    client.public.getGasPrice(),
+  ]);
+  const authorization = limits && getNextLimits(agent, found, Number(timestamp), limits);
+  const isEnough = bond === 0n && gas === 0n && authorization === undefined && also.length === 0;
+  const etherNeeded = isEnough ? 0n : gas + SETUP_GAS * price;
+  return { bond, gas, authorization, own: { tokens: above(bond, wallet), ether: above(etherNeeded, ether) } };
+}
+
+async function missingBond(client: MarketClient, account: Address, { token, bond }: ServerNeeds): Promise<bigint> {
+  const { free, locked } = await getFunds(client, { token: token.address, account });
+  return free + locked >= bond.min ? 0n : bond.target - free - locked;
+}
+
+async function missingGas(client: MarketClient, { agent, gas }: ServerNeeds): Promise<bigint> {
+  const balance = await client.public.getBalance({ address: agent });
+  return balance >= gas.min ? 0n : gas.target - balance;
+}
+
+function above(needed: bigint, has: bigint): bigint {
+  return needed > has ? needed - has : 0n;
+}
+
+/**
+ * Gives a server the bond, authorization and gas that it lacks. On a local chain, the faucet funds the organization.
+ * Safe to interrupt and rerun: nothing is paid twice.
+ *
+ * @param market - Clients for the server's market. The organization's key is unlocked only to pay.
+ * @throws RetryableError `MONEY_MISSING` if the organization's balance is too low; FatalError `USAGE_CONFIRM`
+ */
+export async function fundServer(
+  context: Context,
+  market: { readonly reader: MarketClient; readonly signer: () => Promise<SigningClient> },
+  provider: Address,
+  needs: ServerNeeds,
+  options: { readonly yes?: boolean },
+): Promise<void> {
+  const { output, signal } = context;
+  const { agent, token, also = [] } = needs;
+  const { chainId } = market.reader;
+  const money = (wei: bigint): string => formatGasMoney(chainId, wei);
+  const { bond, gas, authorization, own } = await findShortfall(market.reader, provider, needs);
+  if (bond === 0n && gas === 0n && authorization === undefined && also.length === 0) return;
+  const steps = new Intl.ListFormat("en").format([
+    ...(bond === 0n ? [] : [`pay in ${token.format(bond)} for bonds`]),
+    ...(authorization === undefined ? [] : [`let the agent ${agent} sign for you`]),
+    ...(gas === 0n ? [] : [`send the agent ${money(gas)} for gas`]),
+    ...also,
+  ]);
+  const missing = [
+    ...(own.tokens === 0n ? [] : [token.format(own.tokens)]),
+    ...(own.ether === 0n ? [] : [money(roundUp(own.ether))]),
+  ].join(" and ");
+  if (missing !== "" && !isLocal({ chainId })) {
+    throw new RetryableError(
+      "MONEY_MISSING",
+      `Your account ${provider} needs ${missing} more to ${steps}. Nothing was sent. Send it there, then run this command again.${bond === 0n ? "" : " --deposit chooses another sum for bonds."}`,
+      { details: { account: provider, tokens: String(own.tokens), wei: String(own.ether) } },
+    );
+  }
+  requireYes(context, options);
+  await confirm(
+    context,
+    `This will ${steps}. Your account ${provider} pays. Continue?`,
+    "Nothing was sent. Run the command again when you're ready.",
+    options,
+  );
+  const client = await market.signer();
+  if (missing !== "") {
+    const { createFaucet } = await import("@quorate/devnet/faucet");
+    const funding = { account: provider, ether: formatEther(own.ether), tokens: own.tokens };
+    await createFaucet(client.public, token.address).fund([funding]);
+    output.step(`got ${missing} of test money`);
+  }
+  const paid = await payShortfall(
+    context,
+    client,
+    ["bonds", token.address, provider],
+    () => missingBond(client, provider, needs),
+    async (amount, hooks) => (await depositTokens(client, { token: token.address, amount, ...hooks })).hash,
+  );
+  if (paid > 0n) output.step(`paid in ${token.format(paid)} for bonds`);
+  if (authorization !== undefined) {
+    const { maxBondPerSeat, minCommitWindow, lifetimeS } = authorization;
+    const validUntil = Number((await client.public.getBlock()).timestamp) + lifetimeS;
+    const what = { agent, token: token.address, maxBondPerSeat, minCommitWindow, validUntil, signal };
+    await context.sending(() => authorizeAgent(client, what));
+    output.step(`the agent may sign for you until ${new Date(validUntil * 1_000).toISOString()}`);
+  }
+  const sent = await payShortfall(
+    context,
+    client,
+    ["gas", agent],
+    () => missingGas(client, needs),
+    async (amount, hooks) => (await sendGasMoney(client, { account: agent, amount, ...hooks })).hash,
+  );
+  if (sent > 0n) output.step(`sent the agent ${money(sent)} for gas`);
+}

@@ -1,0 +1,139 @@
+import { chownSync, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { FatalError, shellWord } from "@quorate/core";
+import { loadKeystore } from "@quorate/service";
+import type { Command } from "commander";
+import { keyFile } from "../account/key-files.ts";
+import { type Context, getPassphrase } from "../framework/context.ts";
+import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { renderUnit, type ServiceUnit } from "./service-unit.ts";
+
+export type InstallOptions = { readonly print?: boolean; readonly force?: boolean };
+
+/** A server that can run as a systemd service. */
+export type Server = {
+  /** The command group that has its `start` command. */
+  readonly name: "provider" | "domain" | "relay" | "worker";
+  /** Name of its signing key, if any. */
+  readonly key?: string;
+  /** Options for its `start` command. */
+  readonly options?: readonly string[];
+  /** A folder that it writes to besides the state folder. */
+  readonly folder?: string;
+};
+
+/** Where unit files and their secrets are stored. */
+export type UnitLocation = {
+  /** Root installs system units. Other users install user units. */
+  readonly isSystem: boolean;
+  readonly units: string;
+  readonly secrets: string;
+};
+
+function getUnitLocation(): UnitLocation {
+  if (process.getuid?.() === 0) return { isSystem: true, units: "/etc/systemd/system", secrets: "/etc/quorate" };
+  const settings = process.env.XDG_CONFIG_HOME || join(homedir(), ".config");
+  return { isSystem: false, units: join(settings, "systemd", "user"), secrets: join(settings, "quorate") };
+}
+
+/** Registers a server's `install` command. */
+export function installCommand(group: Command): Command {
+  return group
+    .command("install")
+    .description("keep it running with systemd, also after a restart")
+    .option("--print", "show the service, and write nothing")
+    .option("--force", "replace the service that is there");
+}
+
+/**
+ * Writes a systemd unit for a server: a system unit as root, otherwise a user unit.
+ *
+ * @throws FatalError `SERVICE_EXISTS`, `USAGE_SERVICE`, `PASSPHRASE_WRONG`
+ */
+export async function install(
+  context: Context,
+  server: Server,
+  options: InstallOptions,
+  place: UnitLocation = getUnitLocation(),
+): Promise<void> {
+  const { home, output } = context;
+  const { name, key, folder } = server;
+  const { isSystem } = place;
+  const unit = `quorate-${name}`;
+  const file = join(place.units, `${unit}.service`);
+  const passphraseFile =
+    key === undefined
+      ? undefined
+      : resolve(context.options.passphraseFile ?? join(place.secrets, `${unit}.passphrase`));
+  const folders = [home, ...(folder === undefined || folder.startsWith(join(home, "/")) ? [] : [folder])];
+  const owner = statSync(home, { throwIfNoEntry: false });
+  const text = renderUnit({
+    description: `Quorate ${name}`,
+    command: buildStartCommand(context, server),
+    passphraseFile,
+    folders,
+    ...(isSystem ? { uid: owner?.uid ?? 0 } : {}),
+  });
+  if (options.print === true) {
+    output.result({ file, unit: text }, [text.trimEnd()]);
+    if (passphraseFile !== undefined && !existsSync(passphraseFile))
+      output.step(
+        `if you install it by hand, put the passphrase of ${key} in ${passphraseFile} and make that file private`,
+      );
+    return;
+  }
+  if (process.platform !== "linux")
+    throw new FatalError(
+      "USAGE_SERVICE",
+      "Services are made for systemd, which runs on Linux only. Find another way to keep the start command running.",
+    );
+  if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {
+    throw new FatalError(
+      "SERVICE_EXISTS",
+      `${file} already exists with different content. See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.`,
+    );
+  }
+  if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile);
+  for (const path of folders) {
+    if (existsSync(path)) continue;
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+    if (isSystem && owner !== undefined) chownSync(path, owner.uid, owner.gid);
+  }
+  writeFileAtomicSync(file, text, SHARED);
+  if (isSystem && (owner?.uid ?? 0) === 0)
+    output.warn(
+      `The service will run as root, because ${home} belongs to root. Give the folder to a user of its own, then install again.`,
+    );
+  const systemctl = isSystem ? "systemctl" : "systemctl --user";
+  output.result({ file, unit: text, passphraseFile }, [
+    `Wrote ${file}`,
+    `Next: ${systemctl} daemon-reload && ${systemctl} enable --now ${unit}${isSystem ? "" : " && loginctl enable-linger"}`,
+    `Its log: journalctl ${isSystem ? "" : "--user "}-fu ${unit}`,
+  ]);
+}
+
+/** The command line that starts the server. It pins the state folder and network, in case the defaults change. */
+function buildStartCommand(context: Context, { name, options = [] }: Server): ServiceUnit["command"] {
+  const launcher = process.argv[1] as string;
+  const { network } = context.options;
+  // A relay may get its markets from a config file instead.
+  const isAlone = network === undefined && Object.keys(context.config.networks).length === 0;
+  const chosen = isAlone ? [] : ["--network", context.network().name];
+  return [process.execPath, launcher, "--home", context.home, ...chosen, name, "start", ...options];
+}
+
+/** A service can't prompt, so the passphrase goes into a private file. */
+async function savePassphrase(context: Context, key: string, file: string): Promise<void> {
+  const passphrase = await getPassphrase(context, `Passphrase of ${key}: `);
+  await loadKeystore(keyFile(context.home, key), passphrase);
+  if (context.options.passphraseFile === undefined) {
+    writeFileAtomicSync(file, `${passphrase}\n`);
+    context.output.step(`wrote the passphrase of ${key} to ${file}, which only you can read`);
+  } else if ((statSync(file).mode & 0o077) !== 0) {
+    throw new FatalError(
+      "USAGE_PASSPHRASE_FILE",
+      `Others can read ${file}. Nothing was installed. Make it private first: chmod 600 ${shellWord(file)}`,
+    );
+  }
+}

@@ -1,7 +1,0 @@
-import assert from "node:assert/strict";
-import { test } from "node:test";
-import { writeFileAtomicSync } from "../../../packages/cli/src/write-whole.ts";
-
-test("a folder that Linux can't create although its parent exists fails at once", () => {
-  assert.throws(() => writeFileAtomicSync("/proc/nowhere/file", ""), { code: "ENOENT" });
-});
