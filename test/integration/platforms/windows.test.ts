@@ -16,7 +16,7 @@ import { toLocalName } from "../../../packages/cli/src/job/file-names.ts";
 import { saveResult } from "../../../packages/cli/src/job/save-result.ts";
 import { bundleProgram } from "../../../packages/cli/src/package/build-program.ts";
 import { preview, previewApart } from "../../../packages/cli/src/package/preview.ts";
-import { writeFileAtomicSync } from "../../../packages/cli/src/state/atomic-write.ts";
+import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
 import { sealedFiles } from "../../../packages/sdk/src/internal/sealed-files.ts";
 import { repositoryFiles } from "../../../scripts/lib/files.ts";
@@ -59,7 +59,7 @@ test("a backup is made, and restored into an existing empty folder", async (t) =
     if (fs.statSync(to, { throwIfNoEntry: false })?.isDirectory()) throw systemError("EPERM");
     await rename(from, to);
   });
-  writeFileAtomicSync(join(folder, "home", "keys", "a.json"), "key", 0o400);
+  safeWriteFile(join(folder, "home", "keys", "a.json"), "key", 0o400);
   const { files } = await backupState(join(folder, "home"), join(folder, "backup"));
   assert.deepEqual(Object.keys(files), ["keys/a.json"]);
   fs.mkdirSync(join(folder, "restored"));
@@ -77,7 +77,7 @@ test("replacing a file waits for a reader to close it, but not forever", async (
   replaceBuiltin(t, fs, "renameSync", busyRename);
   replaceBuiltin(t, promises, "rename", async (from: string, to: string) => busyRename(from, to));
   refusals = 2;
-  writeFileAtomicSync(file, "first");
+  safeWriteFile(file, "first");
   assert.equal(fs.readFileSync(file, "utf8"), "first");
   refusals = 2;
   await writeFileAtomic(file, "second");
@@ -131,7 +131,7 @@ test("interpreters are cached in LOCALAPPDATA", (t) => {
 test("bundling starts npm's script with Node, without a shell", (t) => {
   const folder = pretendWindows(t);
   const script = join(folder, "node_modules", "npm", "bin", "npm-cli.js");
-  writeFileAtomicSync(script, "");
+  safeWriteFile(script, "");
   replaceEnv(t, "PATH", folder);
   const started: unknown[] = [];
   replaceBuiltin(t, childProcess, "spawnSync", (file: string, args: string[], { shell }: { shell: boolean }) => {

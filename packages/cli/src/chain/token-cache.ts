@@ -3,7 +3,7 @@ import { type Address, FatalError } from "@quorate/core";
 import * as z from "zod";
 import { withErrorCode } from "../framework/exit-codes.ts";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 /** A token's symbol and decimals. */
 export type TokenUnit = { readonly symbol: string; readonly decimals: number };
@@ -43,7 +43,7 @@ export function openTokenCache(
     keep(token, { symbol, decimals }) {
       const text = JSON.stringify({ ...read(), [getKey(token)]: { symbol, decimals } }, null, 2);
       try {
-        writeFileAtomicSync(file, `${text}\n`);
+        safeWriteFile(file, `${text}\n`);
       } catch {
         // If the disk is full or read-only, the next command reads it from the chain again, with the same checks.
       }

@@ -66,7 +66,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { output, signal } = context;
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
-  const [{ readTextFile }, { previewApart }, { SHARED, writeFileAtomicSync }, { badge }, { withInterpreter }] =
+  const [{ readTextFile }, { previewApart }, { SHARED, safeWriteFile }, { badge }, { withInterpreter }] =
     await Promise.all([
       import("../input/json-file.ts"),
       import("../package/preview.ts"),
@@ -127,7 +127,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   }
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
-    writeFileAtomicSync(options.badge, badge({ sentence, caveats }, settlement), SHARED);
+    safeWriteFile(options.badge, badge({ sentence, caveats }, settlement), SHARED);
   }
   const found = { verdict, sentence, caveats, program, facts, title: title?.text, jobId, result, settlement, steps };
   output.result({ ...found, draw: checked.draw?.words, blocks, file: options.out }, [

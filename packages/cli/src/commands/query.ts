@@ -18,7 +18,7 @@ import {
   withStatementOptions,
 } from "../query/statement-options.ts";
 import { verify } from "../query/verify-receipt.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 type AskOptions = StatementOptions &
   IdentityOptions & {
@@ -112,7 +112,7 @@ export function queryCommand(command: Command): void {
                 message: proofs.challengeMessage(receipt, options.challenge),
               });
         const json = proofs.receiptToJson(receipt);
-        if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
+        if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
         const said = signature === undefined ? [] : [`Signature of the challenge: ${signature}`];
         context.output.result(
           { queryId, file: options.out, receipt: json, signature },
@@ -188,7 +188,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       );
     });
   const { queryId, request: json } = prepared;
-  if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
+  if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const token = await readToken(context, prepared.offer.token);
   output.step(`prepared: ${prepared.statement}. An answer costs ${token.format(prepared.offer.price)}`);
   output.result(

@@ -16,7 +16,7 @@ import {
   type KnownDataProvider,
   rememberDataProvider,
 } from "../query/subject-files.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 type DataProviderOptions = { readonly provider?: string; readonly url?: string; readonly dataset?: string };
 
@@ -54,7 +54,7 @@ export function subjectCommand(command: Command): void {
             `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ${context.next("subject enroll CODE")}`,
           );
         const text = JSON.stringify(proofs.toJson(card), null, 2);
-        if (options.out !== undefined) writeFileAtomicSync(options.out, `${text}\n`);
+        if (options.out !== undefined) safeWriteFile(options.out, `${text}\n`);
         context.output.result(
           card,
           options.out === undefined
@@ -190,7 +190,7 @@ async function consent(
     options.valid === undefined ? undefined : Math.floor(Date.now() / 1_000) + parseDuration(options.valid, "--valid");
   const given = await context.sending(() => subject.consent(request, review, { notAfter }));
   const json = sdk.consentFileOf(given);
-  if (options.out !== undefined) writeFileAtomicSync(options.out, `${JSON.stringify(json, null, 2)}\n`);
+  if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const { words, warnings, answer: truth } = review;
   output.result(
     { ...json, file: options.out, answer: truth, words, warnings },

@@ -13,7 +13,7 @@ import { readTextFile } from "../input/json-file.ts";
 import { listAnswerOptions } from "../input/table-options.ts";
 import { createAsk } from "../input/table-prompts.ts";
 import { confirm } from "../job/panel.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
 import {
@@ -354,7 +354,7 @@ function saveMapping({ output }: Context, file: string, text: string, answers: F
   const names = Object.keys(answers).join(", ");
   const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
   try {
-    writeFileAtomicSync(file, names === "" ? text : withMembers(text, answers), SHARED);
+    safeWriteFile(file, names === "" ? text : withMembers(text, answers), SHARED);
     output.step(`saved ${what} for next time: ${file}`);
   } catch {
     output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);

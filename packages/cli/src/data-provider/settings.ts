@@ -7,7 +7,7 @@ import type { Context } from "../framework/context.ts";
 import { requireQueryMarket } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
 import { readWorkers } from "../server/workers-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 export function dataProviderFolder(home: string): string {
   return join(home, "domain");
@@ -90,7 +90,7 @@ export function readDataProviderSettings(home: string): DataProviderSettings {
 
 /** Writes the settings atomically, and returns the file's path. */
 export function writeDataProviderSettings(home: string, settings: DataProviderSettings): string {
-  writeFileAtomicSync(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
+  safeWriteFile(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
   return settingsFile(home);
 }
 

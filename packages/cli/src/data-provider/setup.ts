@@ -26,7 +26,7 @@ import { getAcceptedVerifiers, loadQueries } from "../query/queries.ts";
 import { fundServer, getGasTarget, isRevoked, parseTarget } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadDataProvider } from "./access.ts";
 import { chooseKeys, chooseProver, type ProverSettings } from "./choose-prover.ts";
 import {
@@ -315,7 +315,7 @@ async function createDataProvider(
     offers,
   };
   const settingsFile = writeDataProviderSettings(home, settings);
-  writeFileAtomicSync(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);
+  safeWriteFile(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);
 
   const transactionsToSend: PlannedTransaction[] = [];
   const registered = await readDataset(client, { dataset });

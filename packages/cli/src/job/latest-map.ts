@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 /** A saved command. Its file names are relative to `cwd`. */
 type LatestBatch = {
@@ -20,7 +20,7 @@ const getFilePath = (home: string): string => join(home, "maps", "latest.json");
 
 /** Saves a new batch's command for `quorate job map --resume`. */
 export function saveLatest(home: string, program: string, options: object): void {
-  writeFileAtomicSync(getFilePath(home), `${JSON.stringify({ cwd: process.cwd(), program, options })}\n`);
+  safeWriteFile(getFilePath(home), `${JSON.stringify({ cwd: process.cwd(), program, options })}\n`);
 }
 
 /**

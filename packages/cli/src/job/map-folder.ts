@@ -15,7 +15,7 @@ import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { toLegacyPackage } from "./legacy-package.ts";
 
 /**
@@ -128,7 +128,7 @@ export function readMap(
 
 export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   const json = { type: "quorate-map", version: 1, ...state, jobs: Object.fromEntries(jobs) };
-  writeFileAtomicSync(getFilePath(folder), `${JSON.stringify(json, null, 2)}\n`);
+  safeWriteFile(getFilePath(folder), `${JSON.stringify(json, null, 2)}\n`);
 }
 
 /** A package without the fields that upgrades have changed, so that a run can resume after an upgrade. */
@@ -170,7 +170,7 @@ function getTaskKey({ rows, tasks }: Tasks, number: number): string {
  */
 export function saveTaskResult(folder: string, work: Tasks, number: number, result: TaskResult | undefined): void {
   const file = join(getRawResultsFolder(folder), getTaskKey(work, number));
-  if (result?.kind === "ok") writeFileAtomicSync(file, result.output);
+  if (result?.kind === "ok") safeWriteFile(file, result.output);
   else rmSync(file, { force: true });
 }
 

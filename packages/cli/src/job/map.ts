@@ -15,7 +15,7 @@ import { parseDuration, parsePercent } from "../input/units.ts";
 import { loadPackage } from "../package/load-package.ts";
 import { getPackageWarnings } from "../package/package-options.ts";
 import { findProject } from "../package/project.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { lockFolder } from "../state/locks.ts";
 import { getJobClient } from "./client.ts";
 import { forecast } from "./forecast.ts";
@@ -237,7 +237,7 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
 function requireFolder(folder: string): void {
   const probe = join(folder, ".quorate");
   try {
-    writeFileAtomicSync(probe, "", SHARED);
+    safeWriteFile(probe, "", SHARED);
     rmSync(probe);
   } catch (cause) {
     throw new FatalError("FILE_UNUSABLE", `Nothing can be written into ${folder}. Name another folder with --out.`, {
@@ -327,7 +327,7 @@ function writeResults(
   reasons: ReadonlyMap<number, string>,
 ): string {
   const { table, failed, files } = taskTable(rows, results, reasons);
-  const write = (name: string, content: string): void => writeFileAtomicSync(join(folder, name), content, SHARED);
+  const write = (name: string, content: string): void => safeWriteFile(join(folder, name), content, SHARED);
   write("results.csv", table);
   const isWhole = !results.includes(undefined);
   if (isWhole && failed !== undefined && !existsSync(join(folder, "failed.csv"))) write("failed.csv", failed);

@@ -15,7 +15,7 @@ import { formatTable, oneLine } from "../output/output.ts";
 import { loadPackage, type ProgramOptions } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
 import { EMPTY_RESULT, tryProgram } from "../package/preview.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network } from "../state/config.ts";
 import { proposeShows } from "./certificate-prompt.ts";
 import { typedSeedWarnings } from "./draw-seed.ts";
@@ -186,7 +186,7 @@ export async function certify(
     }
     return;
   }
-  writeFileAtomicSync(out, utf8(text), SHARED);
+  safeWriteFile(out, utf8(text), SHARED);
   const check = howToCheck(network, basename(out));
   output.result({ jobId, file: out, shows, check: check[0] }, [
     `${out} shows ${visibilityDescriptions[shows]}. Share it. Whoever has it can check it with`,

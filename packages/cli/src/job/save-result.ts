@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, lstatSync, readFileSync, statSync } 
 import { dirname, join, resolve } from "node:path";
 import { FatalError, readProgramResult } from "@quorate/core";
 import type { Command } from "commander";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { toLocalName } from "./file-names.ts";
 
 export type OutOptions = { readonly out?: string; readonly overwrite?: boolean };
@@ -42,7 +42,7 @@ export function saveResult(out: string, result: Uint8Array, overwrite = false): 
   const { files } = readProgramResult(result);
   if (files.size === 0) {
     requireWritableFile(out);
-    writeFileAtomicSync(out, result, SHARED);
+    safeWriteFile(out, result, SHARED);
     return;
   }
   saveFiles(out, files, overwrite);
@@ -61,7 +61,7 @@ export function saveFiles(out: string, files: Files, overwrite = false): void {
     const path = join(out, toLocalName(name));
     // On a case-insensitive file system, an earlier file may have taken this name.
     if (!known.has(name) && existsSync(path)) throw createConflictError(path, 1);
-    writeFileAtomicSync(path, content, SHARED);
+    safeWriteFile(path, content, SHARED);
   }
 }
 

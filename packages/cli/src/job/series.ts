@@ -16,7 +16,7 @@ import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
 import { escapeHtml } from "../output/escape-html.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 
 /** The outcome of one period. */
 export type Run = {
@@ -138,7 +138,7 @@ export function publishSeries(
     },
     onCertificate(period, certificate, { sentence, facts }) {
       const file = `${period}.json`;
-      writeFileAtomicSync(join(folder, file), encodeCertificate(certificate), SHARED);
+      safeWriteFile(join(folder, file), encodeCertificate(certificate), SHARED);
       const program = facts.find(({ id }) => id === "program")?.text;
       certificates[period] = { file, sentence, result: previewResult(certificate.result), program };
     },
@@ -154,8 +154,8 @@ export function writeSeries(folder: string, series: Series, now: string, check: 
   // A web server must be able to read these files.
   mkdirSync(folder, { recursive: true });
   const json = JSON.stringify({ type: "quorate-series", version: 1, ...series }, null, 2);
-  writeFileAtomicSync(join(folder, "series.json"), `${json}\n`, SHARED);
-  writeFileAtomicSync(join(folder, "index.html"), renderPage(series, now, check), SHARED);
+  safeWriteFile(join(folder, "series.json"), `${json}\n`, SHARED);
+  safeWriteFile(join(folder, "index.html"), renderPage(series, now, check), SHARED);
 }
 
 /** How much of a result the page shows. */

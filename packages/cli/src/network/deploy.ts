@@ -10,7 +10,7 @@ import { omitUndefined } from "../framework/omit-undefined.ts";
 import { roundUp } from "../input/units.ts";
 import { confirm, requireYes } from "../job/panel.ts";
 import { ask } from "../server/guided-setup.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network, readConfig, rememberKey } from "../state/config.ts";
 import type { Ceremony } from "./ceremony.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
@@ -50,7 +50,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
   if (doubt !== undefined) output.warn(doubt);
   saveNetwork({ home, config: readConfig(home) }, name, network);
   const publicRpc = options.publicRpc ?? published;
-  writeFileAtomicSync(out, `${JSON.stringify(buildNetworkFile(network, publicRpc), null, 2)}\n`, SHARED);
+  safeWriteFile(out, `${JSON.stringify(buildNetworkFile(network, publicRpc), null, 2)}\n`, SHARED);
   if (hasAgreed || options.yes === true) {
     // The market works without it, and the first draw tries again.
     await deployRegistry(context).catch((error: unknown) => {

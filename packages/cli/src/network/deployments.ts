@@ -7,7 +7,7 @@ import * as z from "zod";
 import { signedSchema } from "../chain/pay-once.ts";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 export type Deployed = { readonly address: Address; readonly hash: Hex; readonly block: number };
 
@@ -40,7 +40,7 @@ export function openDeployments(context: Context): Deployments {
   };
   const getEntry = (data: Hex): Entry | undefined => read()[keccak256(data)];
   const keep = (data: Hex, entry: Entry): void =>
-    writeFileAtomicSync(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
+    safeWriteFile(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
   return {
     find(data) {
       const entry = getEntry(data);

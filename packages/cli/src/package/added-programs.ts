@@ -4,7 +4,7 @@ import { FatalError } from "@quorate/core";
 import { findProgram, type Program, programs } from "@quorate/programs";
 import type { PublishedProgram } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 const getProgramId = ({ name, version }: Pick<Program, "name" | "version">): string => `${name}@${version}`;
 
@@ -54,7 +54,7 @@ export async function findAnyProgram(home: string, text: string): Promise<Progra
 export async function saveProgram(home: string, program: PublishedProgram): Promise<void> {
   const problem = findConflict(program, await listAddedPrograms(home));
   if (problem !== undefined) throw new FatalError("USAGE_PROGRAM", problem);
-  writeFileAtomicSync(join(getProgramsFolder(home), `${getProgramId(program)}.json`), program.file);
+  safeWriteFile(join(getProgramsFolder(home), `${getProgramId(program)}.json`), program.file);
 }
 
 function findConflict(program: PublishedProgram, own: readonly PublishedProgram[]): string | undefined {

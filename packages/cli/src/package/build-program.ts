@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
 
 const ESBUILD = "esbuild@0.28.2";
@@ -58,7 +58,7 @@ export function bundleProgram(source: string, target: string): void {
         .map(({ path }) => explain(file, path)),
     );
     if (missing.length === 0) {
-      writeFileAtomicSync(target, readFileSync(made), SHARED);
+      safeWriteFile(target, readFileSync(made), SHARED);
       return;
     }
     throw new FatalError(

@@ -9,7 +9,7 @@ import { concat, numberToHex } from "viem";
 import { keyFile } from "../account/key-files.ts";
 import { createOutput } from "../output/output.ts";
 import { run } from "../program.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { writeProvider } from "./settings.ts";
 
 test("lists your own agents and warns of the gap if the RPC endpoint can't search the whole chain", async (t) => {
@@ -27,12 +27,12 @@ test("lists your own agents and warns of the gap if the RPC endpoint can't searc
   const node = await startLimitedNode({ keeps: 100 }, async (method) => answers[method]);
   t.after(() => node.close());
   const network = { chainId: 8_453, rpc: [node.url], market: testAddress(1), token: tokensOf(8_453)[0]?.address };
-  writeFileAtomicSync(
+  safeWriteFile(
     join(home, "config.json"),
     JSON.stringify({ version: 1, network: "base", networks: { base: network } }),
   );
-  writeFileAtomicSync(keyFile(home, "agent"), JSON.stringify({ address: testAddress(7) }));
-  writeFileAtomicSync(keyFile(home, "damaged"), "{");
+  safeWriteFile(keyFile(home, "agent"), JSON.stringify({ address: testAddress(7) }));
+  safeWriteFile(keyFile(home, "damaged"), "{");
   const health = { host: "127.0.0.1", port: 0 };
   writeProvider(home, { version: 1, provider: testAddress(2), agentKey: "agent", isolation: "process", health });
   let said = "";

@@ -5,7 +5,7 @@ import { formatEther, formatUnits } from "viem";
 import { readKeyAddress } from "../account/key-files.ts";
 import { readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { readProvider } from "./settings.ts";
 import { withRpcTimeout } from "./status.ts";
@@ -38,7 +38,7 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
     ]);
     return [...money, ...(gas === 0n ? [] : [[week, getNativeSymbol(chainId), "", "", "", "", "", formatEther(gas)]])];
   });
-  if (csv !== undefined) writeFileAtomicSync(csv, `\ufeff${writeForSpreadsheets([columns, ...rows])}`, SHARED);
+  if (csv !== undefined) safeWriteFile(csv, `\ufeff${writeForSpreadsheets([columns, ...rows])}`, SHARED);
   output.result({ weeks, ...(csv === undefined ? {} : { file: csv }) }, [
     ...(rows.length === 0 ? ["Nothing earned and nothing paid yet."] : alignColumns([columns, ...rows])),
     ...(weeks.some(({ tokens }) => tokens.some(({ settlementFees }) => settlementFees > 0n))

@@ -7,7 +7,7 @@ import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parsePort } from "../input/ports.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import type { Network } from "../state/config.ts";
 import { loadAgent } from "./agent-config.ts";
 import { findMemoryProblem, fitToMachine } from "./memory.ts";
@@ -90,7 +90,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   // The limits are written out, so that they're easy to edit.
   if (first !== undefined) {
     const { limits, maxConcurrentJobs } = policy;
-    writeFileAtomicSync(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
+    safeWriteFile(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
   }
   // Written last: without this file there is no provider, and the next attempt starts over.
   writeProvider(home, {

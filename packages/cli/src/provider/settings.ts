@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 export function providerFolder(home: string): string {
   return join(home, "provider");
@@ -79,7 +79,7 @@ export function readProvider(home: string): ProviderSettings {
 }
 
 export function writeProvider(home: string, settings: ProviderSettings): void {
-  writeFileAtomicSync(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
+  safeWriteFile(settingsFile(home), `${JSON.stringify(settings, null, 2)}\n`);
 }
 
 /** A running agent, as `provider start` records it for `stop` and `status`. */
@@ -97,7 +97,7 @@ function runFile(home: string): string {
 
 /** Records this process as the running agent, with its health URL once that is known. */
 export function recordRunning(home: string, healthUrl?: string): void {
-  writeFileAtomicSync(
+  safeWriteFile(
     runFile(home),
     `${JSON.stringify({ pid: process.pid, startedAt: readStartTime(process.pid), healthUrl })}\n`,
   );

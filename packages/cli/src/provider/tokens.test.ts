@@ -12,7 +12,7 @@ import { createContext } from "../framework/context.ts";
 import { readMap, writeMap } from "../job/map-folder.ts";
 import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output/output.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { policyFile } from "./settings.ts";
 import { addToken } from "./tokens.ts";
 
@@ -32,7 +32,7 @@ test("a well-known chain comes with its tokens, without RPC calls for their deci
 
 test("a provider adds a token at its own price, and the rest of its policy is unchanged", async () => {
   const text = `// Our "tokens": { are below\n${examplePolicy({ token: usdc.address, decimals: 6 })}`;
-  writeFileAtomicSync(policyFile(home), text);
+  safeWriteFile(policyFile(home), text);
   const before = parsePolicy(text, "policy", policySchema);
   await assertCode(addToken(context(), before, { token: "WETH" }), "USAGE_COMMAND_LINE");
   const policy = await addToken(context(), before, { token: "WETH", price: "0.0005" });

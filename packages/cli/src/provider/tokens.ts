@@ -5,7 +5,7 @@ import { parsePolicy } from "@quorate/service";
 import { chooseToken, getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { ask } from "../server/guided-setup.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadAgent } from "./agent-config.ts";
 import { policyFile } from "./settings.ts";
 
@@ -39,7 +39,7 @@ export async function addToken(
   const changed = parsePolicy(text, file, (await loadAgent()).policySchema);
   if (!(key in changed.tokens))
     throw new FatalError("POLICY_INVALID", `Add this under "tokens" in ${file}, and run the command again: ${entry}`);
-  writeFileAtomicSync(file, text);
+  safeWriteFile(file, text);
   context.output.step(`your policy now takes ${token.symbol} too`);
   return changed;
 }

@@ -6,7 +6,7 @@ import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { getFileSecrets, loadQueries } from "./queries.ts";
 
 /** A data provider that the subject has used. */
@@ -55,7 +55,7 @@ export function rememberDataProvider(context: Context, domain: KnownDataProvider
     ({ provider }) => provider.toLowerCase() !== domain.provider.toLowerCase(),
   );
   const text = `${JSON.stringify({ version: 1, providers: [...others, domain] }, null, 2)}\n`;
-  writeFileAtomicSync(join(subjectFolder(context), "providers.json"), text);
+  safeWriteFile(join(subjectFolder(context), "providers.json"), text);
 }
 
 /**

@@ -6,7 +6,7 @@ import { loadKeystore } from "@quorate/service";
 import type { Command } from "commander";
 import { keyFile } from "../account/key-files.ts";
 import { type Context, getPassphrase } from "../framework/context.ts";
-import { SHARED, writeFileAtomicSync } from "../state/atomic-write.ts";
+import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { renderUnit, type ServiceUnit } from "./service-unit.ts";
 
 export type InstallOptions = { readonly print?: boolean; readonly force?: boolean };
@@ -100,7 +100,7 @@ export async function install(
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (isSystem && owner !== undefined) chownSync(path, owner.uid, owner.gid);
   }
-  writeFileAtomicSync(file, text, SHARED);
+  safeWriteFile(file, text, SHARED);
   if (isSystem && (owner?.uid ?? 0) === 0)
     output.warn(
       `The service will run as root, because ${home} belongs to root. Give the folder to a user of its own, then install again.`,
@@ -128,7 +128,7 @@ async function savePassphrase(context: Context, key: string, file: string): Prom
   const passphrase = await getPassphrase(context, `Passphrase of ${key}: `);
   await loadKeystore(keyFile(context.home, key), passphrase);
   if (context.options.passphraseFile === undefined) {
-    writeFileAtomicSync(file, `${passphrase}\n`);
+    safeWriteFile(file, `${passphrase}\n`);
     context.output.step(`wrote the passphrase of ${key} to ${file}, which only you can read`);
   } else if ((statSync(file).mode & 0o077) !== 0) {
     throw new FatalError(

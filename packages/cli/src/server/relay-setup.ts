@@ -8,7 +8,7 @@ import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parsePort } from "../input/ports.ts";
 import { parseInteger } from "../input/units.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 import { ask, ensureNetwork, type GuidedOptions, withNetworkOptions } from "./guided-setup.ts";
 import { readRelaySettings, relaySettingsFile } from "./relay-settings.ts";
 import { findClockProblems, requireNoProblem } from "./setup-checks.ts";
@@ -60,7 +60,7 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const config = parseRelayConfig({ markets, dataDir: join(home, "relay"), ...settings });
   const url = await tryRelay(config);
   const file = relaySettingsFile(home);
-  writeFileAtomicSync(file, `${JSON.stringify(settings, null, 2)}\n`);
+  safeWriteFile(file, `${JSON.stringify(settings, null, 2)}\n`);
   const { bavail, bsize } = statfsSync(config.dataDir);
   const [free, max] = [bavail * bsize, config.limits.blockBytes + config.limits.messageBytes];
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { parseFile } from "../input/json-file.ts";
 import type { Output } from "../output/output.ts";
-import { writeFileAtomicSync } from "../state/atomic-write.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
 
 const getFilePath = (home: string): string => join(home, "workers.json");
 
@@ -23,7 +23,7 @@ export function readWorkers(home: string): string | undefined {
 /** Saves the workers' database URL in a private file. Undefined removes it. */
 export function writeWorkers(home: string, database: string | undefined): void {
   if (database === undefined) rmSync(getFilePath(home), { force: true });
-  else writeFileAtomicSync(getFilePath(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
+  else safeWriteFile(getFilePath(home), `${JSON.stringify({ database }, undefined, 2)}\n`);
 }
 
 /** Validates a database URL, without repeating it in the error. */

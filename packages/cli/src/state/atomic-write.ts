@@ -11,7 +11,7 @@ export const SHARED = 0o666;
  * Writes a file atomically, private by default, and creates missing folders. Symlinks are followed, and devices and
  * pipes are written to directly.
  */
-export function writeFileAtomicSync(file: string, content: string | Uint8Array, mode: number = PRIVATE): void {
+export function safeWriteFile(file: string, content: string | Uint8Array, mode: number = PRIVATE): void {
   makeFolder(dirname(file));
   const there = statSync(file, { throwIfNoEntry: false });
   if (there !== undefined && !there.isFile()) {

@@ -5,7 +5,7 @@ import { FatalError } from "@quorate/core";
 import { NETWORK_NAME, type Network, networkSchema } from "@quorate/sdk";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "./atomic-write.ts";
+import { safeWriteFile } from "./atomic-write.ts";
 
 export { NETWORK_NAME, type Network, networkSchema };
 
@@ -89,7 +89,7 @@ export function readConfig(home: string): Config {
 }
 
 export function writeConfig(home: string, config: Config): void {
-  writeFileAtomicSync(join(home, "config.json"), `${JSON.stringify(configSchema.parse(config), null, 2)}\n`);
+  safeWriteFile(join(home, "config.json"), `${JSON.stringify(configSchema.parse(config), null, 2)}\n`);
 }
 
 /** Makes a new key the default, unless there already is one. */

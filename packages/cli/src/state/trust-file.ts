@@ -3,7 +3,7 @@ import { type Address, FatalError } from "@quorate/core";
 import { parseTrustPolicy, type TrustPolicy } from "@quorate/sdk";
 import { withErrorCode } from "../framework/exit-codes.ts";
 import { parseFile } from "../input/json-file.ts";
-import { writeFileAtomicSync } from "./atomic-write.ts";
+import { safeWriteFile } from "./atomic-write.ts";
 
 export function trustFile(home: string): string {
   return join(home, "trust.json");
@@ -37,7 +37,7 @@ export function writeTrust(home: string, policy: TrustPolicy): void {
     (_key, value: unknown) => (typeof value === "bigint" ? value.toString() : value),
     2,
   );
-  writeFileAtomicSync(trustFile(home), `${text}\n`);
+  safeWriteFile(trustFile(home), `${text}\n`);
 }
 
 /** Removes a provider from both the allow list and the deny list. */
