@@ -1,0 +1,122 @@
+import { join } from "node:path";
+import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core";
+import type { DatasetDefinition } from "@quorate/proofs";
+import { encodeProfile } from "@quorate/wire";
+import { type Address, type Hex, isAddressEqual } from "viem";
+import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
+import { chooseToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import { parseDuration } from "../input/units.ts";
+import { loadQueries } from "../query/queries.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import { loadDataProvider } from "./access.ts";
+import { chooseKeys, chooseProver, type ProverSettings } from "./choose-prover.ts";
+import { mergeOffers, parseOffers, requireVerifier } from "./offers.ts";
+import {
+  type DataProviderSettings,
+  dataProviderDataFolder,
+  dataProviderFolder,
+  findDataProviderSettings,
+  writeDataProviderSettings,
+} from "./settings.ts";
+import { defaults, type InitOptions, resolveHealthAddress, resolveListenAddress } from "./setup-options.ts";
+import { type PlannedTransaction, planAuthorization, planDataset } from "./transactions.ts";
+
+/** `data-provider init` renews the signed profile. */
+const PROFILE_LIFETIME_S = 180 * 86_400;
+
+/** The dataset definition from the last setup, so that it needn't be given again. */
+export function getSavedDefinitionPath(home: string): string {
+  return join(dataProviderFolder(home), "last-definition.json");
+}
+
+export async function readDefinition(file: string): Promise<DatasetDefinition> {
+  const { proofs } = await loadQueries();
+  return readJsonFile(file, "definition of a dataset", proofs.parseDatasetDefinition);
+}
+
+type DataProviderFiles = {
+  readonly provider: Address;
+  readonly agent: Address;
+  readonly dataset: Hex;
+  readonly settings: string;
+};
+
+/** Writes a data provider's files, and returns the transactions still to be sent. Safe to interrupt and rerun. */
+export async function createDataProvider(
+  context: Context,
+  file: string,
+  options: InitOptions,
+): Promise<{ readonly files: DataProviderFiles; readonly transactionsToSend: readonly PlannedTransaction[] }> {
+  const { home, output, signal } = context;
+  const { initDomain, signDomainProfile } = await loadDataProvider();
+  const definition = await readDefinition(file);
+  const token = await chooseToken(context, options.token);
+  const lifetime = parseDuration(options.valid, "--valid");
+  const grace = parseDuration(options.grace, "--grace");
+  const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
+  const given = parseOffers(options, definition, token);
+  const known = findDataProviderSettings(home);
+  const client = await context.querySigner();
+  const provider = client.account.address;
+  if (known !== undefined && !isAddressEqual(known.provider, provider)) {
+    throw new FatalError(
+      "USAGE_WRONG_KEY",
+      `The data provider of ${home} is ${known.provider}, but the chosen key is ${provider}. Name the provider's key with --account.`,
+    );
+  }
+  const codeHashes: Hex[] = [];
+  for (const { circuit, verifier } of given)
+    codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
+  const keys = await chooseKeys(context, known?.prover as ProverSettings | undefined, options.ceremony, codeHashes);
+  const prover = await chooseProver(context, keys, options.prover);
+
+  const agentKey = known?.agentKey ?? options.agentKey ?? defaults.agentKey;
+  if (options.agentKey !== undefined && options.agentKey !== agentKey) {
+    throw new FatalError(
+      "USAGE_WRONG_KEY",
+      `The agent's key is ${agentKey}, and no other key can decrypt its data. Leave out --agent-key.`,
+    );
+  }
+  if (!listKeyNames(home).includes(agentKey)) {
+    await context.createKey(agentKey);
+    output.step(`made the agent's key ${agentKey}`);
+  }
+  const agent = readKeyAddress(home, agentKey);
+  const { chainId, market } = client;
+  const definitionHash = (await loadQueries()).proofs.definitionHash(definition);
+  const dataset = datasetIdOf(provider, definitionHash);
+  const account = await context.account(agentKey);
+  try {
+    await initDomain({ dataDir: dataProviderDataFolder(home), account, chainId, market, provider, definition });
+  } catch (error) {
+    // A running agent locks the database, which only needs writing for a new dataset.
+    const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
+    if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
+  }
+  const offers = mergeOffers(known?.offers ?? [], dataset, given, options);
+  const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };
+  const profile = await signDomainProfile(named, client.account, { chainId, market });
+  const settings: DataProviderSettings = {
+    ...known,
+    listen: resolveListenAddress(context, known?.listen, options),
+    health: resolveHealthAddress(context, known?.health, options),
+    prover,
+    version: 1,
+    provider,
+    agentKey,
+    name: options.name,
+    profile: encodeProfile(profile),
+    offers,
+  };
+  const settingsFile = writeDataProviderSettings(home, settings);
+  safeWriteFile(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);
+
+  const planned = [
+    await planDataset(client, { dataset, definition: definitionHash, grace, agent, signal }),
+    await planAuthorization(client, agent, token, settings.offers, lifetime, reserve, signal),
+  ];
+  const transactionsToSend = planned.filter((transaction) => transaction !== undefined);
+  return { files: { provider, agent, dataset, settings: settingsFile }, transactionsToSend };
+}

@@ -1,0 +1,74 @@
+import type { Command } from "commander";
+import type { Context } from "../framework/context.ts";
+import { parsePort } from "../input/ports.ts";
+
+export type InitOptions = {
+  readonly name: string;
+  readonly verifier?: readonly string[];
+  readonly price?: string;
+  readonly bond?: string;
+  readonly window?: string;
+  readonly grace: string;
+  readonly agentKey?: string;
+  readonly valid: string;
+  readonly reserve?: string;
+  readonly host?: string;
+  readonly port?: string;
+  readonly healthPort?: string;
+  readonly prover?: string;
+  readonly ceremony?: string;
+  readonly token?: string;
+};
+
+/** Defaults for a new data provider. Later runs keep the saved value unless the option is given again. */
+export const defaults = {
+  window: "1h",
+  agentKey: "domain-agent",
+  host: "127.0.0.1",
+  port: "7500",
+} as const;
+
+export function withDataProviderOptions(command: Command): Command {
+  return command
+    .option(
+      "--verifier <circuit=address...>",
+      "contracts that check the proofs, by kind of question (default: the network's)",
+    )
+    .option("--ceremony <folder>", "the key ceremony that made them, on a real chain (default: no change)")
+    .option("--price <amount>", "price of an answer (default: 1, or no change)")
+    .option("--bond <amount>", "what you lose if you don't answer in time (default: 1, or no change)")
+    .option("--window <duration>", "time to answer (default: 1h, or no change)")
+    .option("--grace <duration>", "how long people may still ask about older data. You can't change this later", "1h")
+    .option("--agent-key <name>", "name of the server's key (default: domain-agent)")
+    .option("--valid <duration>", "how long the server may sign for you", "90d")
+    .option("--reserve <amount>", "part of your balance the server can never use (default: no change)")
+    .option("--prover <path>", "rapidsnark's prover, which is faster, or built-in (default: no change)")
+    .option(
+      "--host <address>",
+      "address to listen on. Put a proxy with TLS in front (default: 127.0.0.1, or no change)",
+    )
+    .option("--port <number>", "port, or 0 for any free one (default: 7500, or no change)");
+}
+
+export function resolveHealthAddress({ output }: Context, known: unknown, { healthPort }: InitOptions): unknown {
+  if (healthPort === undefined) return known ?? { host: defaults.host, port: 0 };
+  return {
+    host: defaults.host,
+    ...(known as object | undefined),
+    port: parsePort(output, healthPort, "--health-port"),
+  };
+}
+
+/** The saved listen address, overridden by the options. */
+export function resolveListenAddress(
+  { output }: Context,
+  known: unknown,
+  { host, port }: InitOptions,
+): { readonly host: string; readonly port: number } {
+  const before = { host: defaults.host, port: Number(defaults.port), ...(known as object | undefined) };
+  return {
+    ...before,
+    ...(host === undefined ? {} : { host }),
+    ...(port === undefined ? {} : { port: parsePort(output, port, "--port") }),
+  };
+}

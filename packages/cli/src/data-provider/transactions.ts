@@ -1,0 +1,99 @@
+import {
+  authorizeAgent,
+  getAgentReserve,
+  getAuthorization,
+  type MarketClient,
+  readDataset,
+  registerDataset,
+  setAgentReserve,
+  setPublisher,
+} from "@quorate/sdk";
+import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
+import type { Token } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import type { OfferSettings } from "./settings.ts";
+
+/** A transaction that still has to be sent. */
+export type PlannedTransaction = { readonly description: string; send(): Promise<{ readonly hash: Hex }> };
+
+export function sendAll(context: Context, transactionsToSend: readonly PlannedTransaction[]): Promise<readonly Hex[]> {
+  return context.sending(async () => {
+    const hashes: Hex[] = [];
+    for (const transaction of transactionsToSend) {
+      context.output.progress(`waiting for the chain to ${transaction.description}`);
+      hashes.push((await transaction.send()).hash);
+    }
+    return hashes;
+  });
+}
+
+/** The transaction that registers a dataset or makes the agent its publisher, unless both are done. */
+export async function planDataset(
+  client: MarketClient,
+  {
+    dataset,
+    definition,
+    grace,
+    agent,
+    signal,
+  }: {
+    readonly dataset: Hex;
+    readonly definition: Parameters<typeof registerDataset>[1]["definition"];
+    readonly grace: number;
+    readonly agent: Address;
+    readonly signal: AbortSignal;
+  },
+): Promise<PlannedTransaction | undefined> {
+  const registered = await readDataset(client, { dataset });
+  if (isAddressEqual(registered.provider, zeroAddress)) {
+    return {
+      description: "register your dataset",
+      send: () => registerDataset(client, { definition, grace, publisher: agent, signal }),
+    };
+  }
+  if (isAddressEqual(registered.publisher, agent)) return undefined;
+  return {
+    description: "let the agent publish your dataset",
+    send: () => setPublisher(client, { dataset, publisher: agent, signal }),
+  };
+}
+
+/** The transaction that lets the agent sign quotes with the offered bonds, unless it already can. */
+export async function planAuthorization(
+  client: MarketClient & { readonly account: { readonly address: Address } },
+  agent: Address,
+  token: Token,
+  offers: readonly OfferSettings[],
+  lifetime: number,
+  reserve: bigint | undefined,
+  signal: AbortSignal,
+): Promise<PlannedTransaction | undefined> {
+  const mine = offers.filter((offer) => isAddressEqual(offer.token as Address, token.address));
+  const maxBondPerSeat = mine.reduce((max, { bond }) => (BigInt(bond) > max ? BigInt(bond) : max), 0n);
+  const minCommitWindow = Math.min(...mine.map(({ window }) => window), 2 ** 32 - 1);
+  const { timestamp } = await client.public.getBlock();
+  const now = Number(timestamp);
+  const found = await getAuthorization(client, { provider: client.account.address, agent, token: token.address });
+  const isEnough =
+    found.validUntil >= now + lifetime / 2 &&
+    found.maxBondPerSeat >= maxBondPerSeat &&
+    found.minCommitWindow <= minCommitWindow;
+  if (isEnough || mine.length === 0) {
+    const which = { provider: client.account.address, agent, token: token.address };
+    if (reserve === undefined || (await getAgentReserve(client, which)) === reserve) return undefined;
+    return {
+      description: `keep ${token.format(reserve)} in reserve`,
+      send: () => setAgentReserve(client, { agent, token: token.address, reserve, signal }),
+    };
+  }
+  const what = {
+    agent,
+    token: token.address,
+    maxBondPerSeat,
+    minCommitWindow,
+    validUntil: now + lifetime,
+    ...(reserve === undefined ? {} : { reserve }),
+    signal,
+  };
+  return { description: `let the agent ${agent} sign for you`, send: () => authorizeAgent(client, what) };
+}
