@@ -32,7 +32,7 @@ const groups: Readonly<Record<string, Group>> = {
     async () => (await import("./commands/program.ts")).programCommand,
   ],
   package: [
-    "write a program of your own: start, build, try",
+    "create, build and test your own program",
     async () => (await import("./commands/package.ts")).packageCommand,
   ],
   provider: [
@@ -41,19 +41,19 @@ const groups: Readonly<Record<string, Group>> = {
     "node",
   ],
   query: [
-    "ask a yes/no question about someone's records",
+    "ask zero-knowledge queries about a person's records",
     async () => (await import("./commands/query.ts")).queryCommand,
   ],
   subject: [
-    "see your records, approve questions about you",
+    "view your records, and consent to queries about you",
     async () => (await import("./commands/subject.ts")).subjectCommand,
   ],
   "data-provider": [
-    "answer questions about records you hold",
+    "answer zero-knowledge queries about records you hold",
     async () => (await import("./commands/data-provider.ts")).dataProviderCommand,
     "sqlite",
   ],
-  account: ["manage your keys and money", async () => (await import("./commands/account.ts")).accountCommand],
+  account: ["manage your keys and funds", async () => (await import("./commands/account.ts")).accountCommand],
   trust: ["choose which providers may read your data", async () => (await import("./commands/trust.ts")).trustCommand],
   network: [
     "choose a chain and market, or deploy your own",
@@ -70,12 +70,15 @@ const groups: Readonly<Record<string, Group>> = {
     "node",
   ],
   migrate: [
-    "move your servers' data to PostgreSQL, or back",
+    "move your servers' data to PostgreSQL or back",
     async () => (await import("./commands/migrate.ts")).migrateCommand,
     "sqlite",
   ],
-  devnet: ["try everything here with test money", async () => (await import("./commands/devnet.ts")).devnetCommand],
-  check: ["check a result that someone shows you", async () => (await import("./commands/check.ts")).checkCommand],
+  devnet: [
+    "run a local Hardhat market with test tokens",
+    async () => (await import("./commands/devnet.ts")).devnetCommand,
+  ],
+  check: ["verify a job's certificate", async () => (await import("./commands/check.ts")).checkCommand],
 };
 
 /** Former names of groups, which keep working. */
@@ -96,7 +99,7 @@ const portableCommands: ReadonlySet<string> = new Set(
  */
 export async function createProgram(print: (text: string) => void, argv?: readonly string[]): Promise<Command> {
   const program = new Command("quorate")
-    .description("Run a program on several providers, and pay those whose answers match.")
+    .description("Escrowed compute jobs and zero-knowledge queries on EVM chains.")
     .version(version)
     .option("--home <folder>", "state folder, with your keys, jobs and settings (default: QUORATE_HOME or ~/.quorate)")
     .option("--network <name>", "network to use (default: the one chosen with quorate network use)")
@@ -105,7 +108,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
       "--passphrase-file <file>",
       "file with the key's passphrase in its first line (default: QUORATE_PASSPHRASE, or you're asked)",
     )
-    .option("--json", "print one line of JSON, and everything else on standard error", false)
+    .option("--json", "print the result as one line of JSON, and everything else on standard error", false)
     .configureHelp({
       showGlobalOptions: true,
       subcommandTerm: (command) => new Help().subcommandTerm(command).replace(/\|\S+/, ""),
@@ -113,7 +116,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     .configureOutput({ writeOut: print, writeErr: print, outputError: () => {} })
     .addHelpText(
       "after",
-      "\nExit codes: 0 done, 2 wrong command or file, 3 try again later, 4 refused by a rule, 5 no result, 130 stopped, 1 a bug.",
+      "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no result, 130 stopped, 1 a bug.",
     );
   for (const [name, [about, load, needs]] of Object.entries(groups)) {
     const group = program.command(name).description(about);
@@ -130,8 +133,8 @@ export async function createProgram(print: (text: string) => void, argv?: readon
   for (const command of backupCommands()) program.addCommand(command);
   program
     .command("completion")
-    .description("let your shell complete commands and options")
-    .addArgument(new Argument("<shell>", "shell that reads it").choices(SHELLS))
+    .description("print a shell completion script")
+    .addArgument(new Argument("<shell>", "your shell").choices(SHELLS))
     .action(async (shell: Shell) => print(completionScript(await createProgram(print), shell)));
   configureSubcommands(program, "quorate");
   return program;

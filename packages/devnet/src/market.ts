@@ -247,7 +247,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     });
     await Promise.all(providers.map((provider) => waitForLine(provider.process(), "ready", START_TIMEOUT_MS)));
 
-    onStep("starting the customer");
+    onStep("starting the requester");
     const config: RequesterConfig = {
       rpc,
       chainId: deployment.chainId,

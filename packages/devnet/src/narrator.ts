@@ -141,7 +141,7 @@ export function createNarrator(
 
   function moneyLines(flow: MoneyFlow, carrier: string): string[] {
     const lines = [
-      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement fee to ${carrier} + ${money(flow.refunded)} back to the customer`,
+      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement fee to ${carrier} + ${money(flow.refunded)} back to the requester`,
     ];
     if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} in bonds lost for being late`);
     if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} in bonds on hold`);

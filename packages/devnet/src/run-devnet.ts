@@ -57,7 +57,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   try {
     nameOf = market.nameOf;
     narrator.step(
-      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} providers and one customer, each in its own process`,
+      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} providers and one requester, each in its own process`,
     );
     let failure: unknown;
     // Someone may already be using the market, so a failed scenario doesn't stop it.
@@ -117,7 +117,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         narrator.say(`  domain       ${url} (${name}, ${address})`);
       }
       for (const { name, code, file } of services?.visitors ?? []) {
-        narrator.say(`  enrolment    ${code} for ${name}, whose ID details are in ${file}`);
+        narrator.say(`  enrollment   ${code} for ${name}, whose ID details are in ${file}`);
       }
       if (queries !== undefined && services !== undefined) {
         const { settings, file } = queries.writeSiteSettings(market, services, web?.url);

@@ -68,7 +68,7 @@ async function runScenario(
     }
   });
   if (scenario.mishap?.kind === "garbage-key") {
-    narrator.mishap(`the customer sends ${getProvider(market, scenario.mishap.organization).name} a broken key`);
+    narrator.mishap(`the requester sends ${getProvider(market, scenario.mishap.organization).name} a broken key`);
   }
   try {
     requester.send({ type: "run", story: scenario });

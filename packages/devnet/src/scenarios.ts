@@ -59,7 +59,7 @@ export const scenarios: readonly Scenario[] = [
     name: "caught",
     title: "Two of three providers must agree, and one of them lies",
     explanation:
-      "Five providers make offers, and the customer takes the three cheapest. One gives a wrong answer. The other two agree, so " +
+      "Five providers make offers, and the requester takes the three cheapest. One gives a wrong answer. The other two agree, so " +
       "its bond is put on hold and it's on probation. They sign their answers together, so the whole job takes two transactions.",
     program: "stock-volatility",
     offers: 5,
@@ -84,7 +84,7 @@ export const scenarios: readonly Scenario[] = [
     name: "unreadable",
     title: "One provider can't decrypt the job, and isn't blamed",
     explanation:
-      "The customer sends one provider a broken key. It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
+      "The requester sends one provider a broken key. It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
     program: "stock-volatility",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 0 },

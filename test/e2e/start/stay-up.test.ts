@@ -60,7 +60,7 @@ async function runTutorial(name: "first-job" | "first-query"): Promise<string> {
 
 test("a killed market leaves no process behind; the next one starts clean, runs both tutorials, refuses a second market, and ends on Ctrl-C", async () => {
   const killed = start("--port", String(await freePorts(6)));
-  await until(() => /starting the customer/.test(killed.text()), { timeoutMs: 240_000 });
+  await until(() => /starting the requester/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
   await killed.exit;
   await until(() => processesOf(market).length === 0, { timeoutMs: 30_000 });

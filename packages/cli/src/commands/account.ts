@@ -10,7 +10,7 @@ const funds = () => import("../account/funds.ts");
 export function accountCommand(command: Command): void {
   command
     .command("new <name>")
-    .description("make a new key, encrypted with a passphrase")
+    .description("create a key, encrypted with a passphrase")
     .action(
       action(async (context, name: string) => {
         const address = await context.createKey(name);
@@ -80,29 +80,29 @@ export function accountCommand(command: Command): void {
 
   command
     .command("show [address]")
-    .description("show balances and track record, of your key, another key of yours or any address")
+    .description("show the balances and track record of your key, another key or any address")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(lazyAction(async () => (await funds()).showAccount));
 
   command
     .command("deposit <amount>")
-    .description("pay money into a market")
+    .description("deposit tokens into a market")
     .option("--market <name>", "jobs or queries. Each has its own balance", "jobs")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
-    .option("--for <address>", "pay in for another account")
+    .option("--for <address>", "credit the deposit to another account")
     .action(lazyAction(async () => (await funds()).deposit));
 
   command
     .command("withdraw <amount>")
-    .description("take money out of a market. Write all for everything available")
+    .description("withdraw tokens from a market. Use all for everything available")
     .option("--market <name>", "jobs or queries. Each has its own balance", "jobs")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
-    .option("--to <address>", "who gets it (default: your wallet)")
+    .option("--to <address>", "recipient (default: your wallet)")
     .action(lazyAction(async () => (await funds()).withdrawFunds));
 
   command
     .command("claim <number>")
-    .description("get back bonds that were on hold, once the probation is over")
+    .description("reclaim quarantined bonds after probation ends")
     .option("--provider <address>", "provider (default: your key)")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(lazyAction(async () => (await funds()).claim));

@@ -23,7 +23,7 @@ export function backupCommands(): Command[] {
       ),
     new Command("restore")
       .argument("<folder>", "folder made by quorate backup")
-      .description("bring back your keys, jobs and settings into a new folder")
+      .description("restore your keys, jobs and settings into a new state folder")
       .action(
         action(async ({ home, output }, folder: string) => {
           const { restoreState } = await import("@quorate/service");

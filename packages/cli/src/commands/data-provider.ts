@@ -27,10 +27,10 @@ export function dataProviderCommand(command: Command): void {
   importCommand(command);
 
   withIdentityOptions(command.command("register <reference>"))
-    .description("register a person who showed you an ID, and make their code")
+    .description("register a person whose ID you checked, and create their enrollment code")
     .option("--code-life <duration>", "how long the code is valid", "7d")
     .option("--correct", "correct the ID details: they have a new ID, or there was a typo")
-    .option("--new", "it's another person, though a reference looks similar")
+    .option("--new", "register a new person, even if an existing reference looks similar")
     .action(
       action(async (context, reference: string, options: RegisterOptions) => {
         const papers = parseIdentityDocument(options);
@@ -76,7 +76,7 @@ export function dataProviderCommand(command: Command): void {
 
   command
     .command("publish")
-    .description("publish changes. A running server does it by itself")
+    .description("publish the dataset's new Merkle root. A running server does this automatically")
     .action(
       action(async (context) => {
         const { publishOnce } = await loadDataProvider();
@@ -105,7 +105,7 @@ export function dataProviderCommand(command: Command): void {
 
   command
     .command("start")
-    .description("answer questions until Ctrl-C. The log is JSON on standard error")
+    .description("answer queries until Ctrl-C, with JSON logs on standard error")
     .action(action(start));
   installCommand(command).action(
     action((context, options: InstallOptions) =>
@@ -115,7 +115,7 @@ export function dataProviderCommand(command: Command): void {
 
   command
     .command("status")
-    .description("show records, people, questions, and what needs your attention")
+    .description("show records, people, queries, and what needs your attention")
     .action(
       action(async (context) => {
         const { domainStatus } = await loadDataProvider();
@@ -143,8 +143,8 @@ export function dataProviderCommand(command: Command): void {
   command
     .command("audit")
     .description("list who asked what, when, and how it ended")
-    .option("--subject <reference>", "only questions about this person")
-    .option("--since <date>", "only questions since this day, YYYY-MM-DD")
+    .option("--subject <reference>", "only queries about this person")
+    .option("--since <date>", "only queries since this day, YYYY-MM-DD")
     .action(
       action(async (context, options: { subject?: string; since?: string }) => {
         // Midnight in the user's time zone.

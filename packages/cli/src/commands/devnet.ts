@@ -21,11 +21,11 @@ type DevnetOptions = {
 export function devnetCommand(command: Command): void {
   const start = command
     .command("start", { isDefault: true })
-    .description("start a test market with providers, until Ctrl-C")
-    .option("--port <number>", "port of the chain. The other parts take the next five", "8545")
-    .option("--folder <folder>", "folder for keys, data and logs. A new start replaces it", ".quorate/devnet")
+    .description("run a local chain, relays and providers until Ctrl-C")
+    .option("--port <number>", "the chain's RPC port. The other services use the next five", "8545")
+    .option("--folder <folder>", "folder for keys, data and logs. Each start replaces it", ".quorate/devnet")
     .option("--block-time <ms>", "milliseconds between blocks", "1000")
-    .option("--once", "stop after the example jobs and questions, with an error if one went wrong");
+    .option("--once", "stop after the demo scenarios, with an error if one fails");
   addRenamedOption(start, new Option("--no-demo", "skip the demo scenarios"), "--no-stories", "demo").action(
     action(async ({ output, signal }, options: DevnetOptions) => {
       const port = parsePorts(options.port, "--port", 6);
@@ -49,8 +49,8 @@ export function devnetCommand(command: Command): void {
   );
   command
     .command("fund [address]")
-    .description("get test dollars and gas money on the test market")
-    .option("--amount <amount>", "test dollars", "1000")
+    .description("get test tokens and ether on the local market")
+    .option("--amount <amount>", "amount of test tokens", "1000")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, address: string | undefined, options: { amount: string; token?: string }) => {

@@ -12,27 +12,27 @@ const VERBOSE = ["--verbose", "show every offer, address and transaction"] as co
 /** `quorate job`: from a program to a verified result. */
 export function jobCommand(command: Command): void {
   withOutOptions(withPackageOptions(command.command("preview <program>")))
-    .description("try a program here for free, just as providers will run it")
+    .description("run a program locally for free, as providers would")
     .action(lazyAction(async () => (await import("../job/result.ts")).previewJob));
 
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>"))))
-    .description("encrypt program and data, and ask providers for offers")
+    .description("encrypt the program and data, and ask providers for offers")
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).requestJob));
 
   withSecondPanelOptions(
     withOutOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
   )
-    .description("do it all in one go: try, request, pay, wait, get the result")
+    .description("run a whole job: preview, request, pay, wait and get the result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
-    .option("--no-preview", "skip the free try, and the check of the result against it")
+    .option("--no-preview", "skip the local preview, and comparing the result with it")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).runProgram));
 
   withOutOptions(command.command("resume <job>"))
-    .description("continue a stopped job run, up to its result")
+    .description("resume an interrupted job run, and get its result")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
@@ -40,18 +40,18 @@ export function jobCommand(command: Command): void {
 
   command
     .command("list")
-    .description("list your jobs with their stage and cost, also without a network")
+    .description("list your jobs with their stage and cost. Works offline")
     .action(lazyAction(async () => (await import("../job/list.ts")).listJobs));
 
   command
     .command("offers <job>")
-    .description("show a job's offers, and which ones count")
+    .description("show a job's offers, and which are eligible")
     .option("--wait <duration>", "how long to wait for offers", "20s")
     .action(lazyAction(async () => (await steps()).showOffers));
 
   command
     .command("open <job>")
-    .description("choose providers, pay into the contract, and start the job")
+    .description("choose providers, pay into escrow and start the job")
     .option("--wait <duration>", "how long to wait for offers", "2m")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
@@ -68,23 +68,23 @@ export function jobCommand(command: Command): void {
     .description("get the result and check it against the chain")
     .option(
       "--wait <duration>",
-      "how long to wait for the result before computing it here (default: 1m, or 15s after a local run)",
+      "how long to wait for the result before computing it locally (default: 1m, or 15s after a local run)",
     )
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).fetchResult));
 
   command
     .command("certify <job>")
-    .description("let others check a result, with quorate check FILE")
+    .description("create a certificate that others can verify with quorate check")
     .option("--show <what>", "what others see: result, program or everything (default: result; a terminal asks)")
-    .option("--title <text>", "what the result is about. Checkers show it as your own, unchecked text")
-    .option("--out <file>", "write it to a file")
+    .option("--title <text>", "what the result is about. Verifiers show it as your unverified claim")
+    .option("--out <file>", "file for the certificate")
     .action(lazyAction(async () => (await runs()).certifyJob));
 
   withSecondPanelOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("repeat <program>")))))
     .description("run a program for each month, week or day, and publish the results")
     .requiredOption("--publish <folder>", "folder for the page with all results")
-    .requiredOption("--budget <amount>", "the most one period may cost, with all attempts")
+    .requiredOption("--budget <amount>", "maximum cost per period, including retries")
     .option("--every <period>", "month, week or day", "month")
     .option("--from <day>", "a day in the first period (default: today)")
     .option("--show <what>", "what others see: result, program or everything (default: result)")
@@ -98,23 +98,23 @@ export function jobCommand(command: Command): void {
 
   const map = command.command("map [program]");
   withSecondPanelOptions(withRequestOptions(withPackageOptions(map)))
-    .description("run a program for each line of a table, or for each file")
+    .description("run a program once per table row or file")
     .requiredOption("--out <folder>", "folder for the results. Run the same command again to continue")
-    .option("--resume", "continue the last run, as it was started")
+    .option("--resume", "resume the last run with its original options")
     .option("--retry", "keep the results in --out, and run only the tasks that failed")
     .option(
       "--each <table>",
-      "table whose lines are the tasks, or a folder or pattern for files, such as 'scans/*.txt'",
+      "table with one task per row, or a folder or glob with one task per file, such as 'scans/*.txt'",
     )
-    .option("--each-file <file...>", "files that are the tasks")
+    .option("--each-file <file...>", "files to run as one task each")
     .option("--per-job <n>", "tasks in one job (default: as many as fit, up to 100)")
-    .option("--check <percent>", "share of jobs to run again here, at random (default: 10)")
+    .option("--check <percent>", "share of jobs to spot-check locally (default: 10)")
     .option("--wait <duration>", "how long to wait for offers", "2m")
-    .option("--no-preview", "skip the free try")
+    .option("--no-preview", "skip the local preview")
     .option("-y, --yes", "start without asking first")
     .addHelpText(
       "after",
-      "\nA task gets the cells of its line as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
+      "\nA task gets the cells of its row as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
   // With --resume, the required options come from the saved run.
@@ -124,6 +124,6 @@ export function jobCommand(command: Command): void {
 
   command
     .command("settle <job>")
-    .description("finish a job that others left unfinished on the chain")
+    .description("settle a job on chain if no one else has")
     .action(lazyAction(async () => (await steps()).settleJob));
 }

@@ -25,13 +25,13 @@ type Server = Holdings & { readonly server: "provider" | "data provider" | "rela
 /** `quorate migrate`: moves the servers' data to PostgreSQL and back. */
 export function migrateCommand(command: Command): void {
   command
-    .requiredOption("--to <where>", "postgres://user@host/database, or sqlite for the way back")
+    .requiredOption("--to <where>", "postgres://user@host/database, or sqlite to move back")
     .option("--data <folder>", "move just this data folder (default: those of your provider, data provider and relay)")
     .option(
       "--blocks <url>",
       "S3 bucket for a relay's blocks, with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION",
     )
-    .option("--name <name>", "keeps it apart from other data in the same database")
+    .option("--name <name>", "name that separates this data from other data in the same database")
     .option("--force", "with --to sqlite: if PostgreSQL or the bucket has lost data, continue with this machine's copy")
     .action(action(migrate));
 }

@@ -12,9 +12,9 @@ export function networkCommand(command: Command): void {
   withChain(command.command("add <name>"))
     .description("add a network, or change its settings")
     .option("--file <file>", "network file from whoever deployed the market. Its contracts are checked")
-    .option("--chain-id <id>", "chain id (default: what the first endpoint says)")
-    .option("--market <address>", "address of the JobMarket (default: the known one of the chain)")
-    .option("--query-market <address>", "address of the QueryMarket (default: the known one of the chain)")
+    .option("--chain-id <id>", "chain ID (default: from the first RPC endpoint)")
+    .option("--market <address>", "address of the JobMarket (default: the chain's known deployment)")
+    .option("--query-market <address>", "address of the QueryMarket (default: the chain's known deployment)")
     .option(
       "--verifier <circuit=hash...>",
       "code hashes of more verifiers to accept. Compare them with the published ones first",
@@ -23,12 +23,12 @@ export function networkCommand(command: Command): void {
       "--verification-key <circuit=file...>",
       "published keys of such verifiers, by circuit or code hash: proofs are checked against them",
     )
-    .option("--relay <url...>", "relays")
+    .option("--relay <url...>", "relay URLs")
     .option("--beacon-relay <url...>", "relays of the drand beacon, for draws (default: its public ones)")
-    .option("--from-block <number>", "block of the deployment (default: detected)")
+    .option("--from-block <number>", "the market's deployment block (default: detected)")
     .option(
       "--agreement <number>",
-      "nodes that must agree when your money or data is at stake (default: 2). Use 1 if the node is yours",
+      "RPC endpoints that must agree when your money or data is at stake (default: 2). Use 1 if the node is yours",
     )
     .action(
       action(async (context, name: string, options: NetworkOptions) => {
@@ -79,9 +79,9 @@ export function networkCommand(command: Command): void {
     );
 
   withChain(command.command("deploy [name]"))
-    .description("put a new market on a chain, and write the file that others join it with")
-    .option("--ceremony <folder>", "closed key ceremony, for questions (default: jobs only)")
-    .option("--relay <url...>", "where others will reach the relays")
+    .description("deploy a new market, and write its network file for others to join")
+    .option("--ceremony <folder>", "finished trusted setup ceremony, needed for queries (default: jobs only)")
+    .option("--relay <url...>", "public URLs of the relays")
     .option("--start-relay <port>", "then run a relay on this machine until Ctrl-C")
     .option("--public-rpc <url...>", PUBLIC_RPC)
     .option("--out <file>", "network file to write (default: NAME.network.json)")
@@ -94,7 +94,7 @@ export function networkCommand(command: Command): void {
 
   command
     .command("deploy-draws [name]")
-    .description("put the draw registry on a network's chain, if it isn't there. Otherwise the first draw does it")
+    .description("deploy the draw registry if it's missing. Otherwise the first draw deploys it")
     .action(
       action(async (typed, name: string | undefined) => {
         const { deployRegistry } = await import("../network/draw-registry.ts");
@@ -106,7 +106,7 @@ export function networkCommand(command: Command): void {
 
   command
     .command("export [name]")
-    .description("print the file that others join your network with")
+    .description("print the network file for others to join")
     .option("--public-rpc <url...>", PUBLIC_RPC)
     .option("--web", "print the web app's config.json instead")
     .action(
@@ -124,8 +124,8 @@ export function networkCommand(command: Command): void {
 
   command
     .command("verify-bytecode [name]")
-    .description("check that the network's contracts are those of this version")
-    .option("--rpc <url...>", "nodes to ask (default: the network's)")
+    .description("verify that the network's contracts match this version")
+    .option("--rpc <url...>", "JSON-RPC URLs to check against (default: the network's)")
     .action(
       action(async (context, name: string | undefined, { rpc }: Pick<NetworkOptions, "rpc">) => {
         const { describeUnconfirmed, verifyBytecode } = await import("../network/verify.ts");
@@ -158,13 +158,13 @@ function switchNetwork(context: Context, network: string | undefined): Context {
 
 function withChain(command: Command): Command {
   return command
-    .option("--rpc <url...>", "nodes of the chain (JSON-RPC)")
-    .option("--rpc-batch <calls>", "most calls your nodes accept in one request (default: detected)")
-    .option("--rpc-rate <calls>", "most calls they accept per second (default: detected)")
-    .option("--rpc-blocks <blocks>", "most blocks they search for events at once (default: detected)")
+    .option("--rpc <url...>", "JSON-RPC URLs")
+    .option("--rpc-batch <calls>", "maximum calls per RPC batch (default: detected)")
+    .option("--rpc-rate <calls>", "maximum RPC calls per second (default: detected)")
+    .option("--rpc-blocks <blocks>", "maximum block range per log query (default: detected)")
     .option("--founding-provider <name=address...>", 'providers that newcomers trust by default, or "none"')
-    .option("--confirmations <number>", "blocks after which an event is acted on")
-    .option("--max-fee <gwei>", "highest gas fee you'll sign (default: by the chain, 200 if it isn't known)")
+    .option("--confirmations <number>", "blocks to wait before acting on an event")
+    .option("--max-fee <gwei>", "maximum fee per gas (default: depends on the chain, 200 for an unknown one)")
     .option(
       "--token <tokens>",
       "symbols or addresses, such as USDC,DAI. Amounts are in the first unless you name another",

@@ -50,10 +50,8 @@ export function packageCommand(command: Command): void {
 
   command
     .command("build [path]")
-    .description(
-      `make the program of a folder as its ${PROJECT_FILE} says, or one file of a .js or .ts and its imports`,
-    )
-    .option("--out <file>", "of a single file: where it goes (default: its name with .bundle.js)")
+    .description(`build a project from its ${PROJECT_FILE}, or bundle a .js or .ts file with its imports`)
+    .option("--out <file>", "bundle output path for a single file (default: its name with .bundle.js)")
     .action(
       action(async ({ output }, path: string = ".", { out }: { readonly out?: string }) => {
         const { buildProject, bundleProgram } = await import("../package/build-program.ts");
@@ -70,7 +68,7 @@ export function packageCommand(command: Command): void {
 
   command
     .command("run [folder]")
-    .description("run the program here for free, and compare the result with the expected one")
+    .description("run the program locally for free, and compare the result with the expected one")
     .option("--out <file>", "write the result to a file")
     .action(
       action(async (context, folder: string = ".", options: { readonly out?: string }) => {

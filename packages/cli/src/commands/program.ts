@@ -29,7 +29,7 @@ export function programCommand(command: Command): void {
   command
     .command("show <program>")
     .description("show what a program does, what it needs, and an example")
-    .option("--source", "print the program itself")
+    .option("--source", "print the program's source")
     .action(
       action(async ({ output, home }, name: string, options: { readonly source?: boolean }) => {
         const program = await findAnyProgram(home, name);

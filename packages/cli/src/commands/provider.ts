@@ -27,25 +27,25 @@ const MAX_SEARCHED_JOBS = 100_000;
 export function providerCommand(command: Command): void {
   withGuidedOptions(command.command("setup"))
     .description("become a provider, step by step. Run it again to see what's missing")
-    .option("--name <text>", "name that customers see")
+    .option("--name <text>", "name that requesters see")
     .option("--price <amount>", "your price for a job")
-    .option("--max-bond <amount>", "highest bond for a job (default: 200, or four times your price if that's more)")
-    .option("--founding-provider <name=address...>", "providers a new policy knows (default: the network's)")
+    .option("--max-bond <amount>", "maximum bond per job (default: 200, or four times your price if that's more)")
+    .option("--founding-provider <name=address...>", "founding providers for a new policy (default: the network's)")
     .action(action(setup));
   command
     .command("init")
-    .description("write a provider's files: profile, rules and server key")
-    .requiredOption("--name <text>", "name that customers see")
+    .description("create a provider's profile, policy and agent key")
+    .requiredOption("--name <text>", "name that requesters see")
     .option("--url <url>", "your site, which proves the name with /.well-known/quorate.json")
-    .option("--agent-key <name>", "name of the server's key", "agent")
+    .option("--agent-key <name>", "name of the agent's key", "agent")
     .option("--price <amount>", "your price for a job, in a new policy (default: 1)")
-    .option("--max-bond <amount>", "highest bond for a job, in a new policy (default: 100)")
+    .option("--max-bond <amount>", "maximum bond per job, in a new policy (default: 100)")
     .option("--health-port <port>", "port of /health, /ready and /metrics on 127.0.0.1, or 0 for any free one", "0")
-    .option("--force", "write the settings again. Keys and policy stay")
+    .option("--force", "rewrite the settings, keeping the keys and policy")
     .action(action(init));
   command
     .command("deposit <amount>")
-    .description("pay in money for bonds")
+    .description("deposit tokens for bonds")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, amount: string, options: { token?: string }) => {
@@ -64,7 +64,7 @@ export function providerCommand(command: Command): void {
   command.addCommand(agentCommand());
   command
     .command("start")
-    .description("take jobs until Ctrl-C. The log is JSON on standard error")
+    .description("take jobs until Ctrl-C, with JSON logs on standard error")
     .action(action(start));
   command.command("stop").description("stop taking jobs").action(action(stop));
   installCommand(command).action(
@@ -80,7 +80,7 @@ export function providerCommand(command: Command): void {
   command
     .command("earnings")
     .description("show what you earned and paid, by week")
-    .option("--csv <file>", "also write it as a table for spreadsheets")
+    .option("--csv <file>", "also write the table as CSV")
     .action(action(earnings));
   command
     .command("list")
@@ -89,7 +89,7 @@ export function providerCommand(command: Command): void {
     .action(action(list));
   command
     .command("explain <job>")
-    .description("say what happened in a job, and why you were paid or not")
+    .description("explain what happened in a job, and why you were or weren't paid")
     .action(
       action(async (context, job: string) => {
         const { home, output } = context;
@@ -123,6 +123,6 @@ export function providerCommand(command: Command): void {
     );
   command
     .command("would-take <request>")
-    .description("say if your policy would take a request, by job ID or file")
+    .description("check whether your policy would take a request, by job ID or file")
     .action(action(wouldTake));
 }

@@ -37,14 +37,16 @@ type AskOptions = StatementOptions &
 /** `quorate query`: from a statement about a person to a receipt. */
 export function queryCommand(command: Command): void {
   withIdentityOptions(withStatementOptions(command.command("ask [query]")))
-    .description("write a question and ask the person. With their --consent, pay and ask the provider")
-    .option("--url <url>", "web address of the data provider")
+    .description(
+      "draft a query and request the subject's consent. With --consent, pay and send it to the data provider",
+    )
+    .option("--url <url>", "the data provider's URL")
     .option("--dataset <id>", "dataset, if the provider has several")
-    .option("--subject <file>", "card of the person, from quorate subject card")
+    .option("--subject <file>", "the subject's card, from quorate subject card")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--max-price <amount>", "maximum price")
     .option("--asker-name <text>", "your name, as the person sees it")
-    .option("--label <text>", "your name for the question, only you see it")
+    .option("--label <text>", "private label for the query")
     .option("--out <file>", "file for the request (default: standard output)")
     .option("--consent <file>", "file with the person's consent")
     .option("-y, --yes", "pay without asking first")
@@ -57,7 +59,7 @@ export function queryCommand(command: Command): void {
 
   command
     .command("status [query]")
-    .description("show the status of your questions")
+    .description("show the status of your queries")
     .action(
       action(async (context, query: string | undefined) => {
         const { sdk } = await loadQueries();
@@ -84,9 +86,9 @@ export function queryCommand(command: Command): void {
 
   command
     .command("answer <query>")
-    .description("wait for the answer, or get your money back if none comes")
+    .description("wait for the answer, or get a refund if none comes")
     .option("--wait <duration>", "how long to wait (default: until it's answered or late)")
-    .option("--without-proof", "accept an answer even if no node has its proof any more")
+    .option("--without-proof", "accept an answer even if no RPC endpoint still has its proof")
     .action(
       action(async (context, query: string, options: AnswerOptions) => {
         await answer(context, findQueryId(context, query), options);
@@ -95,9 +97,9 @@ export function queryCommand(command: Command): void {
 
   command
     .command("receipt <query>")
-    .description("make a receipt, to show others the answer")
+    .description("create a receipt that proves the answer to others")
     .option("--out <file>", "file for the receipt (default: standard output)")
-    .option("--challenge <text>", "phrase from whoever checks it, signed to prove you asked")
+    .option("--challenge <text>", "the verifier's challenge, which you sign to prove that you asked")
     .action(
       action(async (context, query: string, options: { out?: string; challenge?: string }) => {
         const queryId = findQueryId(context, query);
@@ -127,19 +129,19 @@ export function queryCommand(command: Command): void {
     );
 
   withIdentityOptions(command.command("verify <file>"))
-    .description("check a receipt that someone shows you")
+    .description("verify someone's receipt")
     .requiredOption("--provider <address...>", "data providers you trust")
     .option(
       "--expect <file>",
-      "question it must be about: a statement, a request or an earlier receipt. Its day doesn't matter",
+      "statement it must prove, from a statement, request or earlier receipt. The date is ignored",
     )
     .option("--max-age <duration>", "how old the answer may be", "30d")
-    .option("--as <name>", "your name. Makes a phrase for the asker to sign, or checks that it names you")
-    .option("--challenge <text>", "phrase the asker signed, with --signature")
+    .option("--as <name>", "your name. Creates a challenge for the asker to sign, or checks that it names you")
+    .option("--challenge <text>", "challenge that the asker signed, with --signature")
     .option("--signature <hex>", "the asker's signature")
     .option("--market <address>", "market you trust (default: your network's)")
-    .option("--rpc <url...>", "nodes of its chain (default: your network's)")
-    .option("--offline", "don't ask the chain. Then nobody confirms that the answer was given")
+    .option("--rpc <url...>", "JSON-RPC URLs of its chain (default: your network's)")
+    .option("--offline", "check only the proof, not that the answer was recorded on chain")
     .action(action(verify));
 }
 

@@ -71,6 +71,6 @@ function withSettings(command: Command): Command {
   return command
     .option("--host <address>", "address to listen on")
     .option("--port <number>", "port, or 0 for any free one")
-    .option("--data <folder>", "folder for its data (default: relay, beside your keys)")
-    .option("--config <file>", "settings as JSON (default: those of setup). Options override them");
+    .option("--data <folder>", "folder for its data (default: relay in the state folder)")
+    .option("--config <file>", "settings as JSON (default: from relay setup). Options override them");
 }

@@ -41,7 +41,7 @@ export function subjectCommand(command: Command): void {
     );
 
   withDataProviderOptions(command.command("card"))
-    .description("make a card for anyone who may ask about you. It only says where your records are")
+    .description("create a card for anyone who may ask about you. It only says where your records are")
     .option("--out <file>", "file for the card (default: standard output)")
     .action(
       action(async (context, options: DataProviderOptions & { out?: string }) => {
@@ -104,8 +104,8 @@ export function subjectCommand(command: Command): void {
     );
 
   withDataProviderOptions(command.command("consent <request>"))
-    .description("see what a question would reveal about you, and agree or not")
-    .option("--valid <duration>", "how long your consent is valid (default: as long as the question)")
+    .description("review what a query would reveal about you, and consent or decline")
+    .option("--valid <duration>", "how long your consent is valid (default: as long as the query)")
     .option("--out <file>", "file for the consent (default: standard output)")
     .option("-y, --yes", "agree without being asked again")
     .action(action(consent));
@@ -131,7 +131,7 @@ export function subjectCommand(command: Command): void {
 function withDataProviderOptions(command: Command): Command {
   return command
     .option("--provider <address>", "data provider, the first time or if you have several")
-    .option("--url <url>", "its web address, the first time or when it changed")
+    .option("--url <url>", "its URL, the first time or when it changed")
     .option("--dataset <id>", "dataset, if the provider has several");
 }
 

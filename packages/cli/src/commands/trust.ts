@@ -41,7 +41,7 @@ export function trustCommand(command: Command): void {
   command
     .command("allow <provider>")
     .description("trust a provider with your data")
-    .option("--organization <name>", "who runs it. One owner gets one seat in a job")
+    .option("--organization <name>", "who runs it. Each organization gets at most one seat per job")
     .option("--agent <address...>", "only these keys may sign for it (default: those it authorized on the chain)")
     .option("--note <text>", "a note to yourself")
     .action(

@@ -28,7 +28,7 @@ const DATABASE = ["--database <url>", "postgres://… of the queue (default: the
 /** `quorate worker`: machines that compute for a provider or a data provider. */
 export function workerCommand(command: Command): void {
   withSettings(command.command("start"))
-    .description("run programs and make proofs until Ctrl-C. The log is JSON on standard error")
+    .description("run programs and generate proofs until Ctrl-C, with JSON logs on standard error")
     .action(action(start));
   withSettings(installCommand(command)).action(action(installWorker));
   command
@@ -44,18 +44,18 @@ export function workerCommand(command: Command): void {
 }
 
 function withSettings(command: Command): Command {
-  const isolation = new Option("--isolation <mode>", "how programs are kept apart from this machine");
+  const isolation = new Option("--isolation <mode>", "how the sandbox is isolated from this machine");
   return command
     .option(...DATABASE)
     .option("--slots <number>", "tasks at a time (default: as many as cores and memory allow)")
     .addOption(
-      new Option("--memory <size>", "most memory for one program")
+      new Option("--memory <size>", "maximum memory per program")
         .choices(["256M", "512M", "1G", "2G", "4G"])
         .default("2G"),
     )
     .addOption(isolation.choices(["process", "bubblewrap"]).default("process"))
-    .option("--prover <file>", "program that makes proofs, such as rapidsnark")
-    .option("--proving-keys <folder>", "keys from a ceremony, the same as your data provider's");
+    .option("--prover <file>", "external prover, such as rapidsnark")
+    .option("--proving-keys <folder>", "proving keys from the trusted setup, the same as your data provider's");
 }
 
 async function getDatabaseUrl({ home }: Context, { database }: Pick<WorkerOptions, "database">): Promise<string> {

@@ -44,7 +44,7 @@ const PROGRESS_ROWS = 10_000;
 export function importCommand(command: Command): void {
   const take = command
     .command("import <source>")
-    .description("import records, all or nothing, after showing how it read them")
+    .description("preview records, then import all of them or none")
     .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
     .option("--attribute <name>", "propose a new mapping for this attribute");
   withSourceOptions(withProposalOptions(take))
@@ -56,9 +56,12 @@ export function importCommand(command: Command): void {
       "--new-papers <reference...>",
       "with --correct: they're the same people, though most of their ID details changed",
     )
-    .option("--new [reference...]", "they're new people, though they look like people you have (alone: all of them)")
+    .option(
+      "--new [reference...]",
+      "they're new people, though they resemble existing ones (without references: all of them)",
+    )
     .option("--leave-out <reference...>", "store the others, and leave these people as they are")
-    .option("--add-up", "add up rows of one person about the same time, as for two contracts")
+    .option("--add-up", "add up a person's rows for the same period, as for two employment contracts")
     .option("--dry-run", "show what would be stored, and store nothing")
     .option("--yes", "store without asking first")
     .action(action(importRecords));
@@ -266,7 +269,7 @@ function describePeople({
     ...(toEnroll.length === 0
       ? []
       : [
-          `Most of their ID details changed, so they have to enrol again. Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
+          `Most of their ID details changed, so they have to enroll again. Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...notes,

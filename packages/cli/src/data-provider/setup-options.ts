@@ -30,18 +30,22 @@ export const defaults = {
 
 export function withDataProviderOptions(command: Command): Command {
   return command
+    .option("--verifier <circuit=address...>", "verifier contracts, by circuit (default: the network's)")
     .option(
-      "--verifier <circuit=address...>",
-      "contracts that check the proofs, by kind of question (default: the network's)",
+      "--ceremony <folder>",
+      "the trusted setup ceremony that produced them, on a real chain (default: no change)",
     )
-    .option("--ceremony <folder>", "the key ceremony that made them, on a real chain (default: no change)")
     .option("--price <amount>", "price of an answer (default: 1, or no change)")
     .option("--bond <amount>", "what you lose if you don't answer in time (default: 1, or no change)")
     .option("--window <duration>", "time to answer (default: 1h, or no change)")
-    .option("--grace <duration>", "how long people may still ask about older data. You can't change this later", "1h")
-    .option("--agent-key <name>", "name of the server's key (default: domain-agent)")
-    .option("--valid <duration>", "how long the server may sign for you", "90d")
-    .option("--reserve <amount>", "part of your balance the server can never use (default: no change)")
+    .option(
+      "--grace <duration>",
+      "how long a replaced Merkle root can still be queried. You can't change this later",
+      "1h",
+    )
+    .option("--agent-key <name>", "name of the agent's key (default: domain-agent)")
+    .option("--valid <duration>", "how long the agent may sign for you", "90d")
+    .option("--reserve <amount>", "part of your balance that the agent can never use (default: no change)")
     .option("--prover <path>", "rapidsnark's prover, which is faster, or built-in (default: no change)")
     .option(
       "--host <address>",

@@ -32,10 +32,10 @@ export function setupCommands(command: Command): void {
   withGuidedOptions(withDataProviderOptions(command.command("setup [definition]")))
     .description("become a data provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that people see")
-    .option("--query-market <address>", "market for questions, if the chain has no known one")
+    .option("--query-market <address>", "address of the QueryMarket, if the chain has no known one")
     .action(action(setup));
   withDataProviderOptions(command.command("init <definition>"))
-    .description("describe your data, and make your server's key")
+    .description("register your dataset, and create your agent's key")
     .requiredOption("--name <text>", "name that people see")
     .action(action(init));
 }

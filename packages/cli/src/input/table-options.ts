@@ -25,7 +25,7 @@ export function withTableOptions(command: Command): Command {
     .option("--decimal <mark>", "decimal mark: . or ,")
     .option("--dates <order>", "date order: dmy for day first, mdy for month first")
     .option("--keep-lines <lines>", "lines that look like totals or remarks but are data, such as 4,7-9", collect)
-    .option("--skip-lines <lines>", "lines in doubt that are titles, totals or remarks", collect)
+    .option("--skip-lines <lines>", "ambiguous lines that are titles, totals or remarks", collect)
     .option("--hidden-rows <choice>", "keep or skip the rows that a workbook hides");
 }
 

@@ -8,20 +8,20 @@ import { runtimeNames } from "../package/runtime-names.ts";
 /** Adds the options for the program, its input and its limits. */
 export function withPackageOptions(command: Command): Command {
   command
-    .option("--runtime <name>", `${runtimeNames} (default: by the file's name)`)
+    .option("--runtime <name>", `${runtimeNames} (default: from the file name)`)
     .option("--data <file...>", "files and folders the program can read, as path or name=path")
     .option("--stdin <file>", "file for its standard input, as path or name=path")
     .option("--arg <text...>", "arguments for the program")
     .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
     .option("--column <name=column...>", "what a ready program's columns are called in your table")
     .option("--env <name=value...>", "environment variables for the program")
-    .option("--wall-time <duration>", "maximum time (default: 60s, and 10m for job map)")
-    .option("--memory <size>", "maximum memory (default: 256M, Python 512M)")
+    .option("--wall-time <duration>", "maximum run time (default: 60s, and 10m for job map)")
+    .option("--memory <size>", "maximum memory (default: 256M, or 512M for Python and Ruby)")
     .option("--output <size>", "maximum output (default: 4M)")
-    .option("--fuel <units>", "maximum computing steps (default: what fits in the time)")
+    .option("--fuel <units>", "maximum fuel, a count of computing steps (default: what fits in --wall-time)")
     .addHelpText(
       "after",
-      "\nThe result is secret, but everybody can see whether the program failed. Write a yes or no as output, and end with 0 either way.",
+      "\nThe result is private, but anyone can see whether the program failed. To answer yes or no, print it and exit with 0 either way.",
     );
   return withTableOptions(command);
 }
@@ -31,10 +31,10 @@ export function withRequestOptions(command: Command): Command {
   command
     .requiredOption("--price <amount>", "maximum price per provider")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
-    .option("--bond <amount>", "money each provider can lose (default: the price)")
-    .option("--seats <n>", "providers whose answers are compared", String(JOB_DEFAULTS.seats))
-    .option("--quorum <q>", "how many answers must match (default: more than half)")
-    .option("--spares <n>", "spare providers, in case one is late", String(JOB_DEFAULTS.spares))
+    .option("--bond <amount>", "bond that each provider puts at stake (default: the price)")
+    .option("--seats <n>", "number of providers that run the job and vote on its result", String(JOB_DEFAULTS.seats))
+    .option("--quorum <q>", "number of results that must match (default: more than half)")
+    .option("--spares <n>", "standby providers that replace late ones", String(JOB_DEFAULTS.spares))
     .option("--shadows <n>", "providers that run it without a vote", String(JOB_DEFAULTS.shadows));
   const settlementFee = new Option(
     "--settlement-fee <amount>",
@@ -55,28 +55,35 @@ export function withRequestOptions(command: Command): Command {
     )
     .option(
       "--commit-window <duration>",
-      `time to run the program (default: ${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
+      `deadline for providers to commit to a result (default: ${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
     )
-    .option("--reveal-window <duration>", "time to reveal the answers", toDurationFlag(JOB_DEFAULTS.revealWindow))
+    .option(
+      "--reveal-window <duration>",
+      "time for providers to reveal their results",
+      toDurationFlag(JOB_DEFAULTS.revealWindow),
+    )
     .option("--offer-window <duration>", "time to wait for offers and pay", toDurationFlag(JOB_DEFAULTS.offerWindow))
-    .option("--accept-probation", "let providers vote after a recent wrong answer")
-    .option("--set-votes", "let providers sign all answers together, which saves gas (default: where it's safe)")
-    .option("--no-set-votes", "let each provider sign their own answer")
-    .option("--callback <address>", "contract to call when the job is finished")
+    .option("--accept-probation", "let providers on probation vote")
+    .option("--set-votes", "let providers sign all commitments as one set, which saves gas (default: where it's safe)")
+    .option("--no-set-votes", "have each provider sign its own commitment")
+    .option("--callback <address>", "contract to call when the job settles")
     .option("--callback-gas <units>", `gas for that call (default: ${JOB_DEFAULTS.callbackGas})`)
     .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
-    .option("--label <text>", "your name for the job, only you see it (default: the program's name)")
+    .option("--label <text>", "private label for the job (default: the program's name)")
     .option("--public", "let everyone read the program, data and result");
 }
 
 /** Adds the options of a draw without a typed seed. */
 export function withDrawOptions(command: Command): Command {
   return command
-    .option("--announce <name>", "public name of a draw, as you told its participants. Your account can use it once")
+    .option(
+      "--announce <name>",
+      "public name of a draw, as announced to its participants. Your account can use it once",
+    )
     .addOption(
       new Option(
         "--seed-from <source>",
-        "what decides a draw (default: beacon, which is drand on real chains)",
+        "source of a draw's seed (default: beacon, which is drand on real chains)",
       ).choices(["beacon", "block"]),
     );
 }

@@ -379,7 +379,7 @@ function stoppedEarly(): Interrupted {
 }
 
 const RESUME_HINTS = {
-  open: "The request stays published, and whatever was sent is found again",
+  open: "The request stays published, and resuming won't pay twice",
   watch: "The job keeps running without this command",
   result: "The job is finished, and the relays keep its result for a while",
 } as const;

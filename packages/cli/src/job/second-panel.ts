@@ -14,7 +14,10 @@ export type SecondPanelOptions = {
 /** Adds the flags for whether to retry a job without a correct result, and within what total. */
 export function withSecondPanelOptions(command: Command): Command {
   return command
-    .option("--second-panel", "ask other providers if there's no right result (default: on, but off with --yes)")
+    .option(
+      "--second-panel",
+      "retry with other providers if there's no correct result (default: on, but off with --yes)",
+    )
     .option("--no-second-panel", "pay for one panel only")
     .addOption(
       new Option("--two-first", "pay two providers, and ask three only if they disagree").conflicts([
@@ -22,7 +25,7 @@ export function withSecondPanelOptions(command: Command): Command {
         "quorum",
       ]),
     )
-    .option("--max-total <amount>", "the most you pay, a second panel included");
+    .option("--max-total <amount>", "maximum total cost, including a second panel");
 }
 
 /**

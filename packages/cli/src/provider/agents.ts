@@ -17,14 +17,14 @@ import { readProvider } from "./settings.ts";
 
 /** `quorate provider agent`: who may sign for the provider. */
 export function agentCommand(): Command {
-  const command = new Command("agent").description("keys of your server, with limits on what they can sign");
+  const command = new Command("agent").description("manage agent keys, which sign for you within limits");
   command
     .command("add [agent]")
-    .description("let a server key sign for you")
+    .description("authorize an agent key to sign for you")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
-    .option("--max-bond <amount>", "highest bond for a job", "100")
-    .option("--min-window <duration>", "shortest time for a job it may accept", "5m")
-    .option("--valid <duration>", "for how long", "30d")
+    .option("--max-bond <amount>", "maximum bond per job", "100")
+    .option("--min-window <duration>", "shortest commit window it may accept", "5m")
+    .option("--valid <duration>", "how long the authorization lasts", "30d")
     .option("--reserve <amount>", "part of your balance it can never use (default: no change)")
     .action(
       action(

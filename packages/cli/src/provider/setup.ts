@@ -41,7 +41,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   if (isNew) {
     const token = await chooseToken(context, undefined);
     const { symbol } = token;
-    const name = options.name ?? (await ask(context, "Name that customers see", "--name"));
+    const name = options.name ?? (await ask(context, "Name that requesters see", "--name"));
     const price =
       options.price ??
       (await ask(context, `Your price for a job, in ${symbol}`, "--price", getDefaultAmounts({ symbol }).price));

@@ -23,17 +23,17 @@ export type StatementOptions = {
 /** Adds the options that describe a statement. */
 export function withStatementOptions(command: Command): Command {
   return command
-    .option("--attribute <name>", 'what the question is about, such as "yearly income"')
+    .option("--attribute <name>", 'what the query is about, such as "yearly income"')
     .option("--at-least <value>", "is it at least this?")
     .option("--at-most <value>", "is it at most this?")
     .option("--less-than <value>", "is it less than this?")
     .option("--greater-than <value>", "is it greater than this?")
     .option("--equal <value>", "is it exactly this?")
     .option("--not-equal <value>", "is it anything but this?")
-    .option("--between <values...>", "is it between two values, or one of them?")
+    .option("--between <values...>", "is it between two values, inclusive?")
     .option("--outside <values...>", "is it outside two values?")
-    .option("--statement <file>", "question about several numbers, as JSON")
-    .option("--as-of <date>", "day it's about, YYYY-MM-DD or unix seconds (default: today)");
+    .option("--statement <file>", "statement about several numbers, as JSON")
+    .option("--as-of <date>", "date it applies to, as YYYY-MM-DD or Unix seconds (default: today)");
 }
 
 /**

@@ -25,17 +25,17 @@ type Role = "provider" | "domain" | "relay";
 /** Adds the options that describe a network. */
 export function withNetworkOptions(command: Command): Command {
   return command
-    .option("--rpc <url...>", "nodes of the chain, if the network is new")
-    .option("--market <address>", "job market, if the chain has no known one");
+    .option("--rpc <url...>", "JSON-RPC URLs, if the network is new")
+    .option("--market <address>", "address of the JobMarket, if the chain has no known one");
 }
 
 /** Adds the options of guided setups that move money. */
 export function withGuidedOptions(command: Command): Command {
   return withNetworkOptions(command)
     .option("--token <token>", "symbol or address of the token you're paid in. Run it again to add another")
-    .option("--relay <url...>", "relays")
-    .option("--deposit <amount>", "money for bonds that you'll have in the market (default: by your rules)")
-    .option("--gas <amount>", "gas money that your server will have (default: enough for 10 jobs)")
+    .option("--relay <url...>", "relay URLs")
+    .option("--deposit <amount>", "target balance for bonds in the market (default: from your settings)")
+    .option("--gas <amount>", "target gas balance for your agent (default: enough for 10 jobs)")
     .option("--health-port <port>", "port of /health, /ready and /metrics on 127.0.0.1")
     .option("-y, --yes", "pay without asking first");
 }

@@ -41,9 +41,9 @@ function getUnitLocation(): UnitLocation {
 export function installCommand(group: Command): Command {
   return group
     .command("install")
-    .description("keep it running with systemd, also after a restart")
-    .option("--print", "show the service, and write nothing")
-    .option("--force", "replace the service that is there");
+    .description("install it as a systemd service that starts on boot")
+    .option("--print", "print the unit file without installing it")
+    .option("--force", "replace an existing unit file");
 }
 
 /**

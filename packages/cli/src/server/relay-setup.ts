@@ -27,7 +27,7 @@ export function setupCommand(command: Command): void {
     .option("--host <address>", "address to listen on (default: 127.0.0.1, or no change)")
     .option("--port <number>", "port to listen on (default: 7400, or no change)")
     .option("--proxies <number>", "proxies in front of it, such as one for TLS (default: 0, or no change)")
-    .option("--data <folder>", "folder for its data (default: relay, beside your keys)")
+    .option("--data <folder>", "folder for its data (default: relay in the state folder)")
     .action(action(setup));
 }
 
