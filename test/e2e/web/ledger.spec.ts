@@ -45,7 +45,8 @@ test("the ledger adds up to the chain's balance after a job with a refund, a fai
     args: [account],
   });
   const readFigure = async (label: string) =>
-    parseAmount(await page.getByRole("main").getByText(label, { exact: true }).locator("+ *").textContent());
+    parseAmount(await page.getByRole("main").locator(`span:text-is("${label}")`).locator("+ *").textContent());
+  expect(await readFigure("In your wallet")).toBe(wallet);
   expect(await readFigure("Market balance")).toBe(balance);
   expect(await readFigure("Available to spend")).toBe(wallet + balance);
   expect(await readFigure("Spent so far"), "the wallet got 5,100").toBe(parseUnits("5100", 6) - wallet - balance);

@@ -131,7 +131,7 @@ test("a trust policy goes through its editor unchanged, and what is wrong is nam
   const twice = [...draft.allow, { provider: testAddress(6), organization: "", agents: "", note: "" }];
   assert.match(judgeDraft({ ...draft, allow: twice }, policy).error ?? "", /twice/);
   assert.match(policyWords(parseTrustPolicy({ version: 1 })), /^Nobody/);
-  assert.match(policyWords(parseTrustPolicy({ version: 1, accept: "anyone" })), /^Everybody/);
+  assert.match(policyWords(parseTrustPolicy({ version: 1, accept: "anyone" })), /^Any provider may run/);
 });
 
 test("a network goes through its editor unchanged, keeps its verifiers, and is refused with the fields that are wrong", () => {

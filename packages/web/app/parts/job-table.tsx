@@ -5,7 +5,6 @@ import { shortHex } from "../lib/format.ts";
 import { type MarketJob, stageOf, useChainTime } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Badge, type Column, Countdown, Relative, Table } from "../ui/index.ts";
-import styles from "./job-table.module.css";
 import { useJobNames } from "./own-jobs.ts";
 
 /** Where a job stands, with the time that is left. */
@@ -35,7 +34,7 @@ export function Age({ at }: { readonly at: number }): ReactNode {
 export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode {
   const name = useJobNames()(jobId);
   return (
-    <a className={styles.job} href={routes.job(jobId)} title={jobId}>
+    <a href={routes.job(jobId)} title={jobId}>
       {name ?? <code>{shortHex(jobId)}</code>}
     </a>
   );

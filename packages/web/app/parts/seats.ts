@@ -110,10 +110,9 @@ function getOpenState(facts: JobFacts, place: number, now: number): SeatState {
   return panel[place]?.state ?? "waiting";
 }
 
-/** What became of a bond, in words. */
-export const bondWords: Readonly<Record<BondEnd, string>> = {
+/** What became of a bond that wasn't returned. */
+export const bondWords: Readonly<Record<Exclude<BondEnd, "returned">, string>> = {
   locked: "Locked",
-  returned: "Returned",
   quarantined: "On hold",
   burnt: "Lost",
 };

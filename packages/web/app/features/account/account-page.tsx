@@ -62,7 +62,7 @@ export default function AccountPage(): ReactNode {
           ))}
         </>
       )}
-      <div className="grid-2">
+      <div className={`grid-2 ${styles.more}`}>
         <KeysCard />
         {account?.isBurner ? (
           <BurnerCard />

@@ -46,7 +46,7 @@ const columns: readonly Column<Row>[] = [
     ),
   },
   {
-    title: "Balance",
+    title: "Market balance",
     isNumber: true,
     cell: ({ balance, token }) => balance !== undefined && <Amount value={balance} token={token} />,
   },

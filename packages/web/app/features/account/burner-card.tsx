@@ -19,7 +19,7 @@ export function BurnerCard(): ReactNode {
     }
   };
   return (
-    <Card title="Test wallet">
+    <Card isPlain title="Test wallet">
       <div className="stack">
         <p className="soft">This browser stores its key unencrypted. Use it only with test dollars.</p>
         <div className="row">

@@ -42,7 +42,7 @@ export function KeysCard(): ReactNode {
   const damaged = data === undefined ? undefined : damagedRecords(data);
   const bad = backedUp.flatMap((store) => (damaged?.[store] ?? []).map((key) => `${titles[store]}: ${key}`));
   return (
-    <Card title="Keys in this browser">
+    <Card isPlain title="Keys in this browser">
       <div className="stack">
         <p className="soft">
           They open your results and answers. Anyone who uses this browser can read them, and clearing its data deletes

@@ -41,7 +41,7 @@ export function RunMoney({
     await look();
   };
   return (
-    <Card title="Money left from earlier runs">
+    <Card isPlain title="Money left from earlier runs">
       <div className="stack">
         <p className="soft">
           When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if

@@ -51,7 +51,7 @@ export default function JobsPage(): ReactNode {
   return (
     <Page
       title="Jobs"
-      lead="Anyone can see a job and its price. Only the person who requested it can read the result."
+      lead="Anyone can see a job and its price. Its data and result aren't public."
       actions={
         <ButtonLink kind="primary" href={routes.request}>
           New job

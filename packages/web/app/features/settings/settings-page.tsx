@@ -4,7 +4,7 @@ import { createPublicClient, http } from "viem";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { logsAbove } from "../../data/follower-store.ts";
-import { count, formatBytes, formatInteger } from "../../lib/format.ts";
+import { count, formatBytes } from "../../lib/format.ts";
 import { readShared } from "../../lib/share.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { useHub, useMarket } from "../../market/index.ts";
@@ -20,6 +20,7 @@ import {
   Hash,
   Note,
   Page,
+  Select,
   TextField,
   Wait,
 } from "../../ui/index.ts";
@@ -230,7 +231,7 @@ function EndpointTest({ url }: { readonly url: string }): ReactNode {
       ) : data === undefined ? undefined : data.chainId === network.chainId ? (
         <Note tone="good">
           <p>
-            Chain ID {data.chainId}, block {formatInteger(data.block)}, answered in {data.latencyMs} ms.
+            Chain ID {data.chainId}, block {String(data.block)}, answered in {data.latencyMs} ms.
           </p>
         </Note>
       ) : (
@@ -290,14 +291,14 @@ function RelayTest(): ReactNode {
 function Theme(): ReactNode {
   const { choice, choose } = useTheme();
   return (
-    <Choices<ThemeChoice>
+    <Select<ThemeChoice>
       label="Theme"
       value={choice}
       onChange={choose}
       options={[
-        { id: "system", title: "Match my system" },
-        { id: "light", title: "Light" },
-        { id: "dark", title: "Dark" },
+        { id: "system", label: "Match my system" },
+        { id: "light", label: "Light" },
+        { id: "dark", label: "Dark" },
       ]}
     />
   );
@@ -325,10 +326,7 @@ function Storage(): ReactNode {
         ) : (
           <Facts
             rows={[
-              [
-                `Loaded from ${network.name}`,
-                `${count(data.logs, "event")} up to block ${formatInteger(Math.max(cursor, 0))}`,
-              ],
+              [`Loaded from ${network.name}`, `${count(data.logs, "event")} up to block ${Math.max(cursor, 0)}`],
               ["This site keeps", data.usage === undefined ? "–" : formatBytes(data.usage)],
             ]}
           />

@@ -13,12 +13,12 @@ import {
   Button,
   Card,
   Checkbox,
-  Choices,
   Disclosure,
   ErrorNote,
   FileDrop,
   Note,
   Page,
+  Select,
   TextField,
   Wait,
 } from "../../ui/index.ts";
@@ -33,7 +33,7 @@ export default function TrustPage(): ReactNode {
     <Page
       width="narrow"
       title="Who you trust"
-      lead="Every provider in your job can read its data. Choose which ones may. Your list stays in this browser."
+      lead="Every provider in your job can read its data. Choose which ones may."
     >
       {isLoaded ? <Editor key={JSON.stringify(trustToJson(policy))} policy={policy} /> : <Wait>Reading your list</Wait>}
     </Page>
@@ -67,27 +67,26 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
       ) : (
         <Note>
           <p>{policyWords(judged.policy)}</p>
-          {plan === undefined ? undefined : <p className="soft small">{planWords(plan)}</p>}
         </Note>
       )}
-      <Choices
+      <Select
         label="Who may run your jobs"
         value={draft.accept}
         onChange={(accept) => change({ accept })}
         options={[
           {
             id: "allow-list",
-            title: "My list only",
+            label: "My list only",
             note: "The safe choice: you know everybody who reads your data.",
           },
           {
             id: "history",
-            title: "Also good track records",
+            label: "Also good track records",
             note: "Strangers that have agreed with providers you know.",
           },
           {
             id: "anyone",
-            title: "Anyone",
+            label: "Anyone",
             note: "For data that may be public. One person could be behind every provider.",
           },
         ]}
@@ -97,6 +96,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
       <Disclosure title="Advanced">
         <div className="stack-wide">
           <Numbers draft={draft} onChange={change} />
+          {plan === undefined ? undefined : <p className="soft">{planWords(plan)}</p>}
           <Files policy={policy} onImport={store} />
         </div>
       </Disclosure>

@@ -58,7 +58,7 @@ function Dataset({ dataset, definition, offers }: DomainDataset): ReactNode {
             "You can ask about",
             topics.map(({ name, description }) => (
               <p key={name}>
-                {name} <span className="soft">{description}</span>
+                {name} <span className="soft">{description && `· ${description}`}</span>
               </p>
             )),
           ],

@@ -51,7 +51,7 @@ function Bond({ seat: { job, place } }: { readonly seat: ProviderSeat }): ReactN
   return (
     <>
       <Amount value={terms.bond} token={terms.token} />
-      <p className="soft small">{bondWords[bond]}</p>
+      {bond === "returned" ? undefined : <p className="soft small">{bondWords[bond]}</p>}
     </>
   );
 }
