@@ -8,11 +8,7 @@ import { queryStore } from "../data/query-stores.ts";
 import { spending, useEachBlock } from "../market/index.ts";
 import { useSession } from "./session-provider.tsx";
 
-/**
- * Code hashes of the verifiers whose word is taken on a network, by circuit.
- *
- * @param network - Settings.
- */
+/** Code hashes of the verifiers whose word is taken on a network, by circuit. */
 export function knownVerifiers(network: Pick<NetworkConfig, "verifiers">): KnownVerifiers {
   return {
     "sealed-answer": network.verifiers?.["sealed-answer"] ?? [],
@@ -20,11 +16,7 @@ export function knownVerifiers(network: Pick<NetworkConfig, "verifiers">): Known
   };
 }
 
-/**
- * Published keys that proofs are held against on a network.
- *
- * @param network - Settings.
- */
+/** Published keys that proofs are held against on a network. */
 export function knownKeys(network: Pick<NetworkConfig, "verificationKeys">): VerificationKeys {
   return parseVerificationKeys(network.verificationKeys);
 }
@@ -86,11 +78,7 @@ export function useOwnQuestions(): {
   return { questions: query.data, error: query.error };
 }
 
-/**
- * One question of this browser.
- *
- * @param queryId - Its id.
- */
+/** One question of this browser. */
 export function useOwnQuestion(queryId: Hex): {
   /** Undefined until it was read, and when this browser has none of this id. */
   readonly question: OwnQuestion | undefined;

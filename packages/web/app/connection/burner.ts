@@ -36,11 +36,7 @@ export async function burnerKey(): Promise<Hex> {
   return key;
 }
 
-/**
- * Connects a key that this browser made, on a local chain.
- *
- * @param network - The local network.
- */
+/** Connects a key that this browser made, on a local chain. */
 export function burnerConnector(network: NetworkConfig): ReturnType<typeof createConnector> {
   return createConnector((config) => {
     const [chain] = config.chains;
@@ -84,11 +80,7 @@ export function burnerConnector(network: NetworkConfig): ReturnType<typeof creat
   });
 }
 
-/**
- * Tells whether a connector is the burner wallet.
- *
- * @param connector - Of wagmi.
- */
+/** Tells whether a connector is the burner wallet. */
 export function isBurner(connector: Pick<Connector, "id"> | undefined): boolean {
   return connector?.id === BURNER_ID;
 }
@@ -96,10 +88,6 @@ export function isBurner(connector: Pick<Connector, "id"> | undefined): boolean 
 /**
  * Hands gas money and test tokens to an account of a local chain, from the chain's own unlocked account.
  *
- * @param client - Node of the local chain.
- * @param account - Who gets them.
- * @param token - Test token that anybody can mint.
- * @param decimals - Digits of the token.
  * @throws FatalError `FAUCET_EMPTY`, `FAUCET_FAILED`.
  */
 export async function fundFromFaucet(

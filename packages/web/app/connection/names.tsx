@@ -9,12 +9,12 @@ import { routes } from "../routes.ts";
 import { CopyButton } from "../ui/index.ts";
 import styles from "./names.module.css";
 import { useSession } from "./session-provider.tsx";
-import { signedNameOf } from "./signed-name.ts";
+import { verifySignedName } from "./signed-name.ts";
 import { useTrustPolicy } from "./trust.ts";
 
 const REFRESH_MS = 15_000;
 
-/** A domain provider as this browser found it. */
+/** A data provider as this browser found it. */
 export type KnownDomain = {
   readonly url: string;
   /** What it says about itself; undefined while it does not answer. */
@@ -24,10 +24,10 @@ export type KnownDomain = {
   readonly error: unknown;
 };
 
-/** Asks a domain provider what it is, and whether its account says the same. */
+/** Asks a data provider what it is, and whether its account says the same. */
 async function askDomain(url: string, signal: AbortSignal): Promise<Pick<KnownDomain, "info" | "signedName">> {
   const info = await createDomainClient({ url, signal, timeoutMs: 10_000 }).info();
-  return { info, signedName: await signedNameOf(info, Date.now() / 1_000) };
+  return { info, signedName: await verifySignedName(info, Date.now() / 1_000) };
 }
 
 /** Profiles of providers that relays list, each verified; by lower-case address. */
@@ -49,7 +49,7 @@ export function useProfiles(): {
   return { profiles, isLoaded: query.isFetched, error: query.error };
 }
 
-/** Domain providers of the network's configuration, asked for what they sell. */
+/** Data providers of the network's configuration, asked for what they sell. */
 export function useDomains(): readonly KnownDomain[] {
   const { network, networkKey } = useSession();
   return useQueries({

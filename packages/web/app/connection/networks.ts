@@ -17,11 +17,7 @@ export type Networks = {
   readonly remove: (key: string) => Promise<void>;
 };
 
-/**
- * What tells one network of this browser from another: its chain and markets.
- *
- * @param network - Settings.
- */
+/** What tells one network of this browser from another: its chain and markets. */
 export function networkKey(network: Pick<NetworkConfig, "chainId" | "market" | "queryMarket">): string {
   return [network.chainId, network.market, network.queryMarket ?? ""].join("-").toLowerCase();
 }

@@ -3,8 +3,7 @@ import type { ConnectedAccount } from "./session-provider.tsx";
 /**
  * How often a wallet asks until a call is sent that has to be paid for, in words.
  *
- * @param account - Who pays; undefined while nobody is connected.
- * @param missing - Base units that the account in the market lacks.
+ * @param missing - Base units missing from the account's market balance.
  * @param act - What is paid for, after "to".
  */
 export function promptsInWords(

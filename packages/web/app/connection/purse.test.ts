@@ -27,7 +27,7 @@ function marketWith(wei: Map<string, bigint>, free: Map<string, bigint>): Market
   };
 }
 
-it("money of a run whose browser was cleared is found with the wallet alone", async () => {
+it("finds a batch's money with only the wallet, after the browser's data was cleared", async () => {
   const [wei, free] = [new Map<string, bigint>(), new Map<string, bigint>()];
   const client = marketWith(wei, free);
   const addressOf = (key: Hex): string => purseOf(client, key).wallet?.account?.address ?? "";

@@ -12,12 +12,7 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 
-/**
- * The job market for an account whose key this browser made: it signs without asking anybody.
- *
- * @param client - The job market, whose wallet pays into that account.
- * @param key - Private key.
- */
+/** The job market for an account whose key this browser made: it signs without asking anybody. */
 export function purseOf(client: MarketClient, key: Hex): MarketClient {
   const { public: node } = client;
   return {
@@ -44,10 +39,8 @@ const types = {
 /**
  * What the keys of all purses of a wallet follow from: whoever loses this browser finds their money with the wallet alone. It asks for a
  * signature, once a page.
- *
- * @param client - The job market, with the wallet.
  */
-async function secretOf({ wallet, market, chainId }: MarketClient): Promise<Hex> {
+async function getSecret({ wallet, market, chainId }: MarketClient): Promise<Hex> {
   const account = wallet?.account;
   if (wallet === undefined || account === undefined) throw new TypeError("there is no wallet");
   const at = [chainId, market, account.address].join("/").toLowerCase();
@@ -77,11 +70,10 @@ const keyOf = (secret: Hex, number: number): Hex => keccak256(concatHex([secret,
 /**
  * Makes the key of a purse that nobody used yet.
  *
- * @param client - The job market, with the wallet.
- * @param taken - Keys of those that are kept here, and may not have got their money yet.
+ * @param taken - Keys stored in this browser, whose accounts may not be funded yet.
  */
 export async function newPurse(client: MarketClient, taken: readonly (Hex | undefined)[]): Promise<Hex> {
-  const secret = await secretOf(client);
+  const secret = await getSecret(client);
   for (let number = 0; ; number++) {
     const key = keyOf(secret, number);
     if (!taken.includes(key) && (await balanceIfUsed(client, privateKeyToAccount(key).address)) === undefined)
@@ -92,14 +84,9 @@ export async function newPurse(client: MarketClient, taken: readonly (Hex | unde
 /** What a purse still has: base units of a token in the market, and some gas money. */
 export type FoundPurse = { readonly key: Hex; readonly token: Address; readonly free: bigint };
 
-/**
- * Finds the purses of a wallet that have money, whatever this browser remembers.
- *
- * @param client - The job market, with the wallet.
- * @param tokens - That they may have paid with.
- */
+/** Finds the purses of a wallet that have money, whatever this browser remembers. */
 export async function findPurses(client: MarketClient, tokens: readonly Address[]): Promise<readonly FoundPurse[]> {
-  const secret = await secretOf(client);
+  const secret = await getSecret(client);
   const { maxFeePerGas } = await client.public.estimateFeesPerGas();
   const found: FoundPurse[] = [];
   for (let number = 0, unused = 0; unused < UNUSED; number++) {

@@ -33,7 +33,6 @@ export function useSecret(): Uint8Array | undefined {
 /**
  * Derives the secret from the wallet: it signs the same words twice, and must sign them alike.
  *
- * @param client - The job market, with the wallet.
  * @throws FatalError `WALLET_NOT_DETERMINISTIC`, `WALLET_MISSING`.
  */
 export async function unlockSecret(client: MarketClient): Promise<void> {

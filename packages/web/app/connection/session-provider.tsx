@@ -77,8 +77,8 @@ function NetworkSession({
 }): ReactNode {
   const network = networks.selected;
   const chain = useMemo(() => chainOf(network), [network]);
-  const config = useMemo(() => configOf(network, chain), [network, chain]);
-  const hub = useMemo(() => hubOf(network), [network]);
+  const config = useMemo(() => buildConfig(network, chain), [network, chain]);
+  const hub = useMemo(() => getHubOptions(network), [network]);
   return (
     <WagmiProvider config={config}>
       <MarketProvider options={hub}>
@@ -100,9 +100,9 @@ function Connected({
   readonly children: ReactNode;
 }): ReactNode {
   const network = networks.selected;
-  const publicClient = useMemo(() => publicClientOf(network, chain), [network, chain]);
-  const relays = useMemo(() => relaysOf(network), [network]);
-  const sources = useMemo(() => sourcesOf(network), [network]);
+  const publicClient = useMemo(() => buildPublicClient(network, chain), [network, chain]);
+  const relays = useMemo(() => buildRelayClient(network), [network]);
+  const sources = useMemo(() => buildSources(network), [network]);
   const connection = useConnection();
   const address = connection.status === "connected" ? connection.address : undefined;
   const isOnWrongNetwork = address !== undefined && connection.chainId !== network.chainId;
@@ -203,7 +203,7 @@ const pollMsOfNetwork = ({ chainId }: NetworkConfig): number => {
   return profile === undefined ? 1_000 : pollMsOf(profile);
 };
 
-function transportOf(network: NetworkConfig): Transport {
+function buildTransport(network: NetworkConfig): Transport {
   const nodes = network.rpc.map((url) =>
     nodeTransport(url, { limits: network.rpcLimits, retryCount: 1, timeout: 10_000 }),
   );
@@ -211,32 +211,32 @@ function transportOf(network: NetworkConfig): Transport {
   return nodes.length === 1 && only !== undefined ? only : fallback(nodes);
 }
 
-function configOf(network: NetworkConfig, chain: Chain): Config {
+function buildConfig(network: NetworkConfig, chain: Chain): Config {
   return createConfig({
     chains: [chain],
     connectors: isLocalChain(network.chainId) ? [burnerConnector(network)] : [],
-    transports: { [chain.id]: transportOf(network) },
+    transports: { [chain.id]: buildTransport(network) },
     pollingInterval: pollMsOfNetwork(network),
   }) as unknown as Config;
 }
 
-function publicClientOf(network: NetworkConfig, chain: Chain): PublicClient {
+function buildPublicClient(network: NetworkConfig, chain: Chain): PublicClient {
   return createPublicClient({
     chain,
-    transport: transportOf(network),
+    transport: buildTransport(network),
     pollingInterval: pollMsOfNetwork(network),
   }) as PublicClient;
 }
 
-function relaysOf({ relays, chainId, market }: NetworkConfig): RelayClient {
+function buildRelayClient({ relays, chainId, market }: NetworkConfig): RelayClient {
   return createRelayClient({ urls: relays, domain: { chainId, market } });
 }
 
-function sourcesOf({ rpc, rpcLimits: limits }: NetworkConfig): readonly BlockSource[] {
+function buildSources({ rpc, rpcLimits: limits }: NetworkConfig): readonly BlockSource[] {
   return rpc.map((url) => viemBlockSource(url, { limits }));
 }
 
-function hubOf(network: NetworkConfig): HubOptions {
+function getHubOptions(network: NetworkConfig): HubOptions {
   const { chainId, market, queryMarket, fromBlock, confirmations, firstVisitBlocks, index } = network;
   return {
     key: networkKey(network),
@@ -246,7 +246,7 @@ function hubOf(network: NetworkConfig): HubOptions {
     fromBlock,
     confirmations,
     firstVisitBlocks,
-    sources: sourcesOf(network),
+    sources: buildSources(network),
     ...(index === undefined ? {} : { index: viemBlockSource(index, { verifyHeaders: "off" }) }),
   };
 }

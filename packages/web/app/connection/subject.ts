@@ -18,7 +18,7 @@ function subscribe(listener: () => void): () => void {
   return () => listeners.delete(listener);
 }
 
-/** A domain provider as a subject knows it. */
+/** A data provider as a subject knows it. */
 export type SubjectDomain = {
   readonly provider: Address;
   /** Base URL of its agent. */
@@ -40,7 +40,7 @@ export type SubjectAtProvider = {
 /**
  * The connected account as a subject at a provider.
  *
- * @param domain - Provider; nothing can be unlocked while it is undefined.
+ * @param domain - Nothing can be unlocked while it's undefined.
  * @param dataset - Default: the provider's only dataset.
  */
 export function useSubject(domain: SubjectDomain | undefined, dataset?: Hex): SubjectAtProvider {
@@ -75,7 +75,7 @@ export function useSubject(domain: SubjectDomain | undefined, dataset?: Hex): Su
   return { subject, unlock };
 }
 
-/** Domain providers that a person may have records at. */
+/** Data providers that a person may have records at. */
 export function useSubjectDomains(): {
   readonly domains: readonly SubjectDomain[];
   /** A provider of the configuration has not said yet who it is. */

@@ -12,14 +12,10 @@ export type TokenUnit = Unit & {
   readonly isConfigured: boolean;
 };
 
-const LONGEST_SYMBOL = 12;
-const MOST_DECIMALS = 36;
+const MAX_SYMBOL_LENGTH = 12;
+const MAX_DECIMALS = 36;
 
-/**
- * Unit of a token: from the configuration, else from its contract; base units until that answered.
- *
- * @param token - Its address.
- */
+/** Unit of a token: from the configuration, else from its contract; base units until that answered. */
 export function useToken(token: Address): TokenUnit {
   const { network, networkKey, jobs } = useSession();
   const configured = network.tokens.find(({ address }) => isAddressEqual(address, token));
@@ -29,7 +25,7 @@ export function useToken(token: Address): TokenUnit {
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: async () => {
       const { symbol, decimals } = await getToken(jobs, { token });
-      return { symbol: symbol.slice(0, LONGEST_SYMBOL), decimals: Math.min(decimals, MOST_DECIMALS) };
+      return { symbol: symbol.slice(0, MAX_SYMBOL_LENGTH), decimals: Math.min(decimals, MAX_DECIMALS) };
     },
   });
   if (configured !== undefined) return { ...configured, isConfigured: true };
@@ -51,8 +47,7 @@ export type Balances = {
 /**
  * Balances of an account, read anew with each block that this tab hears of.
  *
- * @param account - Whose; nothing is read when undefined.
- * @param token - Token.
+ * @param account - Nothing is read while it's undefined.
  */
 export function useBalances(
   account: Address | undefined,

@@ -9,7 +9,7 @@ const header = { format: "quorate-backup", version: 1, kdf: "PBKDF2-SHA-256", it
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 
 /** A backup as the app writes it, but for the time that the real number of iterations takes. */
-async function backupOf(content: string): Promise<Record<string, unknown>> {
+async function buildBackup(content: string): Promise<Record<string, unknown>> {
   const [salt, iv] = [new Uint8Array(16).fill(1), new Uint8Array(12).fill(2)];
   const material = await crypto.subtle.importKey("raw", Buffer.from("words"), "PBKDF2", false, ["deriveKey"]);
   const derivation = { name: "PBKDF2", hash: "SHA-256", salt, iterations: 1 };
@@ -25,8 +25,8 @@ const state: SubjectState = { version: 1, stateId: subjectStateId(of), ...of, pe
 const records: Records = { jobs: {}, runs: {}, queries: {}, subjects: { [state.stateId]: encodeSubjectState(state) } };
 const nothing: Records = { jobs: {}, runs: {}, queries: {}, subjects: {} };
 
-test("a backup that was damaged opens as it was, or is refused by its codes", async () => {
-  const sample = await backupOf(JSON.stringify(records));
+test("a damaged backup either opens intact or is rejected with an error code", async () => {
+  const sample = await buildBackup(JSON.stringify(records));
   assert.deepEqual(await open(sample), records);
   for (const json of damagedJson([sample], 1, 300)) {
     try {
@@ -40,19 +40,19 @@ test("a backup that was damaged opens as it was, or is refused by its codes", as
 
 test("a backup from before there were runs still opens", async () => {
   const { runs: _, ...released } = records;
-  assert.deepEqual(await open(await backupOf(JSON.stringify(released))), records);
+  assert.deepEqual(await open(await buildBackup(JSON.stringify(released))), records);
 });
 
-test("a backup of a version that has no words is refused like others", async () => {
+test("rejects a backup whose version can't be converted to text", async () => {
   const { message } = await assertCode(open({ ...header, version: { toString: 1 } }), "BACKUP_UNREADABLE");
   assert.match(message, /version \{"toString":1\} belongs to another/);
 });
 
-test("what a stranger put into a backup is taken record by record, each under its own key", async () => {
+test("validates each record of an untrusted backup against its key", async () => {
   const { stateId } = state;
   for (const json of damagedJson([records], 2, 300)) {
     try {
-      const { add } = planImport(await open(await backupOf(JSON.stringify(json))), nothing);
+      const { add } = planImport(await open(await buildBackup(JSON.stringify(json))), nothing);
       assert.deepEqual(
         add.map(({ store, key }) => [store, key]),
         add.map(() => ["subjects", stateId]),
@@ -65,10 +65,10 @@ test("what a stranger put into a backup is taken record by record, each under it
   assert.equal(planImport(swapped, nothing).damaged.length, 1);
 });
 
-test("a file that is too large or nested too deep is no backup", async () => {
+test("rejects a backup that is too large or too deeply nested", async () => {
   const deep = `${"[".repeat(100_000)}${"]".repeat(100_000)}`;
   await assertCode(openBackup(new Blob([deep]), "words"), "BACKUP_UNREADABLE");
-  await assertCode(backupOf(deep).then(open), "BACKUP_UNREADABLE");
+  await assertCode(buildBackup(deep).then(open), "BACKUP_UNREADABLE");
   // Its size is looked at before anything is read.
   const large = Object.defineProperty(new Blob(), "size", { value: 2 ** 40 });
   await assertCode(openBackup(large, "words"), "BACKUP_UNREADABLE");

@@ -22,10 +22,10 @@ const MOST_ITERATIONS = 10_000_000;
 /** Largest file that is opened: ten thousands of records. */
 const MOST_BYTES = 256 * 1_048_576;
 /** Shorter passphrases are guessed. */
-export const LEAST_PASSPHRASE = 10;
+export const MIN_PASSPHRASE_LENGTH = 10;
 
 /** Reads a record, and tells under which key it lies. */
-const idOf: Readonly<Record<BackedUp, (text: string, key: string) => string | undefined>> = {
+const getId: Readonly<Record<BackedUp, (text: string, key: string) => string | undefined>> = {
   runs: (text, key) => (key.startsWith(RUN_PREFIX) ? parseRun(text, checkRunKey(key))?.key : undefined),
   jobs: (text) => decodeJobRecord(text).jobId,
   queries: (text) => decodeQueryRecord(text).queryId,
@@ -54,7 +54,7 @@ export function damagedRecords(records: Records): Readonly<Record<BackedUp, read
 
 function isReadable(store: BackedUp, key: string, text: unknown): text is string {
   try {
-    return typeof text === "string" && idOf[store](text, key)?.toLowerCase() === key;
+    return typeof text === "string" && getId[store](text, key)?.toLowerCase() === key;
   } catch {
     return false;
   }
@@ -73,15 +73,14 @@ async function keyOf(passphrase: string, salt: Uint8Array<ArrayBuffer>, iteratio
 /**
  * Encrypts records into the text of a file: PBKDF2 with SHA-256, then AES-GCM with 256 bits; the header is authenticated.
  *
- * @param records - What to keep.
- * @param passphrase - At least {@link LEAST_PASSPHRASE} characters.
+ * @param passphrase - At least {@link MIN_PASSPHRASE_LENGTH} characters.
  * @throws FatalError `PASSPHRASE_TOO_SHORT`.
  */
 export async function exportBackup(records: Records, passphrase: string): Promise<string> {
-  if (passphrase.length < LEAST_PASSPHRASE) {
+  if (passphrase.length < MIN_PASSPHRASE_LENGTH) {
     throw new FatalError(
       "PASSPHRASE_TOO_SHORT",
-      `A passphrase of ${passphrase.length} characters is easy to guess. Use ${LEAST_PASSPHRASE} or more. Several words are best.`,
+      `A passphrase of ${passphrase.length} characters is easy to guess. Use ${MIN_PASSPHRASE_LENGTH} or more. Several words are best.`,
     );
   }
   const salt = crypto.getRandomValues(new Uint8Array(16));
@@ -103,7 +102,6 @@ export async function exportBackup(records: Records, passphrase: string): Promis
  * Opens what {@link exportBackup} wrote.
  *
  * @param file - Up to 256 MB.
- * @param passphrase - The one that it was encrypted with.
  * @throws FatalError `BACKUP_UNREADABLE` for other files and versions, `BACKUP_PASSPHRASE_WRONG`.
  */
 export async function openBackup(file: Blob, passphrase: string): Promise<Records> {
@@ -132,12 +130,17 @@ function readContent(plain: Uint8Array): Records {
     // No cause: a parser's message repeats what it could not parse, and that is somebody's secret.
     throw unreadable("its contents are damaged");
   }
-  const storeOf = (store: BackedUp): Readonly<Record<string, string>> => {
+  const getStore = (store: BackedUp): Readonly<Record<string, string>> => {
     const found: unknown = (records as Partial<Records> | null)?.[store] ?? {};
     if (typeof found !== "object" || Array.isArray(found)) throw unreadable("its contents are damaged");
     return found as Readonly<Record<string, string>>;
   };
-  return { jobs: storeOf("jobs"), runs: storeOf("runs"), queries: storeOf("queries"), subjects: storeOf("subjects") };
+  return {
+    jobs: getStore("jobs"),
+    runs: getStore("runs"),
+    queries: getStore("queries"),
+    subjects: getStore("subjects"),
+  };
 }
 
 type Header = {
@@ -211,12 +214,7 @@ export type ImportPlan = {
 /** One record of a backup. */
 export type ImportEntry = { readonly store: BackedUp; readonly key: string; readonly text: string };
 
-/**
- * Compares a backup with what is here.
- *
- * @param backup - Opened.
- * @param here - Of this browser.
- */
+/** Compares a backup with what is here. */
 export function planImport(backup: Records, here: Records): ImportPlan {
   const plan = {
     add: [] as ImportEntry[],
@@ -246,7 +244,6 @@ function countSteps(text: string, key: string): number {
 /**
  * Writes records of a backup, durable when the promise resolves: the keys all or none, then the runs, which need them.
  *
- * @param entries - Those that were chosen.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function importRecords(entries: readonly ImportEntry[]): Promise<void> {

@@ -75,9 +75,7 @@ export function unavailable(cause: unknown): FatalError {
 /**
  * Writes one entry, durable when the promise resolves.
  *
- * @param store - Store.
- * @param key - Key in the store.
- * @param value - Value; undefined removes the entry.
+ * @param value - Undefined deletes the entry.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function putDurably(
@@ -110,12 +108,7 @@ function tell(change: Change): void {
   for (const listener of listeners) listener(change);
 }
 
-/**
- * Says that an entry changed, here and in other tabs.
- *
- * @param store - Store.
- * @param key - Key in the store.
- */
+/** Says that an entry changed, here and in other tabs. */
 export function notify(store: Change["store"], key: string): void {
   const change: Change = { store, key };
   tell(change);
@@ -125,7 +118,6 @@ export function notify(store: Change["store"], key: string): void {
 /**
  * Hears of changes of this tab and of all others.
  *
- * @param listener - Told of each.
  * @returns Ends the listening.
  */
 export function onChange(listener: (change: Change) => void): () => void {
@@ -133,12 +125,7 @@ export function onChange(listener: (change: Change) => void): () => void {
   return () => listeners.delete(listener);
 }
 
-/**
- * Runs a task that no other tab of this browser may run at the same time.
- *
- * @param name - What is locked.
- * @param task - Waits for its turn.
- */
+/** Runs a task that no other tab of this browser may run at the same time. */
 export async function exclusively<T>(name: string, task: () => Promise<T>): Promise<T> {
   return await navigator.locks.request(`quorate/${name}`, task);
 }

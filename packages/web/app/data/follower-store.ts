@@ -6,11 +6,7 @@ import type { StoredLog } from "./log.ts";
 /** Handle of the transaction in which logs and cursor move together. */
 export type IndexTransaction = IDBPTransaction<QuorateSchema, ("logs" | "cursors")[], "readwrite">;
 
-/**
- * Cursor of a follower in IndexedDB: logs and cursor become durable together or not at all.
- *
- * @param network - Key of the network.
- */
+/** Cursor of a follower in IndexedDB: logs and cursor become durable together or not at all. */
 export function followerStore(network: string): FollowerStore<IndexTransaction> {
   return {
     async load() {
@@ -43,13 +39,7 @@ async function abort(transaction: Pick<IndexTransaction, "abort" | "done">): Pro
   }
 }
 
-/**
- * Writes a batch's logs into the index.
- *
- * @param network - Key of the network.
- * @param batch - From the follower.
- * @param transaction - The store's.
- */
+/** Writes a batch's logs into the index. */
 export async function writeBatch(network: string, batch: Batch, transaction: IndexTransaction): Promise<void> {
   const logs = transaction.objectStore("logs");
   if (batch.rollback !== undefined) await logs.delete(rangeAbove(network, batch.rollback.toBlock));
@@ -63,8 +53,7 @@ export async function writeBatch(network: string, batch: Batch, transaction: Ind
 /**
  * Logs of the index above a block, in the order of the chain.
  *
- * @param network - Key of the network.
- * @param block - Number; -1 for all.
+ * @param block - -1 reads all logs.
  */
 export async function logsAbove(network: string, block: number): Promise<readonly StoredLog[]> {
   return await (await openDatabase()).getAll("logs", rangeAbove(network, block));
@@ -85,8 +74,6 @@ export const historySetting = (network: string): string => `history/${network}`;
 /**
  * Takes over history that was read elsewhere, with the cursor from which a follower goes on: all of it or nothing.
  *
- * @param network - Key of the network.
- * @param history - Logs, the state of a follower that has delivered them, and where they came from.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function adoptHistory(
@@ -112,11 +99,7 @@ export async function adoptHistory(
   notify("settings", historySetting(network));
 }
 
-/**
- * Forgets what was read of a chain; keys stay.
- *
- * @param network - Key of the network.
- */
+/** Forgets what was read of a chain; keys stay. */
 export async function forgetIndex(network: string): Promise<void> {
   const transaction = (await openDatabase()).transaction(["logs", "cursors", "settings"], "readwrite");
   await transaction.objectStore("logs").delete(rangeAbove(network, -1));

@@ -6,7 +6,7 @@ type Entry = { value: unknown; isLoaded: boolean; loading?: Promise<void> | unde
 const entries = new Map<string, Entry>();
 const listeners = new Set<() => void>();
 
-function entryOf(key: string): Entry {
+function getEntry(key: string): Entry {
   let entry = entries.get(key);
   if (entry === undefined) {
     entry = { value: undefined, isLoaded: false };
@@ -25,11 +25,7 @@ onChange(({ store, key }) => {
   if (store === "settings" && entries.has(key)) void load(key);
 });
 
-/**
- * Reads a setting once.
- *
- * @param key - Its name.
- */
+/** Reads a setting once. */
 export async function readSetting<T>(key: string): Promise<T | undefined> {
   return (await (await openDatabase()).get("settings", key)) as T | undefined;
 }
@@ -37,8 +33,7 @@ export async function readSetting<T>(key: string): Promise<T | undefined> {
 /**
  * Stores a setting; every tab hears of it.
  *
- * @param key - Its name.
- * @param value - Undefined forgets it.
+ * @param value - Undefined deletes the setting.
  */
 export async function writeSetting(key: string, value: unknown): Promise<void> {
   await putDurably("settings", key, value);
@@ -52,13 +47,9 @@ export type Setting<T> = {
   readonly write: (value: T | undefined) => Promise<void>;
 };
 
-/**
- * A setting that follows changes of all tabs.
- *
- * @param key - Its name.
- */
+/** A setting that follows changes of all tabs. */
 export function useSetting<T>(key: string): Setting<T> {
-  const entry = useSyncExternalStore(subscribe, () => entryOf(key));
+  const entry = useSyncExternalStore(subscribe, () => getEntry(key));
   if (!entry.isLoaded && entry.loading === undefined) entry.loading = load(key).catch(() => {});
   return {
     isLoaded: entry.isLoaded,

@@ -21,21 +21,21 @@ import { readSetting } from "./settings.ts";
 
 const KEY = "31337-test";
 
-function blockOf(number: number): FollowedBlock {
+function buildBlock(number: number): FollowedBlock {
   const account = testAddress(number);
   const log = jobLog("Deposited", { account, token: testAddress(1), payer: account, amount: 1n }, number);
   const { timestamp, ...raw } = log;
   return { number, hash: testHash(number), parentHash: testHash(number - 1), timestamp, logs: [raw] };
 }
 
-function batchOf(numbers: readonly number[], rollbackTo?: number): Batch {
+function buildBatch(numbers: readonly number[], rollbackTo?: number): Batch {
   const head = { number: numbers.at(-1) ?? 0, hash: testHash(numbers.at(-1) ?? 0), timestamp: 1 };
   const rollback =
     rollbackTo === undefined ? {} : { rollback: { toBlock: rollbackTo, toHash: testHash(rollbackTo), removed: 1 } };
-  return { ...rollback, blocks: numbers.map(blockOf), head, finalTo: 0, final: false, caughtUp: true };
+  return { ...rollback, blocks: numbers.map(buildBlock), head, finalTo: 0, final: false, caughtUp: true };
 }
 
-function updateOf(numbers: readonly number[], truncateAbove?: number): SnapshotUpdate {
+function buildUpdate(numbers: readonly number[], truncateAbove?: number): SnapshotUpdate {
   return {
     ...(truncateAbove === undefined
       ? { identity: { chainId: 31_337, genesisHash: testHash(0xee), fromBlock: 0 } }
@@ -52,7 +52,7 @@ function updateOf(numbers: readonly number[], truncateAbove?: number): SnapshotU
 
 test("logs and cursor move together, roll back together, and not at all when the batch fails", async () => {
   const store = followerStore(KEY);
-  await store.commit(updateOf([1, 2, 3]), (tx) => writeBatch(KEY, batchOf([1, 2, 3]), tx));
+  await store.commit(buildUpdate([1, 2, 3]), (tx) => writeBatch(KEY, buildBatch([1, 2, 3]), tx));
   assert.deepEqual(
     (await store.load())?.tail.map(({ number }) => number),
     [1, 2, 3],
@@ -62,8 +62,8 @@ test("logs and cursor move together, roll back together, and not at all when the
     [2, 3],
   );
 
-  const failing = store.commit(updateOf([4], 3), async (tx) => {
-    await writeBatch(KEY, batchOf([4]), tx);
+  const failing = store.commit(buildUpdate([4], 3), async (tx) => {
+    await writeBatch(KEY, buildBatch([4]), tx);
     throw new RangeError("the handler fails");
   });
   await assert.rejects(failing, RangeError);
@@ -73,7 +73,7 @@ test("logs and cursor move together, roll back together, and not at all when the
   );
   assert.equal((await store.load())?.tail.at(-1)?.number, 3);
 
-  await store.commit(updateOf([3, 4], 2), (tx) => writeBatch(KEY, batchOf([3, 4], 2), tx));
+  await store.commit(buildUpdate([3, 4], 2), (tx) => writeBatch(KEY, buildBatch([3, 4], 2), tx));
   assert.deepEqual(
     (await logsAbove(KEY, -1)).map(({ blockNumber }) => blockNumber),
     [1, 2, 3, 4],
@@ -84,12 +84,12 @@ test("logs and cursor move together, roll back together, and not at all when the
   assert.deepEqual(await logsAbove(KEY, -1), []);
 });
 
-test("history from an index is taken over with its cursor and its origin, or not at all, and forgotten with them", async () => {
+test("stores and clears an index's history atomically with its cursor and origin", async () => {
   const store = followerStore(KEY);
-  const [header] = updateOf([7]).append;
+  const [header] = buildUpdate([7]).append;
   assert.ok(header);
   const snapshot = { chainId: 31_337, genesisHash: testHash(0xee), fromBlock: 0, tail: [header] };
-  const logs = [5, 6].map((block) => ({ ...(blockOf(block).logs[0] as RawLog), timestamp: block }));
+  const logs = [5, 6].map((block) => ({ ...(buildBlock(block).logs[0] as RawLog), timestamp: block }));
   const origin = { host: "index.example", through: 7, places: 32 };
   const unreadable = { ...logs[0], timestamp: Symbol("what no database takes") } as unknown as StoredLog;
   await assert.rejects(adoptHistory(KEY, { snapshot, origin, logs: [...logs, unreadable] }));
@@ -99,7 +99,7 @@ test("history from an index is taken over with its cursor and its origin, or not
   await adoptHistory(KEY, { snapshot, logs, origin });
   assert.deepEqual([await store.load(), await logsAbove(KEY, -1)], [snapshot, logs]);
   assert.deepEqual(await readSetting(historySetting(KEY)), origin);
-  await store.commit({ append: updateOf([8]).append, pruneBelow: 0 }, (tx) => writeBatch(KEY, batchOf([8]), tx));
+  await store.commit({ append: buildUpdate([8]).append, pruneBelow: 0 }, (tx) => writeBatch(KEY, buildBatch([8]), tx));
   assert.deepEqual(
     (await logsAbove(KEY, 5)).map(({ blockNumber }) => blockNumber),
     [6, 8],
@@ -115,7 +115,7 @@ function subject(at: number): SubjectState {
   return { version: 1, stateId: subjectStateId(of), ...of, persons: {}, seen: [], consents: [] };
 }
 
-function recordsOf(...states: readonly SubjectState[]): Records {
+function buildRecords(...states: readonly SubjectState[]): Records {
   return {
     jobs: {},
     runs: {},
@@ -124,8 +124,8 @@ function recordsOf(...states: readonly SubjectState[]): Records {
   };
 }
 
-test("a backup opens with its passphrase alone, and names what is wrong", async () => {
-  const records = recordsOf(subject(1));
+test("opens a backup only with its passphrase, and explains failures", async () => {
+  const records = buildRecords(subject(1));
   const text = await exportBackup(records, "correct horse battery");
   assert.equal(text.includes(Object.keys(records.subjects)[0] ?? ""), false, "nothing of it is readable");
   const open = (content: string, passphrase = "correct horse battery"): Promise<Records> =>
@@ -144,8 +144,8 @@ test("an import adds what is new, and says what differs instead of replacing it"
     ...a,
     seen: [{ dataset: testHash(1), topic: 1n, values: [1n], validFrom: 1, validUntil: 2, budget: 1 }],
   };
-  await importRecords(planImport(recordsOf(a), await readRecords()).add);
-  const backup = recordsOf(changed, b);
+  await importRecords(planImport(buildRecords(a), await readRecords()).add);
+  const backup = buildRecords(changed, b);
   const broken: Records = { ...backup, jobs: { [testHash(9)]: "{}" } };
   const plan = planImport(broken, await readRecords());
   assert.deepEqual(
@@ -153,7 +153,7 @@ test("an import adds what is new, and says what differs instead of replacing it"
     [[b.stateId], [], [a.stateId], [testHash(9)]],
   );
   await importRecords(plan.add);
-  assert.deepEqual((await readRecords()).subjects, recordsOf(a, b).subjects, "the one that differs stays as it was");
+  assert.deepEqual((await readRecords()).subjects, buildRecords(a, b).subjects, "the one that differs stays as it was");
   assert.deepEqual(damagedRecords(broken).jobs, [testHash(9)]);
 });
 
@@ -162,7 +162,7 @@ test("a backup carries runs, and never takes one back to before its second panel
   const withRun = (...attempts: readonly object[]): Records => {
     const terms = { secondPanel: true, maxTotal: "100", via: "relays", public: false, preferred: [], candidates: [] };
     const run = { version: 1, key: "job-a", fingerprint: "", createdAt: 1, ...terms, attempts };
-    return { ...recordsOf(), runs: { "job-a": JSON.stringify(run) } };
+    return { ...buildRecords(), runs: { "job-a": JSON.stringify(run) } };
   };
   const older = withRun({ jobId: testHash(1), end });
   const newer = withRun({ jobId: testHash(1), end }, { jobId: testHash(2) });

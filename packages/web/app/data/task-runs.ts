@@ -54,11 +54,7 @@ export type TaskWork = {
   readonly form: unknown;
 };
 
-/**
- * How many jobs a run has, and how many of them are paid for: these go on without this browser.
- *
- * @param run - As it is now.
- */
+/** How many jobs a run has, and how many of them are paid for: these go on without this browser. */
 export function jobsOf({ count, perJob, opened, costs }: TaskRun): { readonly all: number; readonly paid: number } {
   return { all: Math.ceil(count / perJob), paid: new Set([...opened, ...Object.keys(costs).map(Number)]).size };
 }
@@ -73,47 +69,31 @@ export function getPayer({ purse, owner }: Pick<TaskRun, "purse" | "owner">): He
   return purse === undefined ? owner : privateKeyToAddress(purse);
 }
 
-const listOf = (network: string): string => `tasks/${network}`;
-const workOf = (id: string): string => `tasks/${id}/work`;
-const resultsOf = (id: string, job: number): string => `tasks/${id}/${job}`;
+const getListKey = (network: string): string => `tasks/${network}`;
+const getWorkKey = (id: string): string => `tasks/${id}/work`;
+const getResultsKey = (id: string, job: number): string => `tasks/${id}/${job}`;
 
-/**
- * The runs of a network, newest first.
- *
- * @param network - Its key.
- */
+/** The runs of a network, newest first. */
 export function useTaskRuns(network: string): Setting<readonly TaskRun[]> {
-  return useSetting<readonly TaskRun[]>(listOf(network));
+  return useSetting<readonly TaskRun[]>(getListKey(network));
 }
 
 /**
  * Keeps a new run.
  *
- * @param network - Key of its network.
- * @param run - As it begins.
- * @param work - What it computes.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function addRun(network: string, run: TaskRun, work: TaskWork): Promise<void> {
-  await writeSetting(workOf(run.id), work);
+  await writeSetting(getWorkKey(run.id), work);
   await changeList(network, (runs) => [run, ...runs]);
 }
 
-/**
- * Reads the runs of a network as they are now.
- *
- * @param network - Its key.
- */
+/** Reads the runs of a network as they are now. */
 export async function readRuns(network: string): Promise<readonly TaskRun[]> {
-  return (await readSetting<readonly TaskRun[]>(listOf(network))) ?? [];
+  return (await readSetting<readonly TaskRun[]>(getListKey(network))) ?? [];
 }
 
-/**
- * Reads a run as it is now, in whatever tab it changed.
- *
- * @param network - Key of its network.
- * @param id - Run.
- */
+/** Reads a run as it is now, in whatever tab it changed. */
 export async function readRun(network: string, id: string): Promise<TaskRun | undefined> {
   return (await readRuns(network)).find((run) => run.id === id);
 }
@@ -121,9 +101,6 @@ export async function readRun(network: string, id: string): Promise<TaskRun | un
 /**
  * Changes what is known of a run.
  *
- * @param network - Key of its network.
- * @param id - Run.
- * @param change - Gets it as it is now.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
 export async function changeRun(
@@ -134,33 +111,28 @@ export async function changeRun(
   await changeList(network, (runs) => runs.map((run) => (run.id === id ? { ...run, ...change(run) } : run)));
 }
 
-/**
- * Forgets a run with its results. Its jobs stay in the list of jobs.
- *
- * @param network - Key of its network.
- * @param run - Run.
- */
+/** Forgets a run with its results. Its jobs stay in the list of jobs. */
 export async function forgetRun(network: string, run: TaskRun): Promise<void> {
   await changeList(network, (runs) => runs.filter(({ id }) => id !== run.id));
-  for (let job = 0; job < jobsOf(run).all; job++) await writeSetting(resultsOf(run.id, job), undefined);
-  await writeSetting(workOf(run.id), undefined);
+  for (let job = 0; job < jobsOf(run).all; job++) await writeSetting(getResultsKey(run.id, job), undefined);
+  await writeSetting(getWorkKey(run.id), undefined);
 }
 
 async function changeList(network: string, change: (runs: readonly TaskRun[]) => readonly TaskRun[]): Promise<void> {
-  const list = listOf(network);
+  const list = getListKey(network);
   await exclusively(list, async () => writeSetting(list, change((await readSetting(list)) ?? [])));
 }
 
 /** What a run computes; undefined once it was forgotten. */
 export async function readWork(id: string): Promise<TaskWork | undefined> {
-  return await readSetting(workOf(id));
+  return await readSetting(getWorkKey(id));
 }
 
 /** Keeps the results of a run's jobs: relays have them for some weeks only. */
 export function getResultCache(id: string): NonNullable<BatchOptions["cache"]> {
   return {
-    get: (job) => readSetting(resultsOf(id, job)),
-    put: (job, results) => writeSetting(resultsOf(id, job), results),
+    get: (job) => readSetting(getResultsKey(id, job)),
+    put: (job, results) => writeSetting(getResultsKey(id, job), results),
   };
 }
 
@@ -181,7 +153,7 @@ export async function saveProgress(network: string, id: string, progress: BatchP
 export async function readResults({ id, count, perJob, costs }: TaskRun): Promise<readonly (TaskResult | undefined)[]> {
   const results = Array<TaskResult | undefined>(count).fill(undefined);
   for (const job of Object.keys(costs).map(Number)) {
-    const own = (await readSetting<readonly TaskResult[]>(resultsOf(id, job))) ?? [];
+    const own = (await readSetting<readonly TaskResult[]>(getResultsKey(id, job))) ?? [];
     results.splice(job * perJob, own.length, ...own);
   }
   return results;

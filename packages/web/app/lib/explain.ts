@@ -22,11 +22,7 @@ function isRejection(error: unknown): boolean {
   return false;
 }
 
-/**
- * Puts anything that was thrown into words.
- *
- * @param error - What was thrown.
- */
+/** Puts anything that was thrown into words. */
 export function explain(error: unknown): Explained {
   if (isRejection(error)) {
     return {

@@ -5,7 +5,7 @@ import { keepTrying } from "./keep-trying.ts";
 
 const lost = new RetryableError("NODE_UNREACHABLE", "No answer.");
 
-it("starts over after a lost connection, and takes the problem back while it still follows", async () => {
+it("retries after a lost connection, and clears the problem once it recovers", async () => {
   const told: unknown[] = [];
   let starts = 0;
   const follow = async (): Promise<void> => {

@@ -4,9 +4,7 @@ import { pause, RetryableError } from "@quorate/core";
  * Follows something for as long as a page shows it: after a lost connection, it starts over by itself.
  *
  * @param follow - Must be safe to start again.
- * @param onProblem - Gets each failure, and undefined once a new start has held for a while.
- * @param signal - Ends it without a word.
- * @param pauseMs - Between a failure and the next start.
+ * @param onProblem - Gets each failure, and undefined once a retry has lasted a while.
  */
 export async function keepTrying(
   follow: () => Promise<void>,

@@ -3,8 +3,6 @@ import { useHashLocation } from "wouter/use-hash-location";
 
 /**
  * Splits the fragment's address into path and query. Both stay in the fragment, so that no host sees what is looked for.
- *
- * @param location - What stands behind `#`.
  */
 export function splitAddress(location: string): { readonly path: string; readonly query: string } {
   const at = location.indexOf("?");

@@ -1,9 +1,4 @@
-/**
- * Hands bytes to the visitor as a file.
- *
- * @param name - Of the file.
- * @param bytes - What it holds.
- */
+/** Hands bytes to the visitor as a file. */
 export function saveBytes(name: string, bytes: Uint8Array): void {
   // Without a type of their own: what a program wrote is never opened as a page.
   const url = URL.createObjectURL(new Blob([bytes as Uint8Array<ArrayBuffer>], { type: "application/octet-stream" }));
@@ -14,12 +9,7 @@ export function saveBytes(name: string, bytes: Uint8Array): void {
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }
 
-/**
- * Hands a text to the visitor as a file.
- *
- * @param name - Of the file.
- * @param text - What it holds.
- */
+/** Hands a text to the visitor as a file. */
 export function saveText(name: string, text: string): void {
   const url = URL.createObjectURL(new Blob([text], { type: "application/json" }));
   const link = document.createElement("a");

@@ -9,9 +9,8 @@ const LONGEST = 1_000_000;
 /**
  * Reads what somebody handed over: JSON as text, a link of this app, or the part of such a link that holds the JSON.
  *
- * @param text - Pasted, from a file or from an address.
- * @param what - For the error, as `a receipt`.
- * @param longest - Characters that it may have; a million unless told.
+ * @param what - Names it in the error, such as `a receipt`.
+ * @param longest - Maximum length. Defaults to a million characters.
  * @throws FatalError `SHARED_TEXT_INVALID`.
  */
 export function readShared(text: string, what: string, longest: number = LONGEST): unknown {
@@ -34,18 +33,13 @@ export function readShared(text: string, what: string, longest: number = LONGEST
 /**
  * The whole address of a page of this app, to hand to somebody.
  *
- * @param fragment - As `#/check/…`.
+ * @param fragment - Such as `#/check/…`.
  */
 export function addressOf(fragment: string): string {
   return new URL(fragment, document.baseURI).href;
 }
 
-/**
- * Hands JSON to the visitor as a file.
- *
- * @param name - Of the file.
- * @param json - Plain JSON.
- */
+/** Hands JSON to the visitor as a file. */
 export function downloadJson(name: string, json: unknown): void {
   saveText(name, `${JSON.stringify(json, null, 2)}\n`);
 }

@@ -4,8 +4,8 @@ import { FatalError, Outcome, readAmount } from "@quorate/core";
 import { parseTrustPolicy } from "@quorate/sdk";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { filterJobs, readFilter, writeFilter } from "../features/jobs/job-list.ts";
-import { judgeNetwork, networkDraftOf } from "../features/settings/network-draft.ts";
-import { draftOf, judgeDraft, policyWords } from "../features/trust/draft.ts";
+import { parseNetworkDraft, toNetworkDraft } from "../features/settings/network-draft.ts";
+import { describePolicy, parseDraft, toDraft } from "../features/trust/draft.ts";
 import { emptyModel, foldLogs } from "../market/model.ts";
 import { allAligned, markets, opened, settled } from "../market/testing.ts";
 import { explain } from "./explain.ts";
@@ -54,7 +54,7 @@ test("durations, sizes, counts and short forms are plain", () => {
   assert.equal(shortHex(testHash(1)), "0x0000…0001");
 });
 
-test("a rejection is found however deep it lies, and is no error", () => {
+test("finds a wallet rejection anywhere in the chain of causes", () => {
   const wrapped = new Error("failed", { cause: new Error("deeper", { cause: { code: 4001 } }) });
   assert.equal(explain(wrapped).isRejection, true);
   assert.deepEqual(explain(new FatalError("A_CODE", "What to do.")), {
@@ -65,7 +65,7 @@ test("a rejection is found however deep it lies, and is no error", () => {
   assert.equal(explain("odd").code, "UNEXPECTED");
 });
 
-test("filters of jobs live in the address and leave nonsense out", () => {
+test("keeps job filters in the URL and ignores invalid ones", () => {
   assert.deepEqual(splitAddress("/jobs?status=open&x=?"), { path: "/jobs", query: "status=open&x=?" });
   const filter = readFilter(new URLSearchParams("status=open&mine=yes&provider=zzz&page=-3&id=0xab"));
   assert.deepEqual(filter, {
@@ -106,7 +106,7 @@ test("a job whose providers agreed on a failure is listed with those that have n
   assert.deepEqual(ids("inconclusive"), [testHash(4), testHash(3), testHash(2)]);
 });
 
-test("a trust policy goes through its editor unchanged, and what is wrong is named", () => {
+test("round-trips a trust policy through its editor, and names invalid fields", () => {
   const policy = parseTrustPolicy({
     version: 1,
     accept: "history",
@@ -116,25 +116,25 @@ test("a trust policy goes through its editor unchanged, and what is wrong is nam
     history: { mostMissedShare: 0.07 },
   });
   const token = { ...dollars, address: testAddress(1) };
-  const draft = draftOf(policy, [token]);
+  const draft = toDraft(policy, [token]);
   assert.deepEqual(draft.limits, [{ token, leastBond: "1.5", highestPrice: "" }]);
   const dai = { token: { address: testAddress(2), symbol: "DAI", decimals: 18 }, leastBond: "1", highestPrice: "5" };
-  assert.deepEqual(judgeDraft({ ...draft, limits: [...draft.limits, dai] }, policy).policy?.tokens, {
+  assert.deepEqual(parseDraft({ ...draft, limits: [...draft.limits, dai] }, policy).policy?.tokens, {
     [testAddress(2)]: { leastBond: 10n ** 18n, highestPrice: 5n * 10n ** 18n },
   });
-  assert.deepEqual(judgeDraft(draft, policy).policy, policy);
-  assert.match(judgeDraft({ ...draft, leastSeats: "9" }, policy).error ?? "", /leastSeats is more than mostSeats/);
+  assert.deepEqual(parseDraft(draft, policy).policy, policy);
+  assert.match(parseDraft({ ...draft, leastSeats: "9" }, policy).error ?? "", /leastSeats is more than mostSeats/);
   assert.match(
-    judgeDraft({ ...draft, limits: [{ ...dai, highestPrice: "many" }] }, policy).error ?? "",
+    parseDraft({ ...draft, limits: [{ ...dai, highestPrice: "many" }] }, policy).error ?? "",
     /maximum price/,
   );
   const twice = [...draft.allow, { provider: testAddress(6), organization: "", agents: "", note: "" }];
-  assert.match(judgeDraft({ ...draft, allow: twice }, policy).error ?? "", /twice/);
-  assert.match(policyWords(parseTrustPolicy({ version: 1 })), /^Nobody/);
-  assert.match(policyWords(parseTrustPolicy({ version: 1, accept: "anyone" })), /^Any provider may run/);
+  assert.match(parseDraft({ ...draft, allow: twice }, policy).error ?? "", /twice/);
+  assert.match(describePolicy(parseTrustPolicy({ version: 1 })), /^Nobody/);
+  assert.match(describePolicy(parseTrustPolicy({ version: 1, accept: "anyone" })), /^Any provider may run/);
 });
 
-test("a network goes through its editor unchanged, keeps its verifiers, and is refused with the fields that are wrong", () => {
+test("round-trips a network through its editor, and names invalid fields", () => {
   const network = {
     name: "Somewhere",
     chainId: 5,
@@ -149,14 +149,14 @@ test("a network goes through its editor unchanged, keeps its verifiers, and is r
     firstVisitBlocks: 20_000,
     confirmations: 3,
   };
-  assert.deepEqual(judgeNetwork(networkDraftOf(network), network), network);
-  const { tokens } = judgeNetwork({ ...networkDraftOf(network), chainId: "1", tokens: "usdc\nDAI" }, network);
+  assert.deepEqual(parseNetworkDraft(toNetworkDraft(network), network), network);
+  const { tokens } = parseNetworkDraft({ ...toNetworkDraft(network), chainId: "1", tokens: "usdc\nDAI" }, network);
   assert.deepEqual(
     tokens.map(({ symbol, decimals }) => `${symbol} ${decimals}`),
     ["USDC 6", "DAI 18"],
   );
   assert.throws(
-    () => judgeNetwork({ ...networkDraftOf(network), chainId: "x", rpc: "ftp://a" }, network),
+    () => parseNetworkDraft({ ...toNetworkDraft(network), chainId: "x", rpc: "ftp://a" }, network),
     /chainId[\s\S]*|rpc/,
   );
 });

@@ -38,7 +38,7 @@ function watch(t: TestContext) {
   };
 }
 
-test("a query is read once for a block, however many show it, and no more when they're gone", async (t) => {
+test("refetches a query once per block, and stops when nothing shows it", async (t) => {
   const page = watch(t);
   await page.answer(5n);
   await page.tick();
@@ -52,7 +52,7 @@ test("a query is read once for a block, however many show it, and no more when t
   assert.deepEqual(page.blocks(), [1, 2]);
 });
 
-test("a node that is slower than the blocks is heard, and asked about those that came meanwhile", async (t) => {
+test("lets a slow read finish, then refetches for the blocks it missed", async (t) => {
   const page = watch(t);
   await page.tick(2);
   await page.tick(3);

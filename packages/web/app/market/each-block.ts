@@ -7,9 +7,6 @@ const readAt = new WeakMap<Query, number | undefined>();
 /**
  * Reads a query anew after each block. A read that takes longer than a block goes on to its end, and the next one follows.
  *
- * @param hub - Tells of blocks, and ticks between them.
- * @param client - Has the query.
- * @param queryKey - Of the query.
  * @returns What ends it.
  */
 export function readEachBlock(

@@ -19,11 +19,7 @@ export type MarketFigures = {
   };
 };
 
-/**
- * Counts jobs and questions.
- *
- * @param model - The market.
- */
+/** Counts jobs and questions. */
 export function figuresOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">): MarketFigures {
   const all = [...jobs.values()];
   const settled = all.flatMap(({ facts }) => facts.settled ?? []);
@@ -53,12 +49,7 @@ export type MoneyFigures = {
   readonly inBonds: bigint;
 };
 
-/**
- * Adds up the money of one token.
- *
- * @param model - The market.
- * @param token - Its address.
- */
+/** Adds up the money of one token. */
 export function moneyOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">, token: Address): MoneyFigures {
   const key = token.toLowerCase();
   let paidForJobs = 0n;
@@ -106,17 +97,13 @@ const buckets: readonly Bucket[] = [
   { size: 604_800, title: "week" },
   { size: 2_592_000, title: "30 days" },
 ];
-const MOST_BUCKETS = 36;
+const MAX_BUCKETS = 36;
 
-/**
- * The finest bucket that divides the span of some events into few enough bars.
- *
- * @param events - As many as a market has, in any order; unix s.
- */
+/** The finest bucket that divides the span of some events into few enough bars. */
 export function bucketFor(events: readonly { readonly at: number }[]): Bucket {
   const from = events.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY);
   const span = events.reduce((longest, { at }) => Math.max(longest, at - from), 0);
-  return buckets.find(({ size }) => span / size <= MOST_BUCKETS) ?? (buckets.at(-1) as Bucket);
+  return buckets.find(({ size }) => span / size <= MAX_BUCKETS) ?? (buckets.at(-1) as Bucket);
 }
 
 /** One bar's piece of a chart over time. */
@@ -130,8 +117,7 @@ export type Counted<Series extends string> = {
 /**
  * Adds up events by bucket and series; empty buckets are left out.
  *
- * @param events - Time (unix s), series, and what each adds.
- * @param size - Of the bucket, seconds.
+ * @param size - Seconds per bucket.
  */
 export function countBy<Series extends string>(
   events: readonly { readonly at: number; readonly series: Series; readonly value: number }[],
@@ -149,32 +135,18 @@ export function countBy<Series extends string>(
 /** How a job stands for a chart. */
 export type JobOutcome = "accepted" | "inconclusive" | "open";
 
-/**
- * Jobs by the time of their opening and how they came out.
- *
- * @param model - The market.
- */
+/** Jobs by the time of their opening and how they came out. */
 export function jobOutcomes({ jobs }: Pick<MarketModel, "jobs">): { at: number; series: JobOutcome; value: number }[] {
-  return [...jobs.values()].map(({ facts }) => ({ at: facts.openedAt, series: outcomeOf(facts), value: 1 }));
+  return [...jobs.values()].map(({ facts }) => ({ at: facts.openedAt, series: getOutcome(facts), value: 1 }));
 }
 
-/**
- * Where a job stands for figures and filters: `inconclusive` is every job that ended without a result.
- *
- * @param facts - Of the job.
- */
-export function outcomeOf({ settled }: JobFacts): JobOutcome {
+/** Where a job stands for figures and filters: `inconclusive` is every job that ended without a result. */
+export function getOutcome({ settled }: JobFacts): JobOutcome {
   if (settled === undefined) return "open";
   return getJobOutcome(settled) === "result" ? "accepted" : "inconclusive";
 }
 
-/**
- * Payments in one token, in display units: charts draw numbers.
- *
- * @param model - The market.
- * @param token - Its address.
- * @param decimals - Its digits.
- */
+/** Payments in one token, in display units: charts draw numbers. */
 export function payments(
   { jobs, questions }: Pick<MarketModel, "jobs" | "questions">,
   token: Address,

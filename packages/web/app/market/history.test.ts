@@ -36,7 +36,7 @@ function headerAt(number: number): BlockHeader {
 }
 
 /** A node of that chain, or an index that reports different events. */
-function sourceOf(logs: readonly RawLog[] = events, changes: Partial<BlockSource> = {}): BlockSource {
+function buildSource(logs: readonly RawLog[] = events, changes: Partial<BlockSource> = {}): BlockSource {
   return {
     name: "index.example",
     chainId: async () => 31_337,
@@ -61,7 +61,7 @@ function spread(): () => number {
 const read = (index: BlockSource, changes: Partial<HistoryOptions> = {}): ReturnType<typeof readHistory> =>
   readHistory({
     index,
-    sources: [sourceOf()],
+    sources: [buildSource()],
     chainId: 31_337,
     filter: { address: [markets.market, markets.queryMarket] },
     fromBlock: 1,
@@ -72,9 +72,9 @@ const read = (index: BlockSource, changes: Partial<HistoryOptions> = {}): Return
   });
 
 describe("older history from an index", () => {
-  test("is what the chain says, with times of the chain and a cursor to go on from", async () => {
+  test("matches the chain, with its timestamps and a cursor to resume from", async () => {
     const told: HistoryProgress[] = [];
-    const { snapshot, logs, places } = await read(sourceOf(), { onProgress: (progress) => told.push(progress) });
+    const { snapshot, logs, places } = await read(buildSource(), { onProgress: (progress) => told.push(progress) });
     assert.deepEqual(
       logs,
       events.map((log) => ({ ...log, timestamp: BEGIN + log.blockNumber * 10 })),
@@ -95,7 +95,7 @@ describe("older history from an index", () => {
 
   test("is asked for in shorter ranges where it refuses long ones", async () => {
     const asked: number[] = [];
-    const index = sourceOf(events, {
+    const index = buildSource(events, {
       async logsRange(from, to) {
         asked.push(to - from + 1);
         if (to - from + 1 > 10_000) throw new Error("range too long");
@@ -104,11 +104,11 @@ describe("older history from an index", () => {
     });
     assert.equal((await read(index)).logs.length, events.length);
     assert.equal(Math.max(...asked.slice(2)), 6_250);
-    const never = sourceOf(events, { logsRange: () => Promise.reject(new Error("busy")) });
+    const never = buildSource(events, { logsRange: () => Promise.reject(new Error("busy")) });
     await assert.rejects(read(never), /busy/);
   });
 
-  test("goes on from what was read before, of the same chain", async () => {
+  test("resumes from an earlier read of the same chain", async () => {
     const cursor = headerAt(499);
     const { number, hash, parentHash, timestamp } = cursor;
     const before = {
@@ -117,25 +117,25 @@ describe("older history from an index", () => {
       fromBlock: 2,
       tail: [{ number, hash, parentHash, timestamp }],
     };
-    const { snapshot, logs } = await read(sourceOf(), { before, fromBlock: 500 });
+    const { snapshot, logs } = await read(buildSource(), { before, fromBlock: 500 });
     assert.deepEqual([snapshot.fromBlock, snapshot.tail[0]?.number, logs.length], [2, THROUGH, 4]);
     const replaced = [
       { ...before, genesisHash: testHash(9) },
       { ...before, tail: [{ ...cursor, hash: testHash(9) }] },
     ];
     for (const other of replaced)
-      await assertCode(read(sourceOf(), { before: other, fromBlock: 500 }), "INDEX_REFUSED");
+      await assertCode(read(buildSource(), { before: other, fromBlock: 500 }), "INDEX_REFUSED");
   });
 
-  test("needs one node that answers", async () => {
-    const down = sourceOf(events, { header: () => Promise.reject(new Error("down")) });
-    assert.equal((await read(sourceOf(), { sources: [down, sourceOf()] })).logs.length, events.length);
-    await assert.rejects(read(sourceOf(), { sources: [down] }), /down/);
+  test("needs one working RPC endpoint", async () => {
+    const down = buildSource(events, { header: () => Promise.reject(new Error("down")) });
+    assert.equal((await read(buildSource(), { sources: [down, buildSource()] })).logs.length, events.length);
+    await assert.rejects(read(buildSource(), { sources: [down] }), /down/);
   });
 
-  test("ends with its signal", async () => {
+  test("stops when aborted", async () => {
     const end = new AbortController();
-    const index = sourceOf(events, {
+    const index = buildSource(events, {
       logsRange: async () => {
         end.abort(new Error("left"));
         throw new Error("cut off");
@@ -148,40 +148,40 @@ describe("older history from an index", () => {
 describe("an index that lies is refused", () => {
   const [first, second] = events as [RawLog, RawLog];
   const lies: Readonly<Record<string, readonly [why: RegExp, index: BlockSource]>> = {
-    "of another chain": [/it is of chain 1, not of 31337/, sourceOf(events, { chainId: async () => 1 })],
+    "of another chain": [/it is of chain 1, not of 31337/, buildSource(events, { chainId: async () => 1 })],
     "of another fork": [
       /is not that of your nodes/,
-      sourceOf(events, {
+      buildSource(events, {
         header: async (number) => ({ ...headerAt(number as number), hash: testHash(1) }),
       }),
     ],
-    "that lags behind": [/has not read as far as block 60000/, sourceOf(events, { header: async () => undefined })],
+    "that lags behind": [/has not read as far as block 60000/, buildSource(events, { header: async () => undefined })],
     "with an event that never happened": [
       /block 77 on your RPC endpoints lacks an event/,
-      sourceOf([first, eventAt(77), second]),
+      buildSource([first, eventAt(77), second]),
     ],
     "with an event of a block that is not the chain's": [
       /block 3 on your RPC endpoints lacks an event/,
-      sourceOf([{ ...first, blockHash: testHash(9) }]),
+      buildSource([{ ...first, blockHash: testHash(9) }]),
     ],
     "with another event in a block that has one": [
       /block 500 on your RPC endpoints lacks an event/,
-      sourceOf([eventAt(3), { ...second, topics: [testHash(5)] }]),
+      buildSource([eventAt(3), { ...second, topics: [testHash(5)] }]),
     ],
     "with other words of the same event": [
       /reports different events/,
-      sourceOf([{ ...first, data: testHash(5) }, ...events.slice(1)]),
+      buildSource([{ ...first, data: testHash(5) }, ...events.slice(1)]),
     ],
-    "with an event twice": [/out of order/, sourceOf([first, first])],
-    "with events out of order": [/out of order/, sourceOf(events, { logsRange: async () => [second, first] })],
-    "of another contract": [/not asked for/, sourceOf([{ ...first, address: testAddress(9) }])],
+    "with an event twice": [/out of order/, buildSource([first, first])],
+    "with events out of order": [/out of order/, buildSource(events, { logsRange: async () => [second, first] })],
+    "of another contract": [/not asked for/, buildSource([{ ...first, address: testAddress(9) }])],
     "with events outside of what it was asked for": [
       /not asked for/,
-      sourceOf(events, { logsRange: async () => [eventAt(THROUGH + 1)] }),
+      buildSource(events, { logsRange: async () => [eventAt(THROUGH + 1)] }),
     ],
     "with more data than a page can hold": [
       /too many/,
-      sourceOf(events, {
+      buildSource(events, {
         logsRange: async () => {
           const data = `0x${"00".repeat(1024 * 1024)}` as const;
           return Array.from({ length: 128 }, (_, n) => ({ ...first, data, logIndex: n }));
@@ -190,7 +190,7 @@ describe("an index that lies is refused", () => {
     ],
     "with more events than a page can hold": [
       /too many/,
-      sourceOf(events, {
+      buildSource(events, {
         logsRange: async () => Array.from({ length: 200_001 }, (_, n) => ({ ...first, logIndex: n })),
       }),
     ],
@@ -204,11 +204,11 @@ describe("an index that lies is refused", () => {
     });
   }
 
-  test("that leaves out what lies in a place that is compared", async () => {
+  test("that omits events from a sampled range", async () => {
     // All places among the blocks fall on the same one.
     const at = (block: number) => () => (block - 1) / THROUGH;
-    await assertCode(read(sourceOf([]), { random: at(20_000) }), "INDEX_REFUSED");
+    await assertCode(read(buildSource([]), { random: at(20_000) }), "INDEX_REFUSED");
     // And is not noticed elsewhere: why nothing that spends rests on it.
-    assert.equal((await read(sourceOf([]), { random: at(40_000) })).logs.length, 0);
+    assert.equal((await read(buildSource([]), { random: at(40_000) })).logs.length, 0);
   });
 });

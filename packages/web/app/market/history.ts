@@ -69,7 +69,6 @@ const PLACE_BLOCKS = 256;
  *
  * An index that leaves out logs of blocks outside these places is not noticed: nothing that spends may rest on such history.
  *
- * @param options - What is read, and from whom.
  * @throws FatalError `INDEX_REFUSED` when the index and the nodes do not say the same, or the index has not read as far; errors of the
  * sources; the signal's reason.
  */
@@ -79,9 +78,9 @@ export async function readHistory(options: HistoryOptions): Promise<History> {
   if (indexed !== chainId) throw refused(index, `it is of chain ${indexed}, not of ${chainId}`);
   const cursor = before?.tail.at(-1);
   const [genesis, below, tip, reached] = await Promise.all([
-    headerOf(options, 0),
-    cursor === undefined ? undefined : headerOf(options, cursor.number),
-    headerOf(options, through),
+    fetchHeader(options, 0),
+    cursor === undefined ? undefined : fetchHeader(options, cursor.number),
+    fetchHeader(options, through),
     index.header(through, signal),
   ]);
   if (below?.hash !== cursor?.hash || (before !== undefined && before.genesisHash !== genesis.hash))
@@ -147,7 +146,7 @@ async function placeLogs(options: HistoryOptions, logs: readonly RawLog[]): Prom
   for (let done = 0; done < numbers.length; done += HEADERS_AT_ONCE) {
     onProgress?.({ step: "checking", done, of: numbers.length });
     const asked = numbers.slice(done, done + HEADERS_AT_ONCE);
-    for (const header of await Promise.all(asked.map((number) => headerOf(options, number))))
+    for (const header of await Promise.all(asked.map((number) => fetchHeader(options, number))))
       headers.set(header.number, header);
   }
   return logs.map((log) => {
@@ -172,17 +171,17 @@ async function compareInPlaces(options: HistoryOptions, logs: readonly RawLog[])
     const to = Math.min(through, from + PLACE_BLOCKS - 1);
     const theirs = await askNodes(options, (source) => source.logsRange(from, to, filter, signal));
     const told = logs.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to);
-    if (JSON.stringify(told.map(entryOf)) !== JSON.stringify(theirs.map(entryOf)))
+    if (JSON.stringify(told.map(getEntry)) !== JSON.stringify(theirs.map(getEntry)))
       throw refused(index, `of the blocks ${from} to ${to} it reports different events than your nodes`);
   }
   return starts.size;
 }
 
-function entryOf({ address, topics, data, blockHash, transactionHash, logIndex }: RawLog): readonly unknown[] {
+function getEntry({ address, topics, data, blockHash, transactionHash, logIndex }: RawLog): readonly unknown[] {
   return [address, topics, data.toLowerCase(), blockHash, transactionHash, logIndex];
 }
 
-async function headerOf(options: HistoryOptions, number: number): Promise<BlockHeader> {
+async function fetchHeader(options: HistoryOptions, number: number): Promise<BlockHeader> {
   return await askNodes(options, async (source) => {
     const header = await source.header(number, options.signal);
     if (header === undefined) throw new Error(`${source.name} does not have block ${number}`);

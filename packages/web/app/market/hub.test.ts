@@ -132,7 +132,7 @@ describe("a tab follows the market", () => {
     assert.deepEqual([again.since, known(again)], [150, tens(150, 320)]);
   });
 
-  test("takes back what another fork does not have", async () => {
+  test("and rolls back after a reorg", async () => {
     const chain = new Chain(200);
     const hub = open(network(chain));
     await until(hub, upTo(200));
@@ -152,7 +152,7 @@ describe("a tab follows the market", () => {
     assert.deepEqual(known(await until(two, upTo(140))), tens(70, 140));
   });
 
-  test("waits for a node that does not answer, and says so", async () => {
+  test("and reports an unreachable RPC endpoint while it waits", async () => {
     const chain = new Chain(60);
     let isDown = true;
     const node = chain.source("node.example", {
@@ -168,7 +168,7 @@ describe("a tab follows the market", () => {
     assert.equal((await until(hub, upTo(60))).problem, undefined);
   });
 
-  test("tells of the end of an outage once, however long it takes to catch up", async (t) => {
+  test("and reports the end of an outage once, however long it takes to catch up", async (t) => {
     const chain = new Chain(60);
     let isDown = false;
     let slowReads = 0;
@@ -197,7 +197,7 @@ describe("a tab follows the market", () => {
 });
 
 describe("older history from an index", () => {
-  const originOf = (options: HubOptions) => readSetting<HistoryOrigin>(historySetting(options.key));
+  const readOrigin = (options: HubOptions) => readSetting<HistoryOrigin>(historySetting(options.key));
 
   test("is taken over on a first visit, and when a visit is far behind", async () => {
     const chain = new Chain(200);
@@ -205,17 +205,17 @@ describe("older history from an index", () => {
     const first = open(options);
     const state = await until(first, upTo(200));
     assert.deepEqual([state.since, state.index, known(state)], [1, undefined, tens(10, 200)]);
-    const { host, through } = (await originOf(options)) ?? {};
+    const { host, through } = (await readOrigin(options)) ?? {};
     assert.deepEqual([host, through], ["index.example", 149]);
     first.stop();
 
     chain.height = 400;
     const later = await until(open(options), upTo(400));
     assert.deepEqual([later.since, known(later)], [1, tens(10, 400)]);
-    assert.equal((await originOf(options))?.through, 349);
+    assert.equal((await readOrigin(options))?.through, 349);
   });
 
-  test("is left where it differs from the chain, in words, and the market is read without it", async () => {
+  test("is rejected with a reason if it differs from the chain, and the market loads without it", async () => {
     const chain = new Chain(200);
     for (const [index, why] of [
       [chain.source("index.example", { logsRange: async () => [] }), /reports different events than your nodes/],
@@ -226,7 +226,7 @@ describe("older history from an index", () => {
       assert.deepEqual([state.since, known(state)], [150, tens(150, 200)]);
       assert.equal(state.index?.kind, "refused");
       assert.match(state.index.message, why);
-      assert.equal(await originOf(options), undefined);
+      assert.equal(await readOrigin(options), undefined);
     }
   });
 

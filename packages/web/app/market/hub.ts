@@ -365,7 +365,7 @@ export class MarketHub {
    * Folds what the index has beyond the model, or all of it anew.
    *
    * @param cursor - Newest block that the index contains, as far as the caller knows.
-   * @param anew - Blocks were taken back.
+   * @param anew - True after a reorg.
    */
   #read(cursor: number, anew: boolean): Promise<void> {
     this.#reading = this.#reading
@@ -393,12 +393,7 @@ export class MarketHub {
   }
 }
 
-/**
- * Name of the lock under which a job's money moves.
- *
- * @param id - Job or query.
- * @param task - Runs alone in this browser.
- */
+/** Name of the lock under which a job's money moves. */
 export async function spending<T>(id: string, task: () => Promise<T>): Promise<T> {
   return await exclusively(`spend/${id.toLowerCase()}`, task);
 }

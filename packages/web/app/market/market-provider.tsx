@@ -34,7 +34,7 @@ export function useHub(): MarketHub {
 /**
  * The market as this tab knows it.
  *
- * @param parts - What a component shows of it. It's drawn again when one of these changes, and not at every block.
+ * @param parts - The component renders again only when one of these changes.
  */
 export function useMarket<Part extends keyof HubState>(...parts: readonly Part[]): Pick<HubState, Part> {
   const hub = useHub();
@@ -46,21 +46,13 @@ export function useMarket<Part extends keyof HubState>(...parts: readonly Part[]
   });
 }
 
-/**
- * Whether something holds of the market.
- *
- * @param holds - Its component is drawn again when the answer changes.
- */
+/** Whether something holds of the market. */
 export function useMarketIs(holds: (state: HubState) => boolean): boolean {
   const hub = useHub();
   return useSyncExternalStore(hub.subscribe, () => holds(hub.state()));
 }
 
-/**
- * A query that is read anew with each block. Its component is drawn again when the answer changes.
- *
- * @param options - As for `useQuery`.
- */
+/** A query that is read anew with each block. Its component is drawn again when the answer changes. */
 export function useEachBlock<Data>(options: UseQueryOptions<Data>): UseQueryResult<Data> {
   const [hub, client] = [useHub(), useQueryClient()];
   // What nobody shows isn't kept up, so it isn't kept.
@@ -73,7 +65,7 @@ export function useEachBlock<Data>(options: UseQueryOptions<Data>): UseQueryResu
 /**
  * Time of the chain, ticking; unix s, undefined before the first block.
  *
- * @param pace - How often its component is drawn again: `calm` is for what shows no seconds.
+ * @param pace - `calm` renders less often, for components that show no seconds.
  */
 export function useChainTime(pace: keyof typeof SECONDS = "exact"): number | undefined {
   const hub = useHub();

@@ -23,7 +23,7 @@ test("a job is opened, settled and counted, and folding in two steps gives the s
   assert.equal(once.jobs.get(job)?.events.length, 2);
 });
 
-test("money counts what was paid, what lies in escrow and in bonds, of one token alone", () => {
+test("sums payments, escrow and bonds for one token", () => {
   const logs = [
     opened(job, 1),
     settled(job, 5, allAligned),
@@ -70,7 +70,7 @@ test("deposits, withdrawals and quarantine become movements, and probations begi
   ]);
 });
 
-test("a log of the query market's address is no log of the job market", () => {
+test("attributes each log to the market that emitted it", () => {
   const foreign = { ...opened(job, 1), address: testAddress(0x999) };
   assert.equal(foldLogs(emptyModel, [foreign], markets).jobs.size, 0);
   const dataset = testHash(7);
@@ -123,7 +123,7 @@ test("the stage of a job follows the time of the chain", () => {
   assert.equal(stageOf(committed, BEGIN + 900).title, "Finishing");
 });
 
-test("buckets are the finest that leave few bars, and add up by series", () => {
+test("picks the smallest bucket that gives few bars, and sums by series", () => {
   const nameOf = (...times: readonly number[]): string => bucketFor(times.map((at) => ({ at }))).title;
   assert.equal(nameOf(), "minute");
   assert.equal(nameOf(60 * 36, 0), "minute");

@@ -52,7 +52,7 @@ export type MarketQuestion = {
   readonly end?: Position & { readonly kind: "answered" | "expired" };
 };
 
-/** A dataset that a domain provider registered. */
+/** A dataset that a data provider registered. */
 export type MarketDataset = {
   readonly dataset: Hex;
   readonly provider: Address;
@@ -92,13 +92,7 @@ export const emptyModel: MarketModel = {
 /** Contracts whose logs are folded. */
 export type Markets = { readonly market: Address; readonly queryMarket?: Address | undefined };
 
-/**
- * Folds logs into the model, in the order of the chain, each once.
- *
- * @param model - Before; stays as it is.
- * @param logs - Next ones.
- * @param markets - Where they come from.
- */
+/** Folds logs into the model, in the order of the chain, each once. */
 export function foldLogs(model: MarketModel, logs: readonly StoredLog[], markets: Markets): MarketModel {
   if (logs.length === 0) return model;
   const next = {

@@ -15,8 +15,7 @@ export type JobStage = {
 /**
  * Where a job stands at a moment of the chain.
  *
- * @param facts - What happened.
- * @param now - Unix s, of the chain.
+ * @param now - The chain's Unix time in seconds.
  */
 export function stageOf(facts: JobFacts, now: number): JobStage {
   const { status, revealAt, revealDeadline } = statusAt(facts, now);

@@ -13,7 +13,7 @@ export const markets: { readonly market: Address; readonly queryMarket: Address 
 /** Beginning of time in the tests, unix s. */
 export const BEGIN = 1_790_000_000;
 
-function logOf(address: Address, abi: Abi, name: string, args: Record<string, unknown>, block: number): StoredLog {
+function buildLog(address: Address, abi: Abi, name: string, args: Record<string, unknown>, block: number): StoredLog {
   const item = abi.find((entry) => entry.type === "event" && entry.name === name);
   if (item?.type !== "event") throw new TypeError(`no event ${name}`);
   const body = item.inputs.filter(({ indexed }) => indexed !== true);
@@ -35,12 +35,12 @@ function logOf(address: Address, abi: Abi, name: string, args: Record<string, un
 
 /** A log of the job market at a block; each block is 10 s after the one before. */
 export function jobLog(name: string, args: Record<string, unknown>, block: number): StoredLog {
-  return logOf(markets.market, jobMarketAbi as Abi, name, args, block);
+  return buildLog(markets.market, jobMarketAbi as Abi, name, args, block);
 }
 
 /** A log of the query market at a block. */
 export function queryLog(name: string, args: Record<string, unknown>, block: number): StoredLog {
-  return logOf(markets.queryMarket, queryMarketAbi as Abi, name, args, block);
+  return buildLog(markets.queryMarket, queryMarketAbi as Abi, name, args, block);
 }
 
 /** The opening of a job of three seats at providers 0x1000 and after. */

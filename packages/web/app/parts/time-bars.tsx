@@ -48,7 +48,7 @@ export function TimeBars<Name extends string>({
       // A single bar would fill the whole width: it stands among empty ones instead.
       const end = Math.max(...times);
       const first = since === undefined ? Number.POSITIVE_INFINITY : Math.floor(since / size) * size * 1000;
-      const start = Math.min(first, Math.min(...times), end - LEAST_BARS * size * 1000);
+      const start = Math.min(first, Math.min(...times), end - MIN_BARS * size * 1000);
       return {
         height: HEIGHT,
         marginLeft: 56,
@@ -97,7 +97,7 @@ export function TimeBars<Name extends string>({
 
 /** Room for the words under a bar, pixels. */
 const LABEL_WIDTH = 110;
-const LEAST_BARS = 8;
+const MIN_BARS = 8;
 const DAY_S = 86_400;
 const clock = new Intl.DateTimeFormat(locale, { hour: "2-digit", minute: "2-digit" });
 const day = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short" });

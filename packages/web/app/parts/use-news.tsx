@@ -5,7 +5,6 @@ import { Button } from "../ui/index.ts";
 /**
  * Tells somebody who looks elsewhere that their wait is over: in the tab's title, and by a notification if they want one.
  *
- * @param name - Of the job or question.
  * @param state - Undefined before it has started.
  * @returns The tab's title, and the button that asks for notifications.
  */

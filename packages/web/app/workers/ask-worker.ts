@@ -14,12 +14,8 @@ export type WorkerFailure = {
   readonly details?: QuorateError["details"];
 };
 
-/**
- * An error as a worker posts it.
- *
- * @param error - What was thrown.
- */
-export function failureOf(error: unknown): WorkerFailure {
+/** An error as a worker posts it. */
+export function toFailure(error: unknown): WorkerFailure {
   return {
     code: isQuorateError(error) ? error.code : undefined,
     message: error instanceof Error ? error.message : String(error),
@@ -31,7 +27,7 @@ export function failureOf(error: unknown): WorkerFailure {
 /**
  * Serves tasks in a worker: takes each message as one, posts the answer.
  *
- * @param task - Computes the result. It may say when what it needs is there and the work begins.
+ * @param task - Computes the result, and may report when loading ends and the work begins.
  */
 export function serveTask<Input, Result>(task: (input: Input, onStart: () => void) => Promise<Result>): void {
   const scope = self as unknown as {
@@ -41,7 +37,7 @@ export function serveTask<Input, Result>(task: (input: Input, onStart: () => voi
   scope.addEventListener("message", ({ data }) => {
     task(data, () => scope.postMessage({ kind: "started" })).then(
       (result) => scope.postMessage({ kind: "done", result }),
-      (error: unknown) => scope.postMessage({ kind: "failed", error: failureOf(error) }),
+      (error: unknown) => scope.postMessage({ kind: "failed", error: toFailure(error) }),
     );
   });
 }
@@ -49,9 +45,7 @@ export function serveTask<Input, Result>(task: (input: Input, onStart: () => voi
 /**
  * Has a worker do one task, and ends it, whatever happens.
  *
- * @param worker - Has nothing to do, and calls {@link serveTask}.
- * @param input - Copied to the worker.
- * @param options - Signal that ends the worker; what is told when the work begins; whether a worker that did its task stays for others.
+ * @param worker - An idle worker that calls {@link serveTask}.
  * @throws What the task threw, as a QuorateError where it was one; the signal's reason; FatalError `WORKER_FAILED` when the worker
  * could not run.
  */
@@ -73,7 +67,7 @@ export async function askWorker<Input, Result>(
         ({ data }: MessageEvent<WorkerAnswer<Result>>) => {
           if (data.kind === "started") onStart?.();
           else if (data.kind === "done") resolve(data.result);
-          else reject(errorOf(data.error));
+          else reject(toError(data.error));
         },
         whileAsked,
       );
@@ -99,7 +93,7 @@ export async function askWorker<Input, Result>(
   }
 }
 
-function errorOf({ code, message, isRetryable, details }: WorkerFailure): Error {
+function toError({ code, message, isRetryable, details }: WorkerFailure): Error {
   if (code === undefined) return new Error(message);
   const options = details === undefined ? {} : { details };
   return isRetryable ? new RetryableError(code, message, options) : new FatalError(code, message, options);

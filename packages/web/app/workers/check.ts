@@ -11,8 +11,6 @@ export type CheckMessage =
  * Checks a receipt off the page's thread, in a worker that ends with it.
  *
  * @param given - JSON text, or parsed.
- * @param options - As of `checkReceipt`.
- * @param signal - Ends the worker.
  * @throws FatalError `WORKER_FAILED`; the signal's reason.
  */
 export async function checkInWorker(

@@ -4,7 +4,6 @@ import { askWorker } from "./ask-worker.ts";
 /**
  * Opens and hashes a delivered result off the page's thread. Nothing leaves the browser.
  *
- * @param delivery - Sealed bytes and keys.
  * @throws FatalError `SEAL_DOES_NOT_OPEN`, `WORKER_FAILED`.
  */
 export async function open(delivery: SealedResult): Promise<OpenedResult> {

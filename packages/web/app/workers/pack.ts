@@ -7,8 +7,6 @@ export type PackParameters = Parameters<PackageMaker>[0];
 /**
  * Encodes and encrypts program and data off the page's thread. Nothing leaves the browser.
  *
- * @param parameters - Manifest, files, optionally a key.
- * @param options - Signal that ends it.
  * @throws FatalError `MANIFEST_MALFORMED`, `PACKAGE_MALFORMED`, `PACKAGE_TOO_LARGE`, `RUNTIME_DAMAGED`, `WORKER_FAILED`.
  */
 export async function pack(

@@ -14,9 +14,8 @@ const REST_MS = 300_000;
 /**
  * Runs a package with the providers' engine, off the page's thread: a program cannot reach the page.
  *
- * @param pkg - Manifest, which may name a script as the program, and files; its wall time limits the run.
- * @param signal - Ends the run, with its worker.
- * @param onStart - Told when everything is loaded, and the run begins.
+ * @param pkg - Its manifest may name a script as the program, and its wall time limits the run.
+ * @param onStart - Called when everything is loaded and the run begins.
  * @throws FatalError `WORKER_FAILED`, `RUNTIME_DAMAGED`.
  */
 export async function run(pkg: Package, signal: AbortSignal, onStart: () => void = () => {}): Promise<TriedRun> {

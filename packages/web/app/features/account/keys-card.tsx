@@ -8,7 +8,7 @@ import {
   exportBackup,
   type ImportPlan,
   importRecords,
-  LEAST_PASSPHRASE,
+  MIN_PASSPHRASE_LENGTH,
   openBackup,
   planImport,
   readRecords,
@@ -118,7 +118,7 @@ function Export(): ReactNode {
   const [again, setAgain] = useState("");
   const { isBusy, error, run } = useTask();
   const [isDone, setDone] = useState(false);
-  const isLong = passphrase.length >= LEAST_PASSPHRASE;
+  const isLong = passphrase.length >= MIN_PASSPHRASE_LENGTH;
   const save = (): Promise<void> => {
     setDone(false);
     return run(async () => {
@@ -137,7 +137,7 @@ function Export(): ReactNode {
           type="password"
           value={passphrase}
           onChange={setPassphrase}
-          hint={`${LEAST_PASSPHRASE} characters or more. Several words are best.`}
+          hint={`${MIN_PASSPHRASE_LENGTH} characters or more. Several words are best.`}
         />
         <TextField
           label="Repeat the passphrase"

@@ -1,5 +1,5 @@
 import { type Address, isAddress } from "viem";
-import { outcomeOf } from "../../market/figures.ts";
+import { getOutcome } from "../../market/figures.ts";
 import type { MarketJob } from "../../market/index.ts";
 
 /** Where a job may stand, as the list filters it. */
@@ -24,11 +24,7 @@ export type JobFilter = {
 /** Jobs on one page of the list. */
 export const PAGE_SIZE = 25;
 
-/**
- * Reads the filter from the query of the address; what makes no sense is left out.
- *
- * @param query - Of the address.
- */
+/** Reads the filter from the query of the address; what makes no sense is left out. */
 export function readFilter(query: URLSearchParams): JobFilter {
   const status = statusFilters.find((name) => name === query.get("status")) ?? "all";
   const page = Number(query.get("page") ?? "1");
@@ -42,11 +38,7 @@ export function readFilter(query: URLSearchParams): JobFilter {
   };
 }
 
-/**
- * Writes a filter as the query of an address; what is as usual is left out.
- *
- * @param filter - The filter.
- */
+/** Writes a filter as the query of an address; what is as usual is left out. */
 export function writeFilter({ status, isMine, provider, token, text, page }: JobFilter): URLSearchParams {
   const query = new URLSearchParams();
   if (status !== "all") query.set("status", status);
@@ -66,9 +58,7 @@ function addressIn(query: URLSearchParams, name: string): Address | undefined {
 /**
  * Jobs that a filter lets through, newest first.
  *
- * @param jobs - In the order of opening.
- * @param filter - What to show.
- * @param account - Connected account.
+ * @param jobs - Oldest first.
  */
 export function filterJobs(
   jobs: Iterable<MarketJob>,
@@ -86,7 +76,7 @@ export function filterJobs(
       if (provider !== undefined && !terms.places.some((place) => place.provider.toLowerCase() === provider))
         return false;
       if (text !== "" && !jobId.toLowerCase().includes(text)) return false;
-      return filter.status === "all" || outcomeOf(facts) === filter.status;
+      return filter.status === "all" || getOutcome(facts) === filter.status;
     })
     .reverse();
 }

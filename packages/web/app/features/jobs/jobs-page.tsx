@@ -184,13 +184,13 @@ function OwnJobs(): ReactNode {
   if (account === undefined || jobs.length === 0) return;
   return (
     <Card title="Your jobs" aside={<a href={routes.account}>Payments and refunds</a>}>
-      <JobTable isShort label="Your jobs" cells={cells} jobs={jobs.slice(0, MOST_OWN)} />
+      <JobTable isShort label="Your jobs" cells={cells} jobs={jobs.slice(0, MAX_OWN_JOBS)} />
     </Card>
   );
 }
 
 /** The filter below shows all of them. */
-const MOST_OWN = 5;
+const MAX_OWN_JOBS = 5;
 
 /** Programs that this browser runs for many inputs. */
 function OwnRuns(): ReactNode {

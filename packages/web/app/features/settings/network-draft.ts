@@ -25,9 +25,9 @@ export type NetworkDraft = Readonly<
 /**
  * A network as an editor shows it.
  *
- * @param network - Settings; undefined for a new one.
+ * @param network - Undefined for a new network.
  */
-export function networkDraftOf(network: NetworkConfig | undefined): NetworkDraft {
+export function toNetworkDraft(network: NetworkConfig | undefined): NetworkDraft {
   return {
     name: network?.name ?? "",
     chainId: network === undefined ? "" : String(network.chainId),
@@ -50,11 +50,10 @@ export function networkDraftOf(network: NetworkConfig | undefined): NetworkDraft
 /**
  * Reads what was typed.
  *
- * @param draft - As typed.
- * @param base - What was edited: fields that the editor does not show are kept.
+ * @param base - Supplies the fields that the editor doesn't show.
  * @throws FatalError `SITE_CONFIG_INVALID` naming every field that is wrong.
  */
-export function judgeNetwork(draft: NetworkDraft, base: NetworkConfig | undefined): NetworkConfig {
+export function parseNetworkDraft(draft: NetworkDraft, base: NetworkConfig | undefined): NetworkConfig {
   const queryMarket = draft.queryMarket.trim();
   const index = draft.index.trim();
   const batch = draft.rpcBatch.trim();

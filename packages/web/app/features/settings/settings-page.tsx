@@ -24,7 +24,7 @@ import {
   TextField,
   Wait,
 } from "../../ui/index.ts";
-import { judgeNetwork, type NetworkDraft, networkDraftOf } from "./network-draft.ts";
+import { type NetworkDraft, parseNetworkDraft, toNetworkDraft } from "./network-draft.ts";
 
 /** Networks, appearance, and what this browser keeps. */
 export default function SettingsPage(): ReactNode {
@@ -60,11 +60,11 @@ function Networks(): ReactNode {
         <div className="row">
           <Button
             isSmall
-            onPress={() => setEdited({ draft: networkDraftOf(networks.selected), base: networks.selected })}
+            onPress={() => setEdited({ draft: toNetworkDraft(networks.selected), base: networks.selected })}
           >
             Edit {networks.selected.name}
           </Button>
-          <Button isSmall onPress={() => setEdited({ draft: networkDraftOf(undefined), base: undefined })}>
+          <Button isSmall onPress={() => setEdited({ draft: toNetworkDraft(undefined), base: undefined })}>
             Add a network
           </Button>
           {networks.own.includes(selected) ? (
@@ -146,7 +146,7 @@ function NetworkEditor({
         hint: "One per line: address, symbol, decimals. On well-known chains, a symbol such as USDC is enough.",
       })}
       <div className="row">
-        <Button kind="primary" onPress={() => attempt(() => judgeNetwork(draft, base))}>
+        <Button kind="primary" onPress={() => attempt(() => parseNetworkDraft(draft, base))}>
           Save and use
         </Button>
         <Button onPress={onClose}>Cancel</Button>

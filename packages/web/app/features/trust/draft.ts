@@ -42,13 +42,8 @@ export type TrustDraft = {
   readonly mostSpares: string;
 };
 
-/**
- * A policy as an editor shows it.
- *
- * @param policy - The policy.
- * @param tokens - Of the network.
- */
-export function draftOf(policy: TrustPolicy, tokens: readonly TokenConfig[]): TrustDraft {
+/** A policy as an editor shows it. */
+export function toDraft(policy: TrustPolicy, tokens: readonly TokenConfig[]): TrustDraft {
   const amount = (value: bigint | undefined, { decimals }: TokenConfig): string =>
     value === undefined ? "" : amountText(value, decimals);
   const { history, replication } = policy;
@@ -79,29 +74,28 @@ export function draftOf(policy: TrustPolicy, tokens: readonly TokenConfig[]): Tr
 }
 
 /** What an editor's content comes to. */
-export type Judged =
+export type ParsedDraft =
   | { readonly policy: TrustPolicy; readonly error: undefined }
   | { readonly policy: undefined; readonly error: string };
 
 /**
  * Reads what was typed.
  *
- * @param draft - As typed.
- * @param saved - Its limits for all other tokens stay.
+ * @param saved - Supplies the limits for all other tokens.
  */
-export function judgeDraft(draft: TrustDraft, saved: TrustPolicy): Judged {
+export function parseDraft(draft: TrustDraft, saved: TrustPolicy): ParsedDraft {
   const { leastBond, highestPrice } = saved;
   const tokens = { ...saved.tokens };
   for (const { token, ...typed } of draft.limits) {
-    const amountOf = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : readAmount(text, token));
-    const [bond, price] = [amountOf(typed.leastBond), amountOf(typed.highestPrice)];
+    const parseLimit = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : readAmount(text, token));
+    const [bond, price] = [parseLimit(typed.leastBond), parseLimit(typed.highestPrice)];
     if (bond.problem !== undefined) return { policy: undefined, error: `The minimum bond ${bond.problem}` };
     if (price.problem !== undefined) return { policy: undefined, error: `The maximum price ${price.problem}` };
     const key = token.address.toLowerCase();
     if (key in tokens || bond.value !== leastBond || price.value !== highestPrice)
       tokens[key] = { leastBond: bond.value, highestPrice: price.value };
   }
-  const twice = twiceNamed([...draft.allow, ...draft.deny].map(({ provider }) => provider));
+  const twice = findDuplicate([...draft.allow, ...draft.deny].map(({ provider }) => provider));
   if (twice !== undefined) return { policy: undefined, error: `${twice} is listed twice. Keep one of them.` };
   try {
     return {
@@ -120,10 +114,10 @@ export function judgeDraft(draft: TrustDraft, saved: TrustPolicy): Judged {
           ...(reason.trim() === "" ? {} : { reason: reason.trim() }),
         })),
         history: {
-          leastAligned: numberOf(draft.leastAligned),
-          mostFaults: numberOf(draft.mostFaults),
-          mostMissedShare: numberOf(draft.mostMissed) / 100,
-          leastKnownCoPanelists: numberOf(draft.leastKnownCoPanelists),
+          leastAligned: parseNumber(draft.leastAligned),
+          mostFaults: parseNumber(draft.mostFaults),
+          mostMissedShare: parseNumber(draft.mostMissed) / 100,
+          leastKnownCoPanelists: parseNumber(draft.leastKnownCoPanelists),
           knownRequesters: addressesIn(draft.knownRequesters),
         },
         onePlacePerOrganization: draft.onePlacePerOrganization,
@@ -131,10 +125,10 @@ export function judgeDraft(draft: TrustDraft, saved: TrustPolicy): Judged {
         ...(highestPrice === undefined ? {} : { highestPrice }),
         ...(Object.keys(tokens).length === 0 ? {} : { tokens }),
         replication: {
-          target: numberOf(draft.target) / 100,
-          leastSeats: numberOf(draft.leastSeats),
-          mostSeats: numberOf(draft.mostSeats),
-          mostSpares: numberOf(draft.mostSpares),
+          target: parseNumber(draft.target) / 100,
+          leastSeats: parseNumber(draft.leastSeats),
+          mostSeats: parseNumber(draft.mostSeats),
+          mostSpares: parseNumber(draft.mostSpares),
         },
       }),
     };
@@ -151,21 +145,17 @@ function percentText(share: number): string {
   return writeNumber(String(Number((share * 100).toFixed(6))));
 }
 
-function numberOf(text: string): number {
+function parseNumber(text: string): number {
   return Number(readNumber(text, "").value ?? Number.NaN);
 }
 
-function twiceNamed(addresses: readonly string[]): string | undefined {
+function findDuplicate(addresses: readonly string[]): string | undefined {
   const keys = addresses.map((address) => withoutSpaces(address).toLowerCase()).filter((key) => key !== "");
   return keys.find((key, index) => keys.indexOf(key) !== index);
 }
 
-/**
- * What a policy means, in one sentence.
- *
- * @param policy - The policy.
- */
-export function policyWords({ accept, allow, deny }: TrustPolicy): string {
+/** What a policy means, in one sentence. */
+export function describePolicy({ accept, allow, deny }: TrustPolicy): string {
   const listed = allow.length;
   const rules = {
     anyone: "Any provider may run your jobs and read your data.",
@@ -181,12 +171,8 @@ export function policyWords({ accept, allow, deny }: TrustPolicy): string {
   return [rules[accept], ...(deny.length === 0 ? [] : [`You've blocked ${count(deny.length, "provider")}.`])].join(" ");
 }
 
-/**
- * What a plan means, in one sentence.
- *
- * @param plan - From `planReplication`.
- */
-export function planWords({ seats, quorum, spares, chance, belowTarget }: ReplicationPlan): string {
+/** What a plan means, in one sentence. */
+export function describePlan({ seats, quorum, spares, chance, belowTarget }: ReplicationPlan): string {
   const share = formatPercent(chance);
   return belowTarget
     ? `Your limits are too tight. With ${count(seats, "provider")} (${quorum} must agree) and ${count(spares, "spare")}, the chance of a result is only ${share}.`

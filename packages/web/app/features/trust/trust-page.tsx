@@ -22,7 +22,7 @@ import {
   TextField,
   Wait,
 } from "../../ui/index.ts";
-import { draftOf, emptyEntry, judgeDraft, planWords, policyWords, type TrustDraft } from "./draft.ts";
+import { describePlan, describePolicy, emptyEntry, parseDraft, type TrustDraft, toDraft } from "./draft.ts";
 import styles from "./trust.module.css";
 
 /** The editor of the visitor's trust policy. */
@@ -43,11 +43,11 @@ export default function TrustPage(): ReactNode {
 function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
   const { save, history } = useTrust();
   const { tokens } = useSession().network;
-  const before = useMemo(() => draftOf(policy, tokens), [policy, tokens]);
+  const before = useMemo(() => toDraft(policy, tokens), [policy, tokens]);
   const [draft, setDraft] = useState<TrustDraft>(before);
   const { error, run } = useTask();
   const change = (changes: Partial<TrustDraft>): void => setDraft({ ...draft, ...changes });
-  const judged = judgeDraft(draft, policy);
+  const judged = parseDraft(draft, policy);
   const isChanged = JSON.stringify(draft) !== JSON.stringify(before);
   const seatsNobody = judged.policy?.accept === "allow-list" && judged.policy.allow.length === 0;
   const plan = judged.policy === undefined || seatsNobody ? undefined : planReplication(history, judged.policy);
@@ -66,7 +66,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
         </Note>
       ) : (
         <Note>
-          <p>{policyWords(judged.policy)}</p>
+          <p>{describePolicy(judged.policy)}</p>
         </Note>
       )}
       <Select
@@ -96,7 +96,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
       <Disclosure title="Advanced">
         <div className="stack-wide">
           <Numbers draft={draft} onChange={change} />
-          {plan === undefined ? undefined : <p className="soft">{planWords(plan)}</p>}
+          {plan === undefined ? undefined : <p className="soft">{describePlan(plan)}</p>}
           <Files policy={policy} onImport={store} />
         </div>
       </Disclosure>
@@ -364,7 +364,7 @@ function Files({
         {error ? <ErrorNote error={error} /> : undefined}
         {found === undefined ? undefined : (
           <Note tone="warn">
-            <p>{policyWords(found)} This replaces your saved list.</p>
+            <p>{describePolicy(found)} This replaces your saved list.</p>
             <Button isSmall onPress={() => onImport(found)}>
               Use this file
             </Button>
