@@ -86,10 +86,10 @@ test("somebody on a corrected list sees what a claim really pays, and claims it"
   await expect(claim).toBeDisabled();
 
   await page.getByLabel("Contract that pays").fill(distributor);
-  await expect(page.getByText(/^A claim pays 30 \S+ now\.$/)).toBeVisible();
-  await expect(page.getByText(/^This list can't pay the remaining 40 /)).toBeVisible();
+  await expect(page.getByText(/^A claim pays 30\.00\s\S+ now\.$/)).toBeVisible();
+  await expect(page.getByText(/^This list can't pay the remaining 40\.00\s/)).toBeVisible();
   await claim.click();
-  await expect(page.getByText(/^The contract paid 30 /)).toBeVisible();
+  await expect(page.getByText(/^The contract paid 30\.00\s/)).toBeVisible();
   await expect(claim).toBeDisabled();
   const balance = { address: market.token, abi: erc20Abi, functionName: "balanceOf", args: [underpaid] } as const;
   expect(await market.client.readContract(balance)).toBe(30_000_000n);

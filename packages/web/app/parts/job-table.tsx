@@ -34,7 +34,7 @@ export function Age({ at }: { readonly at: number }): ReactNode {
 export function JobLink({ jobId }: { readonly jobId: `0x${string}` }): ReactNode {
   const name = useJobNames()(jobId);
   return (
-    <a href={routes.job(jobId)} title={jobId}>
+    <a style={{ overflowWrap: "anywhere" }} href={routes.job(jobId)} title={jobId}>
       {name ?? <code>{shortHex(jobId)}</code>}
     </a>
   );

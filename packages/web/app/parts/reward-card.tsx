@@ -3,8 +3,9 @@ import type { Reward } from "@quorate/programs";
 import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { type Address, formatUnits, isAddress, isAddressEqual, parseAbi, parseEventLogs } from "viem";
+import { type Address, isAddress, isAddressEqual, parseAbi, parseEventLogs } from "viem";
 import { useSession } from "../connection/index.ts";
+import { formatAmount, formatNumber } from "../lib/format.ts";
 import { saveText } from "../lib/save.ts";
 import { Button, Card, ErrorNote, Note, TextField, Wait } from "../ui/index.ts";
 
@@ -56,7 +57,7 @@ export default function RewardCard({ shown }: { readonly shown: Package }): Reac
         ) : (
           <>
             <p>
-              <strong className="numeric">{formatUnits(finding.data.amount, decimals)}</strong> in all, since the first
+              <strong className="numeric">{formatNumber(finding.data.amount, decimals)}</strong> in all, since the first
               list. What you claimed before is taken off.
             </p>
             <Claim reward={finding.data} />
@@ -82,7 +83,7 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       const claim = await previewRewardClaim(jobs, { distributor, reward });
       // The list may count in base units, or with other decimals than the token has.
       const { symbol, decimals } = await getToken(jobs, { token: claim.token });
-      return { claim, format: (value: bigint): string => `${formatUnits(value, decimals)} ${symbol}` };
+      return { claim, format: (value: bigint): string => formatAmount(value, { symbol, decimals }) };
     },
   });
   const claiming = useMutation({

@@ -1,8 +1,7 @@
 import { fuelFor, MAX_OUTPUT_BYTES, type Manifest } from "@quorate/core";
 import { runtimeOf } from "@quorate/runtimes";
 import { resolveLimits } from "@quorate/sdk/jobs";
-import { wholeNumber } from "../../lib/format.ts";
-import { locale } from "../../lib/locale.ts";
+import { formatInteger, wholeNumber } from "../../lib/format.ts";
 import type { DraftLimits } from "./draft.ts";
 
 /** A message for each limit that is invalid. */
@@ -36,8 +35,7 @@ export function parseLimits(typed: DraftLimits): { limits: Manifest["limits"]; p
   const problems: LimitProblems = {};
   const parse = (field: keyof DraftLimits, max: number): number => {
     const value = wholeNumber(typed[field]);
-    if (!(value >= 1 && value <= max))
-      problems[field] = `Enter a whole number from 1 to ${max.toLocaleString(locale)}.`;
+    if (!(value >= 1 && value <= max)) problems[field] = `Enter a whole number from 1 to ${formatInteger(max)}.`;
     return value;
   };
   const limits = {

@@ -1,6 +1,6 @@
 import type { TermsChange } from "@quorate/sdk";
 import type { ResolvedJobOptions } from "@quorate/sdk/jobs";
-import { formatAmount, formatBytes, formatDuration, type Unit } from "../../../lib/format.ts";
+import { formatAmount, formatBytes, formatDuration, formatPercent, type Unit } from "../../../lib/format.ts";
 import type { TermsContext } from "./read-terms.ts";
 
 /** What may keep providers from making an offer, although the contract would accept the terms. */
@@ -38,7 +38,7 @@ export function describeNeed({ figure, to }: TermsChange, unit: Unit): string {
     fuel: ["Compute limit", String(Math.floor(number / 1_000_000))],
     commitWindow: ["Time to compute", formatDuration(number)],
     revealWindow: ["Time to reveal answers", formatDuration(number)],
-    calloutBps: ["No-result fee", `${number / 100} %`],
+    calloutBps: ["No-result fee", formatPercent(number / 10_000)],
     bond: ["Bond per provider", amount],
     priceCeiling: ["Maximum price per provider", amount],
   };
