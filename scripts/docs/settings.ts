@@ -50,7 +50,7 @@ options of \`quorate provider start\`. See [the provider's guide](../operate/pro
     `\`provider/policy.json\` says which jobs a provider takes, and at what price. See [the policy's guide](../operate/agent-policy.md).`,
     renderMembers(listSettings(toJsonSchema(policySchema, ["agent", "Policy"]))),
     "## Relay",
-    `The file of \`quorate relay start --config\`, and what \`startRelay\` of \`@quorate/relay\` takes. See
+    `Pass these in a file to \`quorate relay start --config\`, or to \`startRelay\` of \`@quorate/relay\`. See
 [the relay's guide](../operate/relay.md).`,
     renderMembers(listSettings(toJsonSchema(relayConfigSchema, ["relay", "RelayConfig"]))),
     "## Data provider",

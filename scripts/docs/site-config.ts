@@ -19,6 +19,16 @@ const SECTIONS: Readonly<Record<string, string>> = {
 };
 const COLLAPSED = ["Packages", "Design decisions"];
 
+/** VitePress sends these functions to the browser as text, so they can't use anything around them. */
+const searchOptions = {
+  // Otherwise "a" matches almost everything.
+  prefix: (term: string) => term.length > 2,
+  boost: { title: 4, titles: 2, text: 1 },
+  // Guides come before internals, and before long lists that contain most words.
+  boostDocument: (id: string) =>
+    /^\/(decisions|packages|contribute|security\/attacks|reference\/(sdk|settings|contracts))/.test(id) ? 0.4 : 1,
+};
+
 function createSidebar(source: string): DefaultTheme.SidebarItem[] {
   const read = (page: string): string => readFileSync(join(source, page), "utf8");
   const index = read("index.md");
@@ -41,8 +51,6 @@ export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
     srcExclude: ["public/**"],
     // The guides link to the servers of a local market.
     ignoreDeadLinks: [/^http:\/\/(localhost|127\.0\.0\.1)/],
-    // The diagrams are drawn for a light background.
-    head: [["style", {}, ".vp-doc img { background: #fff; border-radius: 8px }"]],
     markdown: {
       // The pages are written for code hosts: anchors are theirs, and braces are only text.
       anchor: { slugify },
@@ -63,7 +71,7 @@ export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
       ],
       sidebar: createSidebar(source),
       outline: [2, 3],
-      search: { provider: "local" },
+      search: { provider: "local", options: { miniSearch: { searchOptions } } },
     },
   };
 }
