@@ -143,7 +143,7 @@ export function getJobName({ draft, files }: { readonly draft: RequestDraft; rea
 }
 
 /** Maps the result's columns to their names in the user's table. */
-export function headingsOf({ example, columns, published }: RequestDraft): Headings {
+export function getHeadings({ example, columns, published }: RequestDraft): Headings {
   return example?.startsWith("totals@") && published === undefined
     ? { group: columns?.group, total: columns?.amount }
     : {};

@@ -7,7 +7,7 @@ import { buildParts } from "./build-parts.ts";
 import { Advanced } from "./checkout/advanced.tsx";
 import { Checkout } from "./checkout/checkout.tsx";
 import type { Order } from "./checkout/next-step.tsx";
-import { headingsOf, isEmptyForm } from "./draft.ts";
+import { getHeadings, isEmptyForm } from "./draft.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
 import { ResultPane } from "./result-pane.tsx";
@@ -83,7 +83,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
         <ProgramSection stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
         {hasProgram ? (
           <ResultPane
-            headings={headingsOf(draft)}
+            headings={getHeadings(draft)}
             parts={parts}
             tasks={tasks}
             hasRun={tried === "ran"}

@@ -6,7 +6,7 @@ import { AddressName } from "../../../connection/index.ts";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
 import { Button, Card, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
-import { emptyDraft, headingsOf } from "../draft.ts";
+import { emptyDraft, getHeadings } from "../draft.ts";
 import { Agreement } from "./agreement.tsx";
 import { Dissenters } from "./round-outcome.tsx";
 import { getEnd, type PageRun } from "./use-run.ts";
@@ -29,7 +29,7 @@ export function ResultCard({
   const { output, error, draft = emptyDraft, canSend, resume } = page;
   const [isSharing, setSharing] = useState(false);
   const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
-  const headings = useMemo(() => headingsOf(draft), [draft]);
+  const headings = useMemo(() => getHeadings(draft), [draft]);
   if (output === undefined || program === undefined) {
     return (
       <Card title="Result">
