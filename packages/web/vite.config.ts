@@ -34,7 +34,7 @@ const CHOOSER = /\/app\/(start|shell\/language)\.ts$|\.html$/;
  * The first screen comes in a few files instead of a hundred: one that all languages share, and one in the reader's. The app is named as
  * an entry so that its modules count as initial. Styles and icons of the other pages are too small for files of their own.
  */
-const firstScreenInOnePiece: NonNullable<BuildEnvironmentOptions["rolldownOptions"]> = {
+const firstScreenChunks: NonNullable<BuildEnvironmentOptions["rolldownOptions"]> = {
   input: [here("index.html"), ...inEveryLanguage(here("app/main.tsx"))],
   preserveEntrySignatures: "allow-extension",
   output: {
@@ -51,7 +51,7 @@ const firstScreenInOnePiece: NonNullable<BuildEnvironmentOptions["rolldownOption
 /** Files of public data sets, which the package's exports do not name. */
 const datasets: string = `${normalizePath(dirname(dirname(createRequire(import.meta.url).resolve("vega-datasets"))))}/data/`;
 
-/** Addresses are relative, so that the built site works in any folder of any host. */
+/** URLs are relative, so the built site works in any folder on any host. */
 const config: UserConfig = defineConfig({
   root: import.meta.dirname,
   base: "./",
@@ -63,12 +63,12 @@ const config: UserConfig = defineConfig({
     emptyOutDir: true,
     target: "es2022",
     manifest: "manifest.json",
-    // Whose work is in the bundle, for whoever hosts it.
+    // License notices of the bundled code.
     license: { fileName: "licences.md" },
-    // Sizes are held by bundle-limits.json.
+    // bundle-limits.json limits the sizes instead.
     chunkSizeWarningLimit: Number.POSITIVE_INFINITY,
     assetsInlineLimit: 0,
-    rolldownOptions: firstScreenInOnePiece,
+    rolldownOptions: firstScreenChunks,
   },
   worker: { format: "es" },
 });

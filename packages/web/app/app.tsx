@@ -38,7 +38,7 @@ const queries = new QueryClient({
   defaultOptions: { queries: { retry: 1, staleTime: 5_000, refetchOnWindowFocus: false } },
 });
 
-/** The app. */
+/** The root component. */
 export function App(): ReactNode {
   return (
     <I18nProvider locale={locale}>
@@ -52,7 +52,7 @@ export function App(): ReactNode {
   );
 }
 
-/** Apart from `Start`, whose every render makes a new session and so restarts a running job's watch. */
+/** Separate from `Start`, because each render of that creates a new session and restarts a running job's watcher. */
 function Theme(): undefined {
   useTheme();
 }

@@ -1,6 +1,6 @@
 /// <reference types="vite/client" />
 
 interface ImportMetaEnv {
-  /** Codes of the languages that there is a catalogue for, and English. */
+  /** Language codes: English, and each language that has a catalog. */
   readonly LANGUAGES: readonly string[];
 }

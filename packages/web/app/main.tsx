@@ -3,7 +3,7 @@ import { App } from "./app.tsx";
 import "./styles/tokens.css";
 import "./styles/base.css";
 
-/** Puts the app into its page. */
+/** Mounts the app. */
 export function mount(): void {
   const place = document.getElementById("app");
   if (place === null) throw new TypeError("index.html has no element #app");

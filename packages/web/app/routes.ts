@@ -1,35 +1,35 @@
 import type { Address, Hex } from "viem";
 
-/** Addresses of pages: in the fragment, so that any static host serves all of them and sees none. */
+/** Page URLs. They're fragments, so any static host can serve them, and the host never sees them. */
 export const routes = {
   market: "#/",
   jobs: "#/jobs",
   job: (jobId: Hex): string => `#/jobs/${jobId}`,
   request: "#/request",
-  /** The form for somebody's own data: the example makes way. */
+  /** The job form, without the example. */
   ownData: "#/request?own=yes",
-  /** The form with a ready program, and with its example if asked for. */
+  /** The job form with a ready program, and optionally its example data. */
   program: (name: string, isExample = false): string => `#/request?program=${name}${isExample ? "&example=yes" : ""}`,
-  /** One program that runs for many inputs. */
+  /** A batch: one program with many inputs. */
   tasks: (id: string): string => `#/tasks/${id}`,
   providers: "#/providers",
   provider: (provider: Address): string => `#/providers/${provider}`,
   ask: "#/ask",
   /** The form, filled in with the income question about the demo person. Empty on a market without one. */
   askDemo: "#/ask?demo=yes",
-  /** The subject's card travels in the address. */
+  /** The URL carries the subject's card. */
   askAbout: (card: string): string => `#/ask/${card}`,
   questions: "#/questions",
   question: (queryId: Hex): string => `#/questions/${queryId}`,
-  /** The request for consent travels in the address. */
+  /** The URL carries the consent request. */
   consent: (request: string): string => `#/consent/${request}`,
   consentEmpty: "#/consent",
   records: "#/records",
   check: "#/check",
   receipt: (receipt: string): string => `#/check/${receipt}`,
-  /** The certificate travels in the address. */
+  /** The URL carries the certificate. */
   certificate: (certificate: string): string => `#/certificate/${certificate}`,
-  /** Contents of the help, a page of it, or a heading on that page. */
+  /** The help's contents, one of its pages, or a heading on that page. */
   help: (page?: string, heading?: string): string =>
     ["#/help", page, heading].filter((part) => part !== undefined).join("/"),
   account: "#/account",

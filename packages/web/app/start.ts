@@ -1,6 +1,6 @@
 import { wantedLanguage } from "./shell/language.ts";
 
-/** The app in another language than English, by the path of its catalogue. */
+/** The translated apps, by the path of their catalog. */
 const translated = import.meta.glob<typeof import("./main.tsx")>("../languages/*.po");
 
 const language = wantedLanguage();

@@ -11,7 +11,7 @@ const network = {
   tokens: [{ address: `0x${"2".repeat(40)}`, symbol: "tUSD", decimals: 6 }],
 };
 
-test("what a network may leave out is filled in", () => {
+test("fills in defaults for a network's optional fields", () => {
   const { relays, domains, fromBlock, confirmations, firstVisitBlocks, index, queryMarket } = parseNetwork(network);
   assert.deepEqual(
     { relays, domains, fromBlock, confirmations, firstVisitBlocks, index, queryMarket },
@@ -27,7 +27,7 @@ test("what a network may leave out is filled in", () => {
   );
 });
 
-test("every field that is wrong is named", () => {
+test("names every invalid field", () => {
   const wrong = { ...network, rpc: ["ftp://node"], market: "0x12", tokens: [], extra: true };
   assert.throws(
     () => parseSiteConfig({ version: 1, networks: [wrong] }),
@@ -41,6 +41,6 @@ test("every field that is wrong is named", () => {
   );
 });
 
-test("burner wallets belong to local chains alone", () => {
+test("allows burner wallets only on local chains", () => {
   assert.deepEqual([31_337, 1_337, 1, 8_453].map(isLocalChain), [true, true, false, false]);
 });

@@ -11,7 +11,7 @@ import {
 } from "@quorate/core";
 import * as z from "zod";
 
-/** Enough to tell the published file from another one; whoever holds proofs against it reads all of it. */
+/** Checks only enough to recognize a verification key. The verifier parses the rest. */
 const publishedKey = z.looseObject({ protocol: z.literal("groth16"), IC: z.array(z.array(z.string())) });
 /** A token that amounts are shown in. What the configuration does not name is read from the token's contract. */
 export type TokenConfig = {

@@ -8,7 +8,7 @@ import { useTask } from "../lib/use-task.ts";
 import { routes } from "../routes.ts";
 import { Button, ButtonLink, Dialog, ErrorNote, Facts, Note, Wait } from "../ui/index.ts";
 
-/** Who is connected, and how to change it. */
+/** The wallet button and its dialog. */
 export function Connect({ kind = "secondary" }: { readonly kind?: "primary" | "secondary" }): ReactNode {
   const { account } = useSession();
   const [isOpen, setOpen] = useState(false);
@@ -101,7 +101,7 @@ function Connected({ onDone }: { readonly onDone: () => void }): ReactNode {
         rows={[
           ["Account", <AddressName key="a" address={account.address} isLinked={false} />],
           ["Wallet", account.wallet],
-          ["Kind", kindOf(account)],
+          ["Kind", describeKind(account)],
           ["Network", `${network.name} (chain id ${network.chainId})`],
         ]}
       />
@@ -128,7 +128,13 @@ function Connected({ onDone }: { readonly onDone: () => void }): ReactNode {
   );
 }
 
-function kindOf({ isBurner: burner, isContract }: { isBurner: boolean; isContract: boolean | undefined }): string {
+function describeKind({
+  isBurner: burner,
+  isContract,
+}: {
+  isBurner: boolean;
+  isContract: boolean | undefined;
+}): string {
   if (burner) return "Test wallet of this browser";
   if (isContract === undefined) return "Looking it up";
   return isContract ? "Contract" : "Wallet";

@@ -4,7 +4,7 @@ import { ErrorNote, Note } from "../ui/index.ts";
 type Props = { readonly children: ReactNode };
 type State = { readonly error: unknown };
 
-/** Shows what broke a page in the place of the page; React offers this to classes alone. */
+/** Shows an error in place of the page that threw it. React only supports this in class components. */
 export class ErrorBoundary extends Component<Props, State> {
   override state: State = { error: undefined };
 
@@ -13,7 +13,7 @@ export class ErrorBoundary extends Component<Props, State> {
   }
 
   override componentDidCatch(): void {
-    // A browser remembers that a part of the app didn't load, until the page is loaded again.
+    // Browsers cache a failed module import until the page is reloaded.
     if (!navigator.onLine) addEventListener("online", this.#reload);
   }
 

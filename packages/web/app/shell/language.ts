@@ -3,7 +3,7 @@ export const languages: readonly string[] = import.meta.env.LANGUAGES;
 
 const KEY = "language";
 
-/** The language that a visitor chose, else the first of the browser's that the app speaks, else English. */
+/** The visitor's chosen language, else the first browser language that the app supports, else English. */
 export function wantedLanguage(): string {
   const wanted = [chosen(), ...navigator.languages.map((tag) => tag.replace(/-.*/, ""))];
   return wanted.find((code) => languages.includes(code ?? "")) ?? "en";
@@ -13,16 +13,12 @@ function chosen(): string | undefined {
   try {
     return localStorage.getItem(KEY) ?? undefined;
   } catch {
-    // This browser keeps nothing for the site.
+    // Storage is blocked for this site.
     return;
   }
 }
 
-/**
- * Keeps what a visitor chose, and loads the page in it.
- *
- * @param code - One of `languages`.
- */
+/** Saves the visitor's choice and reloads the page in that language. */
 export function chooseLanguage(code: string): void {
   localStorage.setItem(KEY, code);
   location.reload();

@@ -6,7 +6,7 @@ import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Button, ButtonLink, Moment, Note, Progress } from "../ui/index.ts";
 
-/** What everybody has to know before doing anything: a chain that is gone, a wallet elsewhere, how far the reading is. */
+/** Banners above every page: an unreachable chain, a wallet on the wrong network, and sync progress. */
 export function Notices(): ReactNode {
   return (
     <>
@@ -56,7 +56,7 @@ function ChainNotice(): ReactNode {
   );
 }
 
-/** All of them: while one answers, everything goes on. */
+/** Appears only if all relays are down, since one is enough. */
 function RelayNotice(): ReactNode {
   const { network } = useSession();
   const { error } = useProfiles();
@@ -92,7 +92,7 @@ function WalletNotice(): ReactNode {
   );
 }
 
-/** Older history from an index: how far it is, or why it is not used. */
+/** Progress of loading older history from an index, or why the index isn't used. */
 function IndexNotice(): ReactNode {
   const { index } = useMarket("index");
   const { network } = useSession();
@@ -128,12 +128,12 @@ function IndexNotice(): ReactNode {
   );
 }
 
-/** Fewer blocks than this are read in a moment. */
-const WORTH_SAYING = 200;
+/** Fewer blocks than this sync too quickly to need a notice. */
+const MIN_BLOCKS_FOR_NOTICE = 200;
 
 function ReadingNotice(): ReactNode {
   const { head, cursor, since, isCurrent, problem } = useMarket("head", "cursor", "since", "isCurrent", "problem");
-  if (isCurrent || problem !== undefined || head === undefined || head.number - cursor < WORTH_SAYING) return;
+  if (isCurrent || problem !== undefined || head === undefined || head.number - cursor < MIN_BLOCKS_FOR_NOTICE) return;
   const from = since ?? 0;
   return (
     <Progress

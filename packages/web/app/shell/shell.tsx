@@ -25,7 +25,7 @@ const links: readonly { readonly href: string; readonly title: string; readonly 
   { href: routes.help(), title: "Help", under: ["/help"] },
 ];
 
-/** What surrounds every page. */
+/** The header, notices and footer around every page. */
 export function Shell({ children }: { readonly children: ReactNode }): ReactNode {
   const [location] = usePagePath();
   const [isMenuOpen, setMenuOpen] = useState(false);

@@ -1,7 +1,7 @@
 import { useEffect, useSyncExternalStore } from "react";
 import { useSetting } from "../data/settings.ts";
 
-/** What a visitor may choose. */
+/** The visitor's theme setting. */
 export type ThemeChoice = "system" | "light" | "dark";
 
 const dark = matchMedia("(prefers-color-scheme: dark)");
@@ -11,7 +11,7 @@ function subscribe(listener: () => void): () => void {
   return () => dark.removeEventListener("change", listener);
 }
 
-/** The theme, set on the document; the system's until a visitor chooses. */
+/** Applies the theme to the document. It follows the system until the visitor picks one. */
 export function useTheme(): {
   readonly choice: ThemeChoice;
   readonly isDark: boolean;

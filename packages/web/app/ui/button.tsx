@@ -2,10 +2,10 @@ import type { ReactNode } from "react";
 import { Button as AriaButton, type ButtonProps as AriaButtonProps } from "react-aria-components";
 import styles from "./button.module.css";
 
-/** How loud a button is: one `primary` a view, `danger` where something is lost. */
+/** Use one `primary` button per view, and `danger` for destructive actions. */
 export type ButtonKind = "primary" | "secondary" | "quiet" | "danger";
 
-/** A button. What cannot be pressed says why beside it. */
+/** A button. If it's disabled, say why next to it. */
 export function Button({
   kind = "secondary",
   isSmall = false,
@@ -14,10 +14,10 @@ export function Button({
   readonly kind?: ButtonKind;
   readonly isSmall?: boolean;
 }): ReactNode {
-  return <AriaButton {...props} className={classOf(kind, isSmall)} />;
+  return <AriaButton {...props} className={getClassName(kind, isSmall)} />;
 }
 
-/** A link that looks like a button, for what leads to another page. */
+/** A link styled as a button. */
 export function ButtonLink({
   kind = "secondary",
   isSmall = false,
@@ -30,12 +30,12 @@ export function ButtonLink({
   readonly children: ReactNode;
 }): ReactNode {
   return (
-    <a className={classOf(kind, isSmall)} href={href}>
+    <a className={getClassName(kind, isSmall)} href={href}>
       {children}
     </a>
   );
 }
 
-function classOf(kind: ButtonKind, isSmall: boolean): string {
+function getClassName(kind: ButtonKind, isSmall: boolean): string {
   return [styles.button, styles[kind], isSmall ? styles.small : ""].join(" ");
 }

@@ -65,7 +65,7 @@ export function Page({
   );
 }
 
-/** One number with what it counts. */
+/** A labeled figure. */
 export function Stat({
   label,
   value,
@@ -84,7 +84,7 @@ export function Stat({
   );
 }
 
-/** Names and values, one a row. */
+/** A description list. */
 export function Facts({
   rows,
 }: {

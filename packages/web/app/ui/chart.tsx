@@ -8,7 +8,7 @@ export type Plot = typeof PlotModule;
 
 const MIN_WIDTH = 280;
 
-/** A chart with its words: who cannot see it reads the summary. */
+/** A chart, with a text summary for screen readers. */
 export function Chart({
   summary,
   caption,
@@ -17,7 +17,7 @@ export function Chart({
   /** What it shows, in a sentence with its main numbers. */
   readonly summary: string;
   readonly caption?: ReactNode;
-  /** Options of `Plot.plot` for a width in pixels, that of the place. Keep it the same function while its data is the same. */
+  /** Returns the options for `Plot.plot` at a width in pixels. Memoize it, or the chart redraws on every render. */
   readonly draw: (plot: Plot, width: number) => PlotModule.PlotOptions;
 }): ReactNode {
   const place = useRef<HTMLDivElement>(null);
@@ -46,7 +46,7 @@ export function Chart({
     const svg = plot.plot({ width: drawn, style: { fontSize: "12px" }, ...draw(plot, drawn) });
     svg.setAttribute("role", "img");
     svg.setAttribute("aria-label", summary);
-    // The picture has one name; its parts have none of their own.
+    // The chart is labeled as a whole, so its parts need no labels.
     for (const part of svg.querySelectorAll("[aria-label]")) part.removeAttribute("aria-label");
     element.replaceChildren(svg);
     return () => svg.remove();
@@ -60,11 +60,11 @@ export function Chart({
   );
 }
 
-/** What the colours of a chart stand for. */
+/** A chart's color legend. */
 export function Legend({
   entries,
 }: {
-  /** Name, and a colour of the tokens. */
+  /** Each has a name and a color from the design tokens. */
   readonly entries: readonly (readonly [name: string, colour: string])[];
 }): ReactNode {
   return (

@@ -16,7 +16,7 @@ import {
 import { Button as AppButton } from "./button.tsx";
 import styles from "./dialog.module.css";
 
-/** Something that has to be looked at before anything else; Escape closes it. */
+/** A modal dialog. Escape closes it. */
 export function Dialog({
   title,
   isOpen,
@@ -54,14 +54,14 @@ export function Dialog({
   );
 }
 
-/** Views of one thing, one at a time. */
+/** Tabbed views of the same content. */
 export function Tabs({
   label,
   tabs,
   first,
 }: {
   readonly label: string;
-  /** Id of the one that is open at first. */
+  /** ID of the initially selected tab. */
   readonly first?: string;
   readonly tabs: readonly { readonly id: string; readonly title: ReactNode; readonly content: ReactNode }[];
 }): ReactNode {
@@ -83,7 +83,7 @@ export function Tabs({
   );
 }
 
-/** Details for those who want them. */
+/** A collapsible section. */
 export function Disclosure({
   title,
   children,

@@ -24,14 +24,14 @@ import styles from "./field.module.css";
 
 type Common = {
   readonly label: string;
-  /** What it means, and what a good value is. */
+  /** Help text under the field. */
   readonly hint?: ReactNode;
-  /** What is wrong with the value; undefined when nothing is. */
+  /** The validation error, if any. */
   readonly error?: string | undefined;
   readonly isDisabled?: boolean;
 };
 
-/** A line, or several, of text. */
+/** A single-line or multiline text input. */
 export function TextField({
   label,
   hint,
@@ -47,7 +47,7 @@ export function TextField({
 }: Common & {
   readonly value: string;
   readonly onChange: (value: string) => void;
-  /** Behind the value. */
+  /** Shown after the value. */
   readonly unit?: string;
   /** More than one makes it a text area. */
   readonly rows?: number;
@@ -85,7 +85,7 @@ export function TextField({
   );
 }
 
-/** One of a few, from a list that opens. */
+/** A dropdown list. */
 export function Select<Id extends string>({
   label,
   hint,
@@ -129,7 +129,7 @@ export function Select<Id extends string>({
   );
 }
 
-/** Yes or no, with what yes means. */
+/** A checkbox with its label. */
 export function Checkbox({
   children,
   isSelected,
@@ -155,7 +155,7 @@ export function Checkbox({
   );
 }
 
-/** One of a few, each with words of its own. */
+/** A radio group whose options are cards with descriptions. */
 export function Choices<Id extends string>({
   label,
   value,
@@ -188,7 +188,7 @@ export function Choices<Id extends string>({
   );
 }
 
-/** Takes files: dropped, or chosen. */
+/** A drop zone with a file picker. */
 export function FileDrop({
   label,
   button,
@@ -200,7 +200,7 @@ export function FileDrop({
   readonly label: string;
   readonly button: string;
   readonly onFiles: (files: readonly File[]) => void;
-  /** Types or endings that the chooser shows. */
+  /** MIME types or extensions that the file picker offers. */
   readonly accept?: readonly string[];
   readonly isMultiple?: boolean;
 }): ReactNode {

@@ -6,7 +6,7 @@ import styles from "./hash.module.css";
 
 const SHOWN_MS = 1_500;
 
-/** Copies a text. */
+/** Copies text to the clipboard. */
 export function CopyButton({ text, label }: { readonly text: string; readonly label: string }): ReactNode {
   const [isCopied, setCopied] = useState(false);
   return (
@@ -25,7 +25,7 @@ export function CopyButton({ text, label }: { readonly text: string; readonly la
   );
 }
 
-/** Short form of an id, hash or address, with the whole one to copy. */
+/** A shortened ID, hash or address, with a button that copies it in full. */
 export function Hash({ value, label }: { readonly value: `0x${string}`; readonly label: string }): ReactNode {
   return (
     <span className={styles.hash}>

@@ -2,21 +2,21 @@ import { type ReactNode, useState } from "react";
 import { Button } from "./button.tsx";
 import { type Column, Table } from "./table.tsx";
 
-/** Rows at first, and with each further step. */
+/** Rows shown at first, and added by each press. */
 const STEP = 20;
 
-/** A table that shows its first rows, and more of them when somebody asks. */
+/** A table that shows more rows on request. */
 export function LongTable<Row>({
   moreLabel,
   rows,
   ...table
 }: {
-  /** What the rows are, for those who hear the page. */
+  /** The table's accessible name. */
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string;
-  /** Words of the button; it is told how many rows come next, and how many there are. */
+  /** Builds the button's label from the number of rows to add and the total. */
   readonly moreLabel: (next: number, all: number) => string;
 }): ReactNode {
   const [shown, setShown] = useState(STEP);

@@ -6,12 +6,12 @@ import { explain } from "../lib/explain.ts";
 import { Button } from "./button.tsx";
 import styles from "./note.module.css";
 
-/** What a note is about. */
+/** A note's severity. */
 export type Tone = "info" | "good" | "warn" | "bad";
 
 const icons = { info: Info, good: CircleCheck, warn: TriangleAlert, bad: CircleAlert } as const;
 
-/** Something that a person should read where it stands. */
+/** An inline message. */
 export function Note({ tone = "info", children }: { readonly tone?: Tone; readonly children: ReactNode }): ReactNode {
   const Icon = icons[tone];
   return (
@@ -22,7 +22,7 @@ export function Note({ tone = "info", children }: { readonly tone?: Tone; readon
   );
 }
 
-/** An error in words, with its code and the way out. What failed for want of the chain is tried again once that is back. */
+/** Shows an error with its code and a retry button. If the chain was unreachable, it retries once the chain is back. */
 export function ErrorNote({
   error,
   onRetry,
@@ -32,7 +32,7 @@ export function ErrorNote({
   readonly error: unknown;
   readonly onRetry?: () => void;
   readonly retryLabel?: string;
-  /** Other ways out. */
+  /** Additional actions. */
   readonly children?: ReactNode;
 }): ReactNode {
   const { code, message, isRejection } = explain(error);
@@ -53,7 +53,7 @@ export function ErrorNote({
   );
 }
 
-/** A state in one or two words. */
+/** A short status label. */
 export function Badge({
   tone = "neutral",
   children,
@@ -64,7 +64,7 @@ export function Badge({
   return <span className={`${styles.badge} ${styles[tone]}`}>{children}</span>;
 }
 
-/** A wait that says what it waits for. */
+/** A spinner with a label. */
 export function Wait({ children }: { readonly children: ReactNode }): ReactNode {
   return (
     <div className={styles.wait} role="status">
@@ -74,7 +74,7 @@ export function Wait({ children }: { readonly children: ReactNode }): ReactNode 
   );
 }
 
-/** A wait whose end is known. */
+/** A progress bar. */
 export function Progress({
   label,
   value,
@@ -84,7 +84,7 @@ export function Progress({
   readonly label: string;
   readonly value: number;
   readonly max: number;
-  /** In the place of the percentage. */
+  /** Replaces the percentage. */
   readonly note?: string;
 }): ReactNode {
   const bounded = Math.min(Math.max(value, 0), max);
@@ -105,7 +105,7 @@ export function Progress({
   );
 }
 
-/** Nothing is here yet, and what would bring something. */
+/** An empty state. */
 export function Empty({ children }: { readonly children: ReactNode }): ReactNode {
   return <div className={styles.empty}>{children}</div>;
 }

@@ -2,19 +2,19 @@ import { Check, X } from "lucide-react";
 import type { ReactNode } from "react";
 import styles from "./stepper.module.css";
 
-/** One step of something that takes several. */
+/** One step of a `Stepper`. */
 export type Step = {
   readonly title: string;
   readonly state: "done" | "current" | "ahead" | "failed";
   /** What is being waited for, or what was done. */
   readonly note?: ReactNode;
-  /** Where it can be opened. */
+  /** Makes the step a link. */
   readonly href?: string;
 };
 
 const words = { done: "done", current: "now", ahead: "ahead", failed: "failed" } as const;
 
-/** Where one stands among steps. */
+/** Shows progress through a sequence of steps. */
 export function Stepper({
   label,
   steps,

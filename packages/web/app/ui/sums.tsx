@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import styles from "./sums.module.css";
 
-/** Names and amounts, one a row, the amounts at the end: fits a narrow column. */
+/** Labels with right-aligned amounts, one per row. */
 export function Sums({ rows }: { readonly rows: readonly (readonly [name: string, amount: ReactNode])[] }): ReactNode {
   return (
     <dl className={styles.sums}>

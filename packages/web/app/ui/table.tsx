@@ -5,11 +5,11 @@ import styles from "./table.module.css";
 export type Column<Row> = {
   readonly title: string;
   readonly cell: (row: Row) => ReactNode;
-  /** Numbers stand at the end. */
+  /** Right-aligns the column. */
   readonly isNumber?: boolean;
 };
 
-/** Rows with the same fields. On a phone each row becomes a list, unless the table is wide: then it scrolls. */
+/** A data table. On a phone each row becomes a list, unless the table is wide, in which case it scrolls. */
 export function Table<Row>({
   label,
   columns,
@@ -17,12 +17,12 @@ export function Table<Row>({
   keyOf,
   isWide = false,
 }: {
-  /** What the rows are, for those who hear the page. */
+  /** The table's accessible name. */
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string;
-  /** People compare its lines, as in a spreadsheet. */
+  /** Keeps the columns on a phone, for rows that people compare. */
   readonly isWide?: boolean;
 }): ReactNode {
   return (

@@ -1,7 +1,7 @@
 import { createElement, Fragment, type ReactNode } from "react";
 import { formatAgo, formatDuration, formatMoment } from "../lib/format.ts";
 
-/** A moment of the chain, in the reader's time zone. */
+/** A chain timestamp, in the reader's time zone. */
 export function Moment({ at }: { readonly at: number }): ReactNode {
   return <time dateTime={new Date(at * 1000).toISOString()}>{formatMoment(at)}</time>;
 }
@@ -16,7 +16,7 @@ export function WithDates({ children }: { readonly children: string }): ReactNod
   return createElement(Fragment, undefined, ...parts);
 }
 
-/** How long ago something was, or how long until it is, by the chain's time. */
+/** Time since or until a timestamp, by chain time. */
 export function Relative({ at, now }: { readonly at: number; readonly now: number | undefined }): ReactNode {
   if (now === undefined) return <Moment at={at} />;
   const text = at > now ? `in ${formatDuration(at - now)}` : formatAgo(now - at);
@@ -27,7 +27,7 @@ export function Relative({ at, now }: { readonly at: number; readonly now: numbe
   );
 }
 
-/** Time that is left until a deadline, by the chain's time. */
+/** Time left until a deadline, by chain time. */
 export function Countdown({
   until,
   now,
@@ -35,7 +35,7 @@ export function Countdown({
 }: {
   readonly until: number;
   readonly now: number | undefined;
-  /** Said once it is over. */
+  /** Shown after the deadline. */
   readonly over: string;
 }): ReactNode {
   if (now === undefined) return <Moment at={until} />;

@@ -1,4 +1,4 @@
-/** The check of receipts under its former name. It is a package of its own, under MIT: `@quorate/receipt-check`. */
+/** Re-exports `@quorate/receipt-check`, which is MIT-licensed, under its former name. */
 export {
   type AcceptedReceipts,
   type CheckedReceipt,

@@ -1,23 +1,23 @@
 /**
- * What the app's page may load and run, as directives of a Content Security Policy. In the page itself, for hosts that set no
- * headers, and in the headers of `startWeb`.
+ * The app's Content Security Policy. `startWeb` sends it as a header, and the page repeats it for hosts that set no
+ * headers.
  */
 export const contentPolicy: Readonly<Record<string, readonly string[]>> = {
   "default-src": ["'none'"],
-  // WebAssembly runs programs before they are sent; nothing is evaluated as script.
+  // WebAssembly is needed for previews. JavaScript `eval` stays off.
   "script-src": ["'self'", "'wasm-unsafe-eval'"],
   "worker-src": ["'self'"],
-  // Charts and the editor bring style elements with them.
+  // The charts and the editor inject style elements.
   "style-src": ["'self'", "'unsafe-inline'"],
-  // Icons of wallets and results come as data.
+  // Wallet icons and results are data or blob URLs.
   "img-src": ["'self'", "data:", "blob:"],
   "media-src": ["blob:"],
   "font-src": ["'self'"],
-  // Nodes, relays (drand's too) and providers are the visitor's choice.
+  // Visitors choose their own RPC endpoints, relays and data providers.
   "connect-src": ["*"],
   "base-uri": ["'none'"],
   "form-action": ["'none'"],
 };
 
-/** Directives that count in headers alone. */
+/** Directives that browsers honor only in a header. */
 export const headerOnly: Readonly<Record<string, readonly string[]>> = { "frame-ancestors": ["'none'"] };

@@ -21,7 +21,7 @@ const config = parseSiteConfig({
   ],
 });
 
-describe("the app is served", () => {
+describe("the web server", () => {
   let folder = "";
   let web: RunningWeb;
   const get = (path: string): Promise<Response> => fetch(new URL(path, web.url));
@@ -39,13 +39,13 @@ describe("the app is served", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  test("with its configuration, which no cache may keep", async () => {
+  test("serves the configuration without caching", async () => {
     const response = await get("config.json");
     assert.equal(response.headers.get("cache-control"), "no-store");
     assert.deepEqual(parseSiteConfig(await response.json()), config);
   });
 
-  test("with a policy that lets no foreign script, no inline script and no frame in", async () => {
+  test("blocks foreign scripts, inline scripts and framing", async () => {
     const response = await get("");
     const policy = response.headers.get("content-security-policy") ?? "";
     assert.match(policy, /default-src 'none'/);
@@ -56,27 +56,27 @@ describe("the app is served", () => {
     assert.equal(response.headers.get("x-powered-by"), null);
   });
 
-  test("so that files named by their content are kept for ever and the page is asked for each time", async () => {
+  test("caches hashed files forever, and revalidates the page", async () => {
     assert.match((await get("assets/index-abc.js")).headers.get("cache-control") ?? "", /immutable/);
     assert.equal((await get("")).headers.get("cache-control"), "no-cache");
   });
 
-  test("in a third of the bytes, as browsers take them", async () => {
+  test("compresses files to a third of their size", async () => {
     const response = await get("assets/index-abc.js");
     assert.match(response.headers.get("content-encoding") ?? "", /^(br|gzip)$/);
     assert.match(await response.text(), /^export \{\} +$/);
   });
 
-  test("with interpreters that browsers unpack", async () => {
+  test("serves interpreters with Brotli encoding", async () => {
     assert.equal(await (await get("assets/python.wasm-abc.br")).text(), "interpreter");
   });
 
-  test("and nothing else: other paths are unknown", async () => {
+  test("answers 404 for other paths", async () => {
     assert.equal((await get("jobs")).status, 404);
     assert.equal((await get("..%2f..%2fpackage.json")).status >= 400, true);
   });
 
-  test("but not on a port that is taken, and not before it is built", async () => {
+  test("refuses a port that's in use, and an app that isn't built", async () => {
     const port = Number(new URL(web.url).port);
     await assert.rejects(startWeb({ port, config, folder }), (error) => isQuorateError(error, "PORT_IN_USE"));
     await assert.rejects(startWeb({ port: 0, config, folder: join(folder, "assets") }), (error) =>

@@ -13,28 +13,27 @@ import { contentPolicy, headerOnly } from "./policy.ts";
 /** Folder of the built files: any static host can serve it, with a `config.json` put into it. */
 export const siteFolder: string = fileURLToPath(new URL("../../site", import.meta.url));
 
-/** How the app is served. */
+/** Options for {@link startWeb}. */
 export type WebOptions = {
   readonly host?: string;
   /** 0 lets the system choose. */
   readonly port: number;
   /** What the app reads as `config.json`. */
   readonly config: SiteConfig;
-  /** Built files; those of this package unless told. */
+  /** The built files. Defaults to this package's. */
   readonly folder?: string;
 };
 
-/** The app being served. */
+/** A running web server. */
 export type RunningWeb = {
   readonly url: string;
   stop(): Promise<void>;
 };
 
 /**
- * Serves the built app with its configuration and headers. Addresses of pages are fragments, so that every path but those of files
- * is unknown.
+ * Serves the built app with its configuration and security headers. Pages are URL fragments, so any path that isn't a
+ * file gets a 404.
  *
- * @param options - Port, configuration.
  * @throws FatalError `WEB_NOT_BUILT` when the files are missing, `PORT_IN_USE`.
  */
 export async function startWeb({
@@ -71,22 +70,22 @@ export async function startWeb({
       index: "index.html",
       redirect: false,
       setHeaders(response, path) {
-        // Names of built files change with their content; the page that names them is asked for each time.
+        // Built files have a content hash in their names. The page that refers to them is revalidated each time.
         const isNamedByContent = path.startsWith(join(folder, "assets"));
         response.setHeader("Cache-Control", isNamedByContent ? "public, max-age=31536000, immutable" : "no-cache");
-        // Interpreters lie here compressed; browsers unpack them.
+        // Interpreters are stored compressed, and the browser decompresses them.
         if (path.endsWith(".br")) response.setHeader("Content-Encoding", "br");
       },
     }),
   );
-  // For those who serve it to others: a browser is through with its headers at once.
+  // Guards a public server against slow clients. Browsers send their headers at once.
   const server = createServer(
     { headersTimeout: 10_000, requestTimeout: 30_000, connectionsCheckingInterval: 2_000 },
     app,
   );
   server.maxConnections = 1_024;
   server.setTimeout(30_000, (socket) => socket.destroy());
-  shareConnections(server, 128);
+  limitConnections(server, 128);
   await new Promise<void>((resolve, reject) => {
     server.once("error", (error: NodeJS.ErrnoException) => {
       reject(
@@ -107,8 +106,8 @@ export async function startWeb({
   };
 }
 
-/** Lets one address, or one IPv6 /48, have so many connections at once. */
-function shareConnections(server: Server, mostOfSource: number): void {
+/** Limits the concurrent connections from one address, or one IPv6 /48. */
+function limitConnections(server: Server, mostOfSource: number): void {
   const open = new Map<string, number>();
   server.on("connection", (socket) => {
     const { remoteAddress = "" } = socket;

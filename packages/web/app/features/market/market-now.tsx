@@ -23,7 +23,7 @@ import styles from "./home.module.css";
 const NEWEST_JOBS = 6;
 const SHOWN_PROVIDERS = 8;
 
-/** What the market does right now: figures, newest jobs, who is online. */
+/** Current market activity: totals, the newest jobs and who is online. */
 export default function MarketNow(): ReactNode {
   const { model, head, isCurrent, problem } = useMarket("model", "head", "isCurrent", "problem");
   const { network } = useSession();
@@ -60,7 +60,7 @@ export default function MarketNow(): ReactNode {
 function Figures({ token }: { readonly token: Address }): ReactNode {
   const { model } = useMarket("model");
   const { profiles, isLoaded } = useProfiles();
-  // Signs of life run out while nothing else changes.
+  // Rerenders as heartbeats expire, even if nothing else changes.
   useChainTime("calm");
   const figures = useMemo(() => figuresOf(model), [model]);
   const money = useMemo(() => moneyOf(model, token), [model, token]);
