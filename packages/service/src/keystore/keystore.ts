@@ -5,6 +5,7 @@ import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { type KeyAccount, keyAccountFrom } from "./account.ts";
 import { writeSecretFile } from "./files.ts";
+import { loadEthers } from "./load-ethers.ts";
 import { unlock } from "./unlock.ts";
 
 /** Settings of {@link createKeystore}. */
@@ -33,8 +34,7 @@ export async function createKeystore(
     throw new FatalError("PASSPHRASE_EMPTY", "An empty passphrase protects nothing. Choose one.");
   const privateKey = options.privateKey ?? bytesToHex(randomBytes(32));
   const { address } = keyAccountFrom(privateKey);
-  // It is large, and most of what imports this package never makes a key file.
-  const { encryptKeystoreJson } = await import("ethers");
+  const { encryptKeystoreJson } = await loadEthers();
   const content = await encryptKeystoreJson({ address, privateKey }, options.passphrase, {
     scrypt: { N: options.scrypt?.N ?? 131_072 },
   });

@@ -1,19 +1,16 @@
-// Reads Web3 Secret Storage, version 3, with Node's own ciphers. Ethers, which writes these files, would add a fifth of a second to every
-// command, and can't say what's wrong with one.
-import { createDecipheriv, pbkdf2, scrypt } from "node:crypto";
-import { promisify } from "node:util";
-import { bytesToHex, type Hex, keccak256 } from "viem";
+// Ethers decrypts key files (Web3 Secret Storage, version 3). They're validated first, because ethers puts no limit on
+// the work that a file can demand, and its errors don't say which field is damaged.
+import type { Hex } from "viem";
 import * as z from "zod";
+import { loadEthers } from "./load-ethers.ts";
 
 /** Of scrypt or PBKDF2: about a minute, and 64 times what geth asks for. */
 const MAX_ROUNDS = 2 ** 27;
-/** Room for N = 2^20, the most that other tools ask for. */
-const MAX_SCRYPT_BYTES = 2 ** 30 + 2 ** 20;
 
 const bytes = z
   .string()
   .regex(/^(0x)?([0-9a-f]{2})*$/i)
-  .transform((text) => Buffer.from(text.replace(/^0x/i, ""), "hex"));
+  .transform((text) => text.replace(/^0x/i, ""));
 const count = z.coerce.number().int().positive();
 const common = { salt: bytes, dklen: count.pipe(z.literal(32)) };
 const schema = z.object({
@@ -21,9 +18,9 @@ const schema = z.object({
   address: z.string().nullish(),
   crypto: z.object({
     cipher: z.literal("aes-128-ctr"),
-    cipherparams: z.object({ iv: bytes.refine(({ length }) => length === 16) }),
-    ciphertext: bytes.refine(({ length }) => length === 32),
-    mac: bytes.refine(({ length }) => length === 32),
+    cipherparams: z.object({ iv: bytes.refine(({ length }) => length === 32) }),
+    ciphertext: bytes.refine(({ length }) => length === 64),
+    mac: bytes.refine(({ length }) => length === 64),
     kdf: z.string().regex(/^(scrypt|pbkdf2)$/i),
     kdfparams: z.union([
       z.object({ ...common, n: count, r: count, p: count }),
@@ -31,7 +28,6 @@ const schema = z.object({
     ]),
   }),
 });
-type Settings = z.output<typeof schema>["crypto"]["kdfparams"];
 
 /** What a key file holds, or why it gives nothing. */
 export type Unlocked =
@@ -52,16 +48,21 @@ export async function unlock(content: string, passphrase: string): Promise<Unloc
     const part = parsed.error.issues[0]?.path.join(".");
     return damaged(part ? `Its ${part} is missing or wrong.` : "It's cut off, or in another format.");
   }
-  const { cipherparams, ciphertext, mac, kdfparams } = parsed.data.crypto;
+  const { crypto, address } = parsed.data;
+  const { kdfparams } = crypto;
   if (("c" in kdfparams ? kdfparams.c : kdfparams.n * kdfparams.r * kdfparams.p) > MAX_ROUNDS)
     return damaged("It would take too long to open.");
-  // Ethers normalizes a passphrase, and geth doesn't.
+  const { decryptKeystoreJson, isError } = await loadEthers();
+  // Ethers normalizes a passphrase, and geth doesn't. Bytes are used as they are.
   for (const spelling of new Set([passphrase.normalize("NFKC"), passphrase])) {
-    const key = await derive(spelling, kdfparams).catch(() => undefined);
-    if (key === undefined) return damaged("Its crypto.kdfparams are wrong, or need more memory than there is.");
-    if (!mac.equals(keccak256(Buffer.concat([key.subarray(16), ciphertext]), "bytes"))) continue;
-    const privateKey = createDecipheriv("aes-128-ctr", key.subarray(0, 16), cipherparams.iv).update(ciphertext);
-    return { kind: "key", privateKey: bytesToHex(privateKey), address: parsed.data.address || undefined };
+    try {
+      const { privateKey } = await decryptKeystoreJson(JSON.stringify({ crypto }), Buffer.from(spelling));
+      return { kind: "key", privateKey: privateKey as Hex, address: address || undefined };
+    } catch (error) {
+      if (isError(error, "INVALID_ARGUMENT") && error.argument === "password") continue;
+      // The error isn't passed on, because it may show what was decrypted.
+      return damaged("Its crypto.kdfparams are wrong or need more memory than there is, or it doesn't hold a key.");
+    }
   }
   return { kind: "wrong-passphrase" };
 }
@@ -77,14 +78,4 @@ function parseAnyCase(content: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function derive(passphrase: string, settings: Settings): Promise<Buffer> {
-  const { salt, dklen } = settings;
-  if ("c" in settings) return promisify(pbkdf2)(passphrase, salt, settings.c, dklen, settings.prf.slice(-6));
-  const { n: N, r, p } = settings;
-  return new Promise((resolve, reject) => {
-    const options = { N, r, p, maxmem: MAX_SCRYPT_BYTES };
-    scrypt(passphrase, salt, dklen, options, (error, key) => (error ? reject(error) : resolve(key)));
-  });
 }
