@@ -69,7 +69,7 @@ function removeDrafts(parent) {
 }
 
 /**
- * Has npm fill a draft, then renames it. When two commands do this at once, the first rename wins and both use its result.
+ * Installs into a temporary folder, then renames it. If two commands race, the first rename wins and both use it.
  * @param {string} folder
  * @param {object} options
  * @param {Record<string, string>} options.dependencies versions by package name

@@ -66,11 +66,13 @@ function providePart(part) {
   } catch (error) {
     const { message, syscall } = /** @type {NodeJS.ErrnoException} */ (error);
     const writable =
-      "Set XDG_CACHE_HOME to a folder that you can write to. A system service can't download: run its setup command again as its user.";
+      "Set XDG_CACHE_HOME to a folder that you can write to. A system service can't download: " +
+      "run its setup command again as its user.";
     const advice = syscall === undefined ? "Try again." : writable;
     throw new LauncherError(
       "PARTS_MISSING",
-      `This command needs ${part.description}, which couldn't be installed: ${message}. ${advice}${part.alternative ?? ""}`,
+      `This command needs ${part.description}, which couldn't be installed: ${message}. ` +
+        `${advice}${part.alternative ?? ""}`,
     );
   }
 }
@@ -83,7 +85,8 @@ function provideNode(version, need) {
   if (isMusl()) {
     throw new LauncherError(
       "PLATFORM_UNSUPPORTED",
-      `${problem} The Node that Quorate downloads needs glibc, but this Linux uses musl, as Alpine does. ${need === "sqlite" ? "Upgrade Node." : "Use Debian or Ubuntu, or a container such as node:24-slim."}`,
+      `${problem} The Node that Quorate downloads needs glibc, but this Linux uses musl, as Alpine does. ` +
+        `${need === "sqlite" ? "Upgrade Node." : "Use Debian or Ubuntu, or a container such as node:24-slim."}`,
     );
   }
   const byHand = `Node ${version} from https://nodejs.org/dist/v${version}/`;
@@ -110,7 +113,8 @@ export function provideParts(need) {
   if (process.platform === "win32" && need !== "sqlite") {
     throw new LauncherError(
       "PLATFORM_UNSUPPORTED",
-      "This command runs programs in the providers' sandbox, which needs Linux or macOS. On Windows, use WSL 2: run `wsl --install`, then install quorate there.",
+      "This command runs programs in the providers' sandbox, which needs Linux or macOS. " +
+        "On Windows, use WSL 2: run `wsl --install`, then install quorate there.",
     );
   }
   /** @type {{ optionalDependencies: Record<string, string>, devDependencies: Record<string, string> }} */
@@ -141,6 +145,7 @@ export function findCheckoutNode() {
   if (existsSync(node)) return node;
   throw new LauncherError(
     "NODE_TOO_OLD",
-    `A checkout needs Node 22.18 or newer, and this is ${process.versions.node}. Run \`npm start\` once, which installs the right one.`,
+    `A checkout needs Node 22.18 or newer, and this is ${process.versions.node}. ` +
+      "Run `npm start` once, which installs the right one.",
   );
 }

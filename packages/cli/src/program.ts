@@ -116,7 +116,8 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     .configureOutput({ writeOut: print, writeErr: print, outputError: () => {} })
     .addHelpText(
       "after",
-      "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no result, 130 stopped, 1 a bug.",
+      "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no " +
+        "result, 130 stopped, 1 a bug.",
     );
   for (const [name, [about, load, needs]] of Object.entries(groups)) {
     const group = program.command(name).description(about);

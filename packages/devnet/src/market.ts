@@ -315,7 +315,8 @@ function claimFolder(folder: string, onStep: (text: string) => void): void {
     if (isAlive(pid)) {
       throw new FatalError(
         "DEVNET_RUNNING",
-        `A local market is already running in ${folder} (process ${pid}). Stop it with Ctrl-C there, or choose another folder and port.`,
+        `A local market is already running in ${folder} (process ${pid}). ` +
+          "Stop it with Ctrl-C there, or choose another folder and port.",
       );
     }
   }

@@ -58,7 +58,8 @@ export function createNarrator(
         case "packed":
           item(
             "package",
-            `${event.files.join(", ")}, encrypted to ${event.bytes.toLocaleString("en")} bytes in ${event.blocks} blocks, ${short(event.cid)}`,
+            `${event.files.join(", ")}, encrypted to ${event.bytes.toLocaleString("en")} bytes in ` +
+              `${event.blocks} blocks, ${short(event.cid)}`,
           );
           break;
         case "requested":
@@ -67,7 +68,8 @@ export function createNarrator(
         case "offer":
           item(
             "offer",
-            `${getAccountName(event.provider).padEnd(16)} ${money(event.price).padStart(8)}  ${event.accepted ? "" : "refused: "}${event.reasons.join("; ")}`,
+            `${getAccountName(event.provider).padEnd(16)} ${money(event.price).padStart(8)}  ` +
+              `${event.accepted ? "" : "refused: "}${event.reasons.join("; ")}`,
           );
           break;
         case "selected":
@@ -80,7 +82,8 @@ export function createNarrator(
         case "opened":
           item(
             "payment",
-            `the contract holds ${money(event.escrow)}. Each provider locks a bond and gets the key to the program and data`,
+            `the contract holds ${money(event.escrow)}. ` +
+              "Each provider locks a bond and gets the key to the program and data",
           );
           break;
         case "progress":
@@ -93,7 +96,8 @@ export function createNarrator(
         case "result":
           item(
             "result",
-            `${event.bytes.toLocaleString("en")} bytes from ${getAccountName(event.from)}, checked against the chain and ${event.ok ? "right" : colors.red("WRONG")}: ${event.summary}`,
+            `${event.bytes.toLocaleString("en")} bytes from ${getAccountName(event.from)}, checked against the ` +
+              `chain and ${event.ok ? "right" : colors.red("WRONG")}: ${event.summary}`,
           );
           break;
         case "failed":
@@ -111,7 +115,9 @@ export function createNarrator(
       if (settled === undefined) return;
       item(
         "settled",
-        `${colors.bold(nameOf(JobStatus, settled.status))} by ${getAccountName(settled.carrier)}, in ${transactions.length} transactions, ${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
+        `${colors.bold(nameOf(JobStatus, settled.status))} by ${getAccountName(settled.carrier)}, in ` +
+          `${transactions.length} transactions, ` +
+          `${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
       );
       facts.terms.places.forEach(({ provider, price }, place) => {
         const result = settled.results[place];
@@ -125,7 +131,9 @@ export function createNarrator(
               : colors.yellow;
         item(
           "",
-          `${getAccountName(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ${color(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
+          `${getAccountName(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ` +
+            `${color(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}` +
+            `${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
         );
       });
       const flow = getMoneyFlow({ ...facts, settled });
@@ -141,7 +149,8 @@ export function createNarrator(
 
   function moneyLines(flow: MoneyFlow, carrier: string): string[] {
     const lines = [
-      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement fee to ${carrier} + ${money(flow.refunded)} back to the requester`,
+      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement ` +
+        `fee to ${carrier} + ${money(flow.refunded)} back to the requester`,
     ];
     if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} in bonds lost for being late`);
     if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} in bonds on hold`);

@@ -12,6 +12,8 @@ it("the suggested network command has the chain, both markets, the token, foundi
       { rpc: "http://127.0.0.1:8545", deployment: { chainId: 31_337, market, token }, relays, foundingProviders },
       queries,
     ),
-    `network add local --rpc http://127.0.0.1:8545 --chain-id 31337 --market ${market} --query-market ${queries} --token ${token} --confirmations 1 --founding-provider 'Ember Grid=${testAddress(4)}' --relay http://127.0.0.1:8546 http://127.0.0.1:8547`,
+    `network add local --rpc http://127.0.0.1:8545 --chain-id 31337 --market ${market} --query-market ` +
+      `${queries} --token ${token} --confirmations 1 --founding-provider 'Ember Grid=${testAddress(4)}' --relay ` +
+      "http://127.0.0.1:8546 http://127.0.0.1:8547",
   );
 });

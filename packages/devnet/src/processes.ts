@@ -183,7 +183,8 @@ export async function waitForLine(actor: Actor, prefix: string, timeoutMs: numbe
     if (!actor.alive() || performance.now() > deadline) {
       throw new FatalError(
         "ACTOR_NOT_READY",
-        `${actor.name} ${actor.alive() ? `was not ready after ${timeoutMs} ms` : "ended before it was ready"}. The end of ${actor.logFile}:\n${text.slice(-2_000)}`,
+        `${actor.name} ${actor.alive() ? `was not ready after ${timeoutMs} ms` : "ended before it was ready"}. ` +
+          `The end of ${actor.logFile}:\n${text.slice(-2_000)}`,
       );
     }
     await new Promise((resolve) => setTimeout(resolve, 50));

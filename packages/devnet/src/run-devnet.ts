@@ -57,7 +57,8 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
   try {
     nameOf = market.nameOf;
     narrator.step(
-      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: two relays, ${market.providers.length} providers and one requester, each in its own process`,
+      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: ` +
+        `two relays, ${market.providers.length} providers and one requester, each in its own process`,
     );
     let failure: unknown;
     // Someone may already be using the market, so a failed scenario doesn't stop it.
@@ -128,7 +129,8 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       narrator.say(`  network file ${join(market.folder, "network.json")}`);
       narrator.say(`  logs         ${join(market.folder, "logs")}`);
       narrator.say(
-        `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ${shellWord(join(market.requester.home, "passphrase"))} account show`,
+        `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ` +
+          `${shellWord(join(market.requester.home, "passphrase"))} account show`,
       );
       narrator.say(`  your own key ${command} ${buildNetworkCommand(market, services?.site.market)}`);
       await waitForShutdown(

@@ -114,7 +114,8 @@ function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transac
   expect(
     scenario.transactions === undefined || scenario.transactions === count,
     scenario.name,
-    `it took ${count} transactions, expected ${scenario.transactions}: ${transactions.map(({ events }) => events.join("+")).join(", ")}`,
+    `it took ${count} transactions, expected ${scenario.transactions}: ` +
+      `${transactions.map(({ events }) => events.join("+")).join(", ")}`,
   );
   const { escrow, lateBonds, paid, carrierFee, refunded, burnt: burned } = getMoneyFlow({ ...facts, settled });
   expect(

@@ -59,8 +59,10 @@ export const scenarios: readonly Scenario[] = [
     name: "caught",
     title: "Two of three providers must agree, and one of them lies",
     explanation:
-      "Five providers make offers, and the requester takes the three cheapest. One gives a wrong answer. The other two agree, so " +
-      "its bond is put on hold and it's on probation. They sign their answers together, so the whole job takes two transactions.",
+      "Five providers make offers, and the requester takes the three cheapest. One gives a wrong answer. " +
+      "The other two agree, so " +
+      "its bond is put on hold and it's on probation. " +
+      "They sign their answers together, so the whole job takes two transactions.",
     program: "stock-volatility",
     offers: 5,
     // The job ends before this window does. Half of it is the time to agree on a set, even on the slowest machine.
@@ -72,7 +74,8 @@ export const scenarios: readonly Scenario[] = [
     name: "replaced",
     title: "One provider goes silent, and a spare takes over",
     explanation:
-      "The program is an ordinary speech synthesizer, compiled to WASI. The provider on probation isn't chosen. Another disappears before it answers. " +
+      "The program is an ordinary speech synthesizer, compiled to WASI. " +
+      "The provider on probation isn't chosen. Another disappears before it answers. " +
       "When its time is up, anyone can call in the spare provider.",
     program: "spoken-bulletin",
     offers: 4,
@@ -84,7 +87,8 @@ export const scenarios: readonly Scenario[] = [
     name: "unreadable",
     title: "One provider can't decrypt the job, and isn't blamed",
     explanation:
-      "The requester sends one provider a broken key. It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
+      "The requester sends one provider a broken key. " +
+      "It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
     program: "stock-volatility",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 0 },

@@ -39,10 +39,12 @@ export async function showAccount(
     ...(queries === undefined
       ? []
       : [
-          `Queries   ${token.format(queries.free)} available in the query market, ${token.format(queries.locked)} in bonds of open questions`,
+          `Queries   ${token.format(queries.free)} available in the query market, ` +
+            `${token.format(queries.locked)} in bonds of open questions`,
         ]),
     ...others.map(({ line }) => line),
-    `Standing  ${standing.aligned} matching, ${standing.faults} wrong, ${standing.late} late, ${standing.reported} reported a problem, ${standing.declined} declined` +
+    `Standing  ${standing.aligned} matching, ${standing.faults} wrong, ${standing.late} late, ` +
+      `${standing.reported} reported a problem, ${standing.declined} declined` +
       (standing.onProbation
         ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row`
         : ""),
@@ -139,7 +141,8 @@ function parseReceiver(context: Context, token: Token, text: string, option: str
     if (address === undefined || !isAddressEqual(address, receiver)) continue;
     throw new FatalError(
       "USAGE_RECEIVER",
-      `${option} ${receiver} is the contract of ${name}, which can't give money back. Nothing was sent. Name a person's or an organization's account.`,
+      `${option} ${receiver} is the contract of ${name}, which can't give money back. Nothing was sent. ` +
+        "Name a person's or an organization's account.",
     );
   }
   return receiver;
@@ -164,7 +167,9 @@ async function readOtherFunds(context: Context, account: Address) {
       const inQueries = queries === undefined ? 0n : queries.free + queries.locked;
       return {
         amounts: { token, wallet, free, locked, queries },
-        line: `${symbol.padEnd(9)} ${format(wallet)} in the wallet, ${format(free)} available, ${format(locked)} locked${inQueries === 0n ? "" : `, ${format(inQueries)} in the query market`}`,
+        line:
+          `${symbol.padEnd(9)} ${format(wallet)} in the wallet, ${format(free)} available, ${format(locked)} ` +
+          `locked${inQueries === 0n ? "" : `, ${format(inQueries)} in the query market`}`,
       };
     });
   return await Promise.all(all);

@@ -49,14 +49,16 @@ export async function connect(network: RpcSettings, caller: Caller): Promise<Pub
   } catch (error) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ${describeAccessDenied(error) ?? "Check the URLs and whether the node is running."}`,
+      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ` +
+        `${describeAccessDenied(error) ?? "Check the URLs and whether the node is running."}`,
       { cause: error },
     );
   }
   if (chainId !== network.chainId) {
     throw new FatalError(
       "CONFIG_WRONG_CHAIN",
-      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for chain ${network.chainId}. Correct the RPC URL or the network.`,
+      `${endpointName(network.rpc[0] as string)} serves chain ${chainId}, but the network is configured for ` +
+        `chain ${network.chainId}. Correct the RPC URL or the network.`,
     );
   }
   return client;

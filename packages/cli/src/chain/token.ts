@@ -38,7 +38,8 @@ export async function chooseToken(context: Context, option: string | undefined):
   if (address === undefined) {
     throw new FatalError(
       "CONFIG_NO_TOKEN",
-      `Network "${name}" has no default token. Name one with --token, or: quorate network add ${name} --token ${tokensOf(network.chainId)[0]?.symbol ?? "ADDRESS"}.`,
+      `Network "${name}" has no default token. Name one with --token, or: ` +
+        `quorate network add ${name} --token ${tokensOf(network.chainId)[0]?.symbol ?? "ADDRESS"}.`,
     );
   }
   return readToken(context, address);
@@ -68,7 +69,8 @@ export function parseToken(text: string, chainId: number, others: readonly Token
   throw new FatalError(
     "USAGE_ADDRESS",
     found === undefined
-      ? `--token "${text}" isn't a symbol that is known on ${chainOf(chainId)?.title ?? `chain ${chainId}`}. Use ${symbols && `${symbols} or `}the token's address.`
+      ? `--token "${text}" isn't a symbol that is known on ${chainOf(chainId)?.title ?? `chain ${chainId}`}. ` +
+          `Use ${symbols && `${symbols} or `}the token's address.`
       : `Several tokens call themselves ${found.symbol}. Use the address of the one you mean.`,
   );
 }
@@ -110,7 +112,8 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     const { symbol, decimals, confirmed } = await getToken(client, { token: address });
     if (file !== undefined && !confirmed) {
       context.output.warn(
-        `Only one node says that ${address} is ${symbol} with ${decimals} decimals. Compare that with its issuer: all amounts depend on it.`,
+        `Only one node says that ${address} is ${symbol} with ${decimals} decimals. ` +
+          "Compare that with its issuer: all amounts depend on it.",
       );
     }
     file?.keep(address, { symbol, decimals });
@@ -119,7 +122,8 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     if (isQuorateError(error, "NODES_DISAGREE") || isRpcFailure(error)) throw error;
     throw new FatalError(
       "USAGE_TOKEN",
-      `${address} doesn't look like an ERC-20 token on this chain: it doesn't report a text symbol and decimals. Check the address and the network.`,
+      `${address} doesn't look like an ERC-20 token on this chain: ` +
+        "it doesn't report a text symbol and decimals. Check the address and the network.",
     );
   }
 }
@@ -134,9 +138,16 @@ function isRpcFailure(error: unknown): boolean {
 /** Messages for insufficient balances, by error code. */
 const lowBalanceMessages: Readonly<Record<string, (found: string, required: string, command?: string) => string>> = {
   INSUFFICIENT_FREE_BALANCE: (found, required, command) =>
-    `The available balance in the market is ${found}, and ${required} is needed. ${command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."}`,
+    `The available balance in the market is ${found}, and ${required} is needed. ${
+      command === "withdraw" ? "To take out what there is: quorate account withdraw all" : "Deposit more, or use less."
+    }`,
   TOKEN_BALANCE_TOO_LOW: (found, required, command) =>
-    `The wallet holds ${found}, and ${required} is needed. ${command === "ask" ? "Nothing was paid. Get more, or take some out of the job market with quorate account withdraw. Then run this again." : "Get more, or use less."}`,
+    `The wallet holds ${found}, and ${required} is needed. ${
+      command === "ask"
+        ? "Nothing was paid. Get more, or take some out of the job market with quorate account withdraw. " +
+          "Then run this again."
+        : "Get more, or use less."
+    }`,
 };
 
 /**
@@ -157,7 +168,9 @@ export async function formatBalanceError(
   try {
     const { format } = await chooseToken(context, token === undefined ? undefined : String(token));
     const isFree = error.code === "TOKEN_BALANCE_TOO_LOW" && isLocal(context.network().network);
-    const message = `${say(format(BigInt(found)), format(BigInt(required)), command)}${isFree ? " Test money is free: quorate devnet fund" : ""}`;
+    const message =
+      `${say(format(BigInt(found)), format(BigInt(required)), command)}` +
+      `${isFree ? " Test money is free: quorate devnet fund" : ""}`;
     // The RPC error only repeats this in hex.
     const { details = {} } = error;
     return new (error instanceof RetryableError ? RetryableError : FatalError)(error.code, message, { details });

@@ -34,7 +34,8 @@ export function accountCommand(command: Command): void {
         if (!/^[0-9a-fA-F]{64}$/.test(digits)) {
           throw new FatalError(
             "USAGE_PRIVATE_KEY",
-            "There's no private key on standard input. A key is 64 hex digits. For example: quorate account import NAME < key.txt",
+            "There's no private key on standard input. A key is 64 hex digits. For example: " +
+              "quorate account import NAME < key.txt",
           );
         }
         const address = await context.createKey(name, `0x${digits}`);
@@ -69,7 +70,8 @@ export function accountCommand(command: Command): void {
         if (!listKeyNames(home).includes(name)) {
           throw new FatalError(
             "CONFIG_UNKNOWN_ACCOUNT",
-            `There is no key "${name}". Known: ${listKeyNames(home).join(", ") || "none"}. Use one of them, or make it with quorate account new ${name}.`,
+            `There is no key "${name}". Known: ${listKeyNames(home).join(", ") || "none"}. ` +
+              `Use one of them, or make it with quorate account new ${name}.`,
           );
         }
         const address = readKeyAddress(home, name);

@@ -17,7 +17,8 @@ export function backupCommands(): Command[] {
           const { files, createdAt } = await backupState(resolve(home), target);
           output.result({ folder: target, createdAt, files }, [
             `Copied ${Object.keys(files).length} files to ${target}.`,
-            "Keep it as safe as the state folder. Anyone who guesses a passphrase gets your money, programs, data and results.",
+            "Keep it as safe as the state folder. " +
+              "Anyone who guesses a passphrase gets your money, programs, data and results.",
           ]);
         }),
       ),
@@ -30,7 +31,8 @@ export function backupCommands(): Command[] {
           const { files, createdAt } = await restoreState(resolve(folder), resolve(home));
           output.result({ home: resolve(home), createdAt, files }, [
             `Restored ${Object.keys(files).length} files of ${createdAt} to ${resolve(home)}.`,
-            "Don't run one agent on two machines, unless you moved its data to PostgreSQL before this backup. If the backup is old, let the agent catch up with the chain first.",
+            "Don't run one agent on two machines, unless you moved its data to PostgreSQL before this backup. " +
+              "If the backup is old, let the agent catch up with the chain first.",
           ]);
         }),
       ),

@@ -174,7 +174,8 @@ async function parseRequirements({
   if (program !== undefined && findProgram(program) === undefined && !/^(0x)?[0-9a-f]{64}$/i.test(program)) {
     throw new FatalError(
       "USAGE_CERTIFICATE",
-      `--program "${program}" is neither a ready program nor a SHA-256. See quorate program list, or run sha256sum on the program's file.`,
+      `--program "${program}" is neither a ready program nor a SHA-256. ` +
+        "See quorate program list, or run sha256sum on the program's file.",
     );
   }
   return {
@@ -252,7 +253,9 @@ async function resolveTrustedMarket(
   if (own === undefined || (rpc === undefined && options.offline !== true)) {
     throw new FatalError(
       "CONFIG_NO_NETWORK",
-      `The certificate is from chain ${chainId}, and ${chosen === undefined ? "none of your networks is" : `your network ${chosen} isn't`} on it. Name the market that you trust, and two nodes: --market 0x… --rpc URL URL`,
+      `The certificate is from chain ${chainId}, and ` +
+        `${chosen === undefined ? "none of your networks is" : `your network ${chosen} isn't`} on it. ` +
+        "Name the market that you trust, and two nodes: --market 0x… --rpc URL URL",
     );
   }
   const bad = rpc?.find((url) => !/^https?:/i.test(url) || !URL.canParse(url));

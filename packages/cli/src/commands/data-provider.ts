@@ -50,7 +50,8 @@ export function dataProviderCommand(command: Command): void {
         context.output.result({ reference, code, expiry, person, isNew, isEnrolled }, [
           ...(isEnrolled && options.correct === true
             ? [
-                "They're still enrolled. They see what changed with quorate subject record, or on the page My records, and accept it. They need the code only if they lost their key.",
+                "They're still enrolled. They see what changed with quorate subject record, or on the page My " +
+                  "records, and accept it. They need the code only if they lost their key.",
               ]
             : []),
           ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
@@ -69,7 +70,8 @@ export function dataProviderCommand(command: Command): void {
         const { renameSubject } = await loadDataProvider();
         await renameSubject({ ...(await getDataAccess(context)), reference, to });
         context.output.result({ reference: to, before: reference }, [
-          `"${reference}" is "${to}" now. Nothing changes for this person. Correct the reference in your own system, too.`,
+          `"${reference}" is "${to}" now. Nothing changes for this person. ` +
+            "Correct the reference in your own system, too.",
         ]);
       }),
     );
@@ -88,7 +90,8 @@ export function dataProviderCommand(command: Command): void {
           if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
           throw new FatalError(
             "ALREADY_RUNNING",
-            "Your server or another command is using your records. A running server publishes by itself, and quorate data-provider status shows what's left.",
+            "Your server or another command is using your records. " +
+              "A running server publishes by itself, and quorate data-provider status shows what's left.",
           );
         });
         context.output.result(
@@ -130,11 +133,14 @@ export function dataProviderCommand(command: Command): void {
           ...(toEnroll.length === 0
             ? []
             : [
-                `Their ID details became somebody else's, so nobody can ask about them: ${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. If not, register them again and hand out the new codes.`,
+                "Their ID details became somebody else's, so nobody can ask about them: " +
+                  `${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. ` +
+                  "If not, register them again and hand out the new codes.",
               ]),
           ...sharing.map(
             (group) =>
-              `${group.join(", ")} enrolled with the same nullifier key, so their records share one budget. Register all but one of them again and hand out the new codes.`,
+              `${group.join(", ")} enrolled with the same nullifier key, so their records share one budget. ` +
+              "Register all but one of them again and hand out the new codes.",
           ),
         ]);
       }),
@@ -160,7 +166,8 @@ export function dataProviderCommand(command: Command): void {
             ? ["The log has no such question."]
             : entries.map(
                 ({ reference, asker, outcome, reason, quotedAt, query }) =>
-                  `${new Date(quotedAt * 1_000).toISOString()}  ${reference}  ${asker}  ${outcome}${reason === undefined ? "" : ` (${reason})`}  ${numberToHex(query, { size: 32 })}`,
+                  `${new Date(quotedAt * 1_000).toISOString()}  ${reference}  ${asker}  ` +
+                  `${outcome}${reason === undefined ? "" : ` (${reason})`}  ${numberToHex(query, { size: 32 })}`,
               ),
         );
       }),

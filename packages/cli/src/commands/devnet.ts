@@ -59,7 +59,8 @@ export function devnetCommand(command: Command): void {
         if (!isLocal(network)) {
           throw new FatalError(
             "USAGE_NETWORK",
-            `Network "${name}" is chain ${network.chainId}, which has no test money. Choose a local market with --network.`,
+            `Network "${name}" is chain ${network.chainId}, which has no test money. ` +
+              "Choose a local market with --network.",
           );
         }
         const token = await chooseToken(context, options.token);

@@ -92,7 +92,8 @@ export function jobCommand(command: Command): void {
     .option("-y, --yes", "pay without asking first")
     .addHelpText(
       "after",
-      "\nWrite {period} in a file name, address or argument where the month, week or day goes: --data 'rewards/{period}.csv'. --label is the title of the page.",
+      "\nWrite {period} in a file name, address or argument where the month, week or day goes: " +
+        "--data 'rewards/{period}.csv'. --label is the title of the page.",
     )
     .action(lazyAction(async () => (await steps()).repeatJob));
 
@@ -114,7 +115,8 @@ export function jobCommand(command: Command): void {
     .option("-y, --yes", "start without asking first")
     .addHelpText(
       "after",
-      "\nA task gets the cells of its row as arguments, column=value. In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
+      "\nA task gets the cells of its row as arguments, column=value. " +
+        "In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
   // With --resume, the required options come from the saved run.

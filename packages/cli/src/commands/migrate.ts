@@ -101,7 +101,8 @@ async function findServers(home: string, data: string | undefined): Promise<read
   if (found.length > 0) return found;
   throw new FatalError(
     "STATE_MISSING",
-    `There's no data of a provider, a data provider or a relay in ${resolve(data ?? home)}. Start the server once, or name its folder with --data.`,
+    `There's no data of a provider, a data provider or a relay in ${resolve(data ?? home)}. ` +
+      "Start the server once, or name its folder with --data.",
   );
 }
 

@@ -53,7 +53,8 @@ export function networkCommand(command: Command): void {
         if (!Object.hasOwn(config.networks, name)) {
           throw new FatalError(
             "CONFIG_UNKNOWN_NETWORK",
-            `There is no network "${name}". Known: ${Object.keys(config.networks).join(", ") || "none"}. Choose one of them, or add it.`,
+            `There is no network "${name}". Known: ${Object.keys(config.networks).join(", ") || "none"}. ` +
+              "Choose one of them, or add it.",
           );
         }
         writeConfig(home, { ...config, network: name });
@@ -72,7 +73,8 @@ export function networkCommand(command: Command): void {
             ? ["No network yet. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL"]
             : Object.entries(config.networks).map(
                 ([name, { chainId, market, relays, foundingProviders = [] }]) =>
-                  `${name === config.network ? "*" : " "} ${name}  chain ${chainId}  market ${market}  ${relays.length} relays  ${foundingProviders.length} founding providers`,
+                  `${name === config.network ? "*" : " "} ${name}  chain ${chainId}  market ${market}  ` +
+                  `${relays.length} relays  ${foundingProviders.length} founding providers`,
               ),
         );
       }),
@@ -149,7 +151,7 @@ export function networkCommand(command: Command): void {
     );
 }
 
-const PUBLIC_RPC = "nodes to name in the file. Anybody will see and use them (default: none)";
+const PUBLIC_RPC = "JSON-RPC URLs to list in the file. Anyone can see and use them (default: none)";
 
 /** The command's context, switched to the given network. */
 function switchNetwork(context: Context, network: string | undefined): Context {

@@ -79,7 +79,8 @@ test("bundles TypeScript with its imports, rejects network use, and keeps the la
   const own = write("built", {
     "quorate.json": { program: "sum.js", source: "sum.ts", data: ["forty"] },
     "sum.ts":
-      'import { readFileSync } from "node:fs";\nimport { add } from "./add.ts";\nexport default add(+readFileSync("forty", "utf8"), 2);\n',
+      'import { readFileSync } from "node:fs";\nimport { add } from "./add.ts";\nexport default ' +
+      'add(+readFileSync("forty", "utf8"), 2);\n',
     forty: "40",
     "add.ts": "export const add = (a: number, b: number): number => a + b;\n",
   });

@@ -109,7 +109,8 @@ export function packageCommand(command: Command): void {
           ...files.map(
             ({ name, bytes, sha256 }) => `${name.padEnd(width)}  ${String(bytes).padStart(9)} bytes  SHA-256 ${sha256}`,
           ),
-          `It can start with ${engine.name} ${engine.version}, and has ${limits.wallTimeMs / 1_000} s, ${mebibytes(limits.memoryBytes)} of memory and ${mebibytes(limits.outputBytes)} of output.`,
+          `It can start with ${engine.name} ${engine.version}, and has ${limits.wallTimeMs / 1_000} s, ` +
+            `${mebibytes(limits.memoryBytes)} of memory and ${mebibytes(limits.outputBytes)} of output.`,
         ]);
       }),
     );

@@ -72,7 +72,8 @@ export function programCommand(command: Command): void {
         const relays = await publishProgram(getRelayClient(context), program, signer, { signal: context.signal });
         const { name, version, author } = program;
         context.output.result({ ...toJsonView(program), relays }, [
-          `${name}@${version} is published, SHA-256 ${program.sha256}. Relays keep it for 45 days, so publish it again before then.`,
+          `${name}@${version} is published, SHA-256 ${program.sha256}. ` +
+            "Relays keep it for 45 days, so publish it again before then.",
           `Others get it with: quorate program add ${name}@${version} --author ${author}`,
         ]);
       }),
@@ -88,7 +89,8 @@ export function programCommand(command: Command): void {
         await saveProgram(context.home, program);
         context.output.result(toJsonView(program), [
           ...describe(program),
-          `It's by ${program.author}. Nobody has reviewed it. Read it with quorate program show ${program.name} --source`,
+          `It's by ${program.author}. Nobody has reviewed it. ` +
+            `Read it with quorate program show ${program.name} --source`,
         ]);
       }),
     );

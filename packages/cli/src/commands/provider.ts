@@ -105,7 +105,8 @@ export function providerCommand(command: Command): void {
         if (explanation === undefined) {
           throw new FatalError(
             "JOB_UNKNOWN",
-            `The agent's journal has no job ${jobId}. It didn't make an offer or take part. Check the ID and the state folder.`,
+            `The agent's journal has no job ${jobId}. It didn't make an offer or take part. ` +
+              "Check the ID and the state folder.",
           );
         }
         // Amounts are formatted in the token if its decimals are known from the chain or the cache.

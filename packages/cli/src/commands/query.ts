@@ -151,7 +151,8 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   if (url === undefined || subject === undefined) {
     throw new FatalError(
       "USAGE_QUERY",
-      "To ask a question, give the data provider with --url, the person's card with --subject, and what you want to know. To continue with one, use quorate query ask 0x… --consent FILE",
+      "To ask a question, give the data provider with --url, the person's card with --subject, and what you " +
+        "want to know. To continue with one, use quorate query ask 0x… --consent FILE",
     );
   }
   const { proofs, sdk } = await loadQueries();
@@ -186,7 +187,9 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       const { token, price } = error.details as { token: Address; price: string };
       throw new FatalError(
         "USAGE_TOKEN",
-        `The data provider doesn't take your token. An answer costs ${(await readToken(context, token)).format(BigInt(price))}. You haven't paid. To pay in that, use --token ${token}.`,
+        "The data provider doesn't take your token. An answer costs " +
+          `${(await readToken(context, token)).format(BigInt(price))}. You haven't paid. ` +
+          `To pay in that, use --token ${token}.`,
       );
     });
   const { queryId, request: json } = prepared;
@@ -252,7 +255,8 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
 async function confirm(context: Context, { token, price, bond, window }: Quote, yes: boolean): Promise<true> {
   const { format } = await readToken(context, token);
   context.output.step(
-    `the provider answers for ${format(price)} within ${formatDuration(window)}. Otherwise you get your payment back, and it loses ${format(bond)}`,
+    `the provider answers for ${format(price)} within ${formatDuration(window)}. ` +
+      `Otherwise you get your payment back, and it loses ${format(bond)}`,
   );
   const terminal = { input: process.stdin, output: process.stderr };
   if (yes || /^y(es)?$/i.test((await askTerminal(terminal, "Ask? [y/N] ", context.signal)).trim())) return true;
@@ -272,7 +276,8 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
   const limit = new AbortController();
   const pending = new RetryableError(
     "QUERY_PENDING",
-    `Query ${queryId} is not answered yet. The provider still has time. Check again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
+    `Query ${queryId} is not answered yet. The provider still has time. ` +
+      `Check again with ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
   );
   const timer =
     waitSeconds === undefined
@@ -309,7 +314,8 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
     const refund = (await readToken(context, offer.token)).format(BigInt(details.refunded ?? offer.price));
     throw new FatalError(
       "QUERY_EXPIRED",
-      `The provider didn't answer query ${queryId} in time. You get your payment back, ${refund}, and the provider loses its bond. Withdraw it with ${context.next("account withdraw all --market queries")}`,
+      `The provider didn't answer query ${queryId} in time. You get your payment back, ${refund}, and the ` +
+        `provider loses its bond. Withdraw it with ${context.next("account withdraw all --market queries")}`,
       { details },
     );
   } finally {

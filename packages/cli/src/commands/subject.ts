@@ -51,7 +51,8 @@ export function subjectCommand(command: Command): void {
         const card = await subject.card();
         if ((await subject.states()).length === 0)
           context.output.warn(
-            `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ${context.next("subject enroll CODE")}`,
+            `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ` +
+              `${context.next("subject enroll CODE")}`,
           );
         const text = JSON.stringify(proofs.toJson(card), null, 2);
         if (options.out !== undefined) safeWriteFile(options.out, `${text}\n`);
@@ -76,7 +77,8 @@ export function subjectCommand(command: Command): void {
         const enrolled = await context.sending(() => subject.enrol({ code: read, papers }));
         context.output.result({ provider: domain.provider, ...enrolled }, [
           `Enrolled with ${domain.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
-          "Next: quorate subject record, once the provider has published. Then quorate subject card, for anyone who wants to ask.",
+          "Next: quorate subject record, once the provider has published. " +
+            "Then quorate subject card, for anyone who wants to ask.",
         ]);
       }),
     );
@@ -121,7 +123,8 @@ export function subjectCommand(command: Command): void {
             ? ["The provider's log has no question about you."]
             : entries.map(
                 ({ quotedAt, asker, outcome, reason, query }) =>
-                  `${new Date(quotedAt * 1_000).toISOString()}  ${asker}  ${outcome.padEnd(8)}  ${numberToHex(query, { size: 32 })}${reason === undefined ? "" : `  ${reason}`}`,
+                  `${new Date(quotedAt * 1_000).toISOString()}  ${asker}  ${outcome.padEnd(8)}  ` +
+                  `${numberToHex(query, { size: 32 })}${reason === undefined ? "" : `  ${reason}`}`,
               ),
         );
       }),
@@ -147,7 +150,8 @@ async function resolveDataProvider(
   if (provider === undefined) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      "With --url, also give the provider's address, from a source you trust: --provider 0x…. A URL alone proves nothing.",
+      "With --url, also give the provider's address, from a source you trust: --provider 0x…. " +
+        "A URL alone proves nothing.",
     );
   }
   const address = parseAddress(provider, "--provider");
@@ -243,9 +247,12 @@ function describeRecord(view: OwnRecordView, proofs: Proofs): string[] {
   return [
     name,
     ...Object.entries(formatValues(record, proofs)).map(([label, value]) => `  ${label}: ${value}`),
-    `  valid ${record.validUntil === proofs.NO_END ? `from ${day(record.validFrom)} on` : `${day(record.validFrom)} to ${day(record.validUntil)}`}, ${used} of ${record.budget} answers used or promised`,
+    "  valid " +
+      `${record.validUntil === proofs.NO_END ? `from ${day(record.validFrom)} on` : `${day(record.validFrom)} to ${day(record.validUntil)}`}` +
+      `, ${used} of ${record.budget} answers used or promised`,
     changes === undefined
       ? `  ${states[state]}`
-      : `  ${states[state]}: ${changes.join(", ")}. If that's right: quorate subject record --accept. If not, ask the provider.`,
+      : `  ${states[state]}: ${changes.join(", ")}. If that's right: quorate subject record --accept. ` +
+        "If not, ask the provider.",
   ];
 }

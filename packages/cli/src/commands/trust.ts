@@ -12,9 +12,14 @@ export function trustCommand(command: Command): void {
     .action(
       action(async ({ home, output }) => {
         const policy = readTrust(home);
+        const accepted = {
+          "allow-list": "only the providers named below",
+          history: "those named below, and others whose history passes",
+          anyone: "everybody who is not denied",
+        };
         output.result(policy, [
           `Policy    ${trustFile(home)}`,
-          `Accept    ${{ "allow-list": "only the providers named below", history: "those named below, and others whose history passes", anyone: "everybody who is not denied" }[policy.accept]}`,
+          `Accept    ${accepted[policy.accept]}`,
           ...policy.allow.map(
             ({ provider, organization, agents, note }) =>
               `allow     ${provider}${suffix(organization, note, agents && `agents ${agents.join(", ")}`)}`,

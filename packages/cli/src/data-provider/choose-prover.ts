@@ -34,7 +34,8 @@ export async function chooseProver(
     if (!isQuorateError(error)) throw error;
     throw new FatalError(
       "USAGE_PROVER",
-      `${executable} didn't prove a sample. ${error.message} Your settings stay as they are. Give the path of rapidsnark's prover after --prover, or use --prover built-in.`,
+      `${executable} didn't prove a sample. ${error.message} Your settings stay as they are. ` +
+        "Give the path of rapidsnark's prover after --prover, or use --prover built-in.",
       { cause: error },
     );
   } finally {
@@ -64,7 +65,8 @@ export async function chooseKeys(
   if (!codeHashes.every((hash) => verifiers.some(({ codeHash }) => codeHash === hash))) {
     throw new FatalError(
       "USAGE_CEREMONY",
-      `The verifiers aren't from the ceremony in ${path}, so they'd refuse your proofs. Get the right folder from whoever deployed them, and name it with --ceremony.`,
+      `The verifiers aren't from the ceremony in ${path}, so they'd refuse your proofs. ` +
+        "Get the right folder from whoever deployed them, and name it with --ceremony.",
     );
   }
   await (await import("@quorate/proofs/node")).circuitArtifacts(folder);

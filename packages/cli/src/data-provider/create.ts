@@ -63,7 +63,8 @@ export async function createDataProvider(
   if (known !== undefined && !isAddressEqual(known.provider, provider)) {
     throw new FatalError(
       "USAGE_WRONG_KEY",
-      `The data provider of ${home} is ${known.provider}, but the chosen key is ${provider}. Name the provider's key with --account.`,
+      `The data provider of ${home} is ${known.provider}, but the chosen key is ${provider}. ` +
+        "Name the provider's key with --account.",
     );
   }
   const codeHashes: Hex[] = [];

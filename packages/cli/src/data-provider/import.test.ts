@@ -64,7 +64,8 @@ test("a dry run shows what was parsed and stores nothing; answers are saved for 
   const { home, file, printed, take } = await createDataProviderFixture(t);
   const mapping = join(home, "columns.jsonc");
   const record =
-    '"attribute": "income", "value": { "column": "income" }, "validFrom": { "column": "from" }, "validUntil": "2099-12-31", "budget": 5';
+    '"attribute": "income", "value": { "column": "income" }, "validFrom": { "column": "from" }, "validUntil": ' +
+    '"2099-12-31", "budget": 5';
   const written = `// {ours}\n{\n  "version": 1,\n  "subject": { "column": "id" },\n  "records": [{ ${record} }],\n}\n`;
   writeFileSync(mapping, written);
 
@@ -88,8 +89,10 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
   t.mock.getter(process, "stdin", () => new PassThrough());
   const datev = (pay: string): Buffer =>
     Buffer.from(
-      "Lohnjournal;;;;;;\nAbrechnungsmonat: März 2026;;;;;;\n;;;;;;\nPersonalnummer;Name;Geburtsdatum;Ausweisnummer;Gesamtbrutto;gültig ab;gültig bis\n" +
-        `00017;Müller, Jürgen;03.02.1975;L01X00T47;${pay};01.01.2026;31.12.2026\n00018;Weiß, Söhnke;09.07.1969;C01234567;41.250,75;01.01.2026;31.12.2026\nSumme;;;;99.450,75;;\n`,
+      "Lohnjournal;;;;;;\nAbrechnungsmonat: März " +
+        "2026;;;;;;\n;;;;;;\nPersonalnummer;Name;Geburtsdatum;Ausweisnummer;Gesamtbrutto;gültig ab;gültig bis\n" +
+        `00017;Müller, Jürgen;03.02.1975;L01X00T47;${pay};01.01.2026;31.12.2026\n00018;Weiß, ` +
+        "Söhnke;09.07.1969;C01234567;41.250,75;01.01.2026;31.12.2026\nSumme;;;;99.450,75;;\n",
       "latin1",
     );
   writeFileSync(file, datev("58.200,00"));

@@ -234,7 +234,8 @@ function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
     "USAGE_FORMAT",
     name === undefined
       ? "Scorecards need a mapping you write yourself. Name it with --mapping."
-      : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. To import several at once, use --mapping.`,
+      : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. ` +
+          "To import several at once, use --mapping.",
     { docsPath: "operate/data-provider.md#mappings" },
   );
 }
@@ -251,7 +252,10 @@ function describeMapping({ subject, papers, records }: ImportMapping): readonly 
       if (!("attribute" in record)) return [];
       const { attribute, value, validFrom, validUntil, budget } = record;
       const times = value.times === undefined ? "" : ` times ${value.times}`;
-      return `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, for up to ${budget} answers`;
+      return (
+        `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, ` +
+        `for up to ${budget} answers`
+      );
     }),
   ];
 }
@@ -269,7 +273,8 @@ function describePeople({
     ...(toEnroll.length === 0
       ? []
       : [
-          `Most of their ID details changed, so they have to enroll again. Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
+          "Most of their ID details changed, so they have to enroll again. " +
+            `Give each a code with quorate data-provider register: ${toEnroll.join(", ")}`,
         ]),
     ...similar.map(({ reference, known }) => `Taken as a new person: ${reference}, who looks like ${known}`),
     ...notes,
@@ -283,7 +288,10 @@ function describeCounts(report: {
   readonly unchanged: number;
   readonly subjects: number;
 }): string {
-  return `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`;
+  return (
+    `Rows: ${report.rows}. Records: ${report.added} added, ${report.unchanged} unchanged. ` +
+    `Earlier records replaced: ${report.corrected}. New people: ${report.subjects}.`
+  );
 }
 
 /** The parsed format and the first few records, for the operator's terminal only. */
@@ -320,7 +328,8 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportInspec
     if (attribute !== undefined) {
       const { name, unit, description } = attribute;
       lines.push(
-        `Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}${description === "" ? "" : `: ${description}`}`,
+        `Column "${column}"${counted} becomes ${name}${unit === "" ? "" : ` in ${unit}`}` +
+          `${description === "" ? "" : `: ${description}`}`,
       );
     }
     if (count > 0)

@@ -23,7 +23,9 @@ export function mappingCommand(command: Command): void {
   withSourceOptions(withProposalOptions(mapping))
     .addHelpText(
       "after",
-      "\nIn ADP and Workday you choose a report's columns. Include the person's number, legal name, birth date, passport number and annual pay. Check the mapping before you import, and change any column it got wrong.",
+      "\nIn ADP and Workday you choose a report's columns. Include the person's number, legal name, birth " +
+        "date, passport number and annual pay. " +
+        "Check the mapping before you import, and change any column it got wrong.",
     )
     .action(action(writeMapping));
 }

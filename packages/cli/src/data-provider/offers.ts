@@ -70,7 +70,8 @@ export function parseOffers(
   if (missing !== undefined) {
     throw new FatalError(
       "USAGE_VERIFIER",
-      `The definition needs a verifier of ${missing}: --verifier ${missing}=0x…. Its address is where the network's contracts are listed.`,
+      `The definition needs a verifier of ${missing}: --verifier ${missing}=0x…. ` +
+        "Its address is where the network's contracts are listed.",
     );
   }
   return named
@@ -91,6 +92,7 @@ export async function requireVerifier(
   if (known[circuit as keyof typeof known].some((hash) => hash === found)) return found;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
-    `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,
+    `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). ` +
+      `Check the address, or add the hash: quorate network add NAME --verifier ${circuit}=${found}.`,
   );
 }

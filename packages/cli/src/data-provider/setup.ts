@@ -102,7 +102,8 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   if (isRevoked(found, Number((await reader.public.getBlock()).timestamp))) {
     throw new FatalError(
       "AGENT_REVOKED",
-      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again with quorate data-provider init.`,
+      `You revoked the agent ${agent}, so nothing was paid. ` +
+        "If its key is safe, let it sign again with quorate data-provider init.",
     );
   }
   const gasPrice = await reader.public.getGasPrice();
@@ -124,7 +125,8 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
     `Its settings, which apply from its next start: ${files.settings}`,
-    `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} for each person, then ${typed.next("data-provider start")}`,
+    `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} ` +
+      `for each person, then ${typed.next("data-provider start")}`,
   ]);
 }
 

@@ -226,7 +226,8 @@ function chooseAccount(config: Config, home: string, option: string | undefined)
     throw new FatalError(
       "CONFIG_NO_ACCOUNT",
       names.length === 0
-        ? "You don't have a key yet. Make one with quorate account new NAME, or import one with quorate account import NAME."
+        ? "You don't have a key yet. Make one with quorate account new NAME, or import one with " +
+            "quorate account import NAME."
         : `There are several keys (${names.join(", ")}). Name one with --account, or: quorate account use NAME.`,
     );
   }

@@ -108,14 +108,16 @@ export function withErrorCode(error: unknown, file?: string): unknown {
     // Errors on an open file descriptor have no path.
     return new FatalError(
       "FILE_UNUSABLE",
-      `The disk is full, so ${path ?? "something"} couldn't be saved. Nothing that was saved before is lost. Free some space and run the command again.`,
+      `The disk is full, so ${path ?? "something"} couldn't be saved. Nothing that was saved before is lost. ` +
+        "Free some space and run the command again.",
       { cause: error },
     );
   }
   if (path === undefined || syscall === undefined || !/^E[A-Z]+$/.test(code)) return error;
   return new FatalError(
     "FILE_UNUSABLE",
-    `${path} cannot be used: ${reasons[code] ?? code} (${syscall}). Check path, permissions and disk, or name another folder with --home.`,
+    `${path} cannot be used: ${reasons[code] ?? code} (${syscall}). ` +
+      "Check path, permissions and disk, or name another folder with --home.",
     { cause: error, details: { path } },
   );
 }

@@ -22,7 +22,8 @@ export function parsePorts(text: string, what: string, count: number): number {
   if (blocked === undefined) return first;
   throw new FatalError(
     "USAGE_NUMBER",
-    `${what} ${first} takes ports ${first} to ${first + count - 1}, but browsers and Node refuse to connect to port ${blocked}. Choose another, such as 9545.`,
+    `${what} ${first} takes ports ${first} to ${first + count - 1}, but browsers and Node refuse to connect to ` +
+      `port ${blocked}. Choose another, such as 9545.`,
   );
 }
 

@@ -20,6 +20,8 @@ export async function proposeShows(
   });
   const program = pkg && identifyProgram(pkg);
   if (program?.kind !== "ready") return "result";
-  const question = `Show that ${program.title} ${program.version} made this result, and its settings? The data stays secret. [Y/n] `;
+  const question =
+    `Show that ${program.title} ${program.version} made this result, and its settings? The data stays secret. ` +
+    "[Y/n] ";
   return /^(y|yes)?$/i.test((await askTerminal(terminal, question, signal)).trim()) ? "program" : "result";
 }

@@ -32,7 +32,8 @@ function requireKeyName(home: string, requester: Address): string {
   if (name !== undefined) return name;
   throw new FatalError(
     "JOB_KEY_MISSING",
-    `The job was requested by ${requester}, and only that account's key can decrypt its file. This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.`,
+    `The job was requested by ${requester}, and only that account's key can decrypt its file. ` +
+      "This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.",
   );
 }
 

@@ -32,7 +32,8 @@ export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
   const program = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
   if (program === undefined || numberFromElsewhere(program, pkg.manifest.args) === undefined) return [];
   return [
-    "You typed the seed, and nothing checks where it comes from. A certificate will say that you could have chosen who wins. For a draw that others can verify, leave out seed and from.",
+    "You typed the seed, and nothing checks where it comes from. A certificate will say that you could have " +
+      "chosen who wins. For a draw that others can verify, leave out seed and from.",
   ];
 }
 
@@ -103,11 +104,13 @@ function report({ output }: Context, progress: DrawProgress, list: string, { ann
     );
     if (progress.step === "noted") {
       output.warn(
-        "This list is locked by a plain transaction, outside the draw registry, so it has no announced name. A certificate will say that other tries can't be ruled out.",
+        "This list is locked by a plain transaction, outside the draw registry, so it has no announced name. " +
+          "A certificate will say that other tries can't be ruled out.",
       );
     } else if (!isNamed) {
       output.warn(
-        "This draw has no announced name, so a certificate will say that other tries can't be ruled out. Next time, tell participants a name beforehand, and add --announce NAME.",
+        "This draw has no announced name, so a certificate will say that other tries can't be ruled out. " +
+          "Next time, tell participants a name beforehand, and add --announce NAME.",
       );
     }
     if (progress.step === "noted" || progress.source === "block") {

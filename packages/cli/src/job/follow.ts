@@ -46,7 +46,8 @@ async function requireOpen(context: Context, jobId: Hex): Promise<void> {
   throw new FatalError(
     "JOB_NOT_OPEN",
     job.isSent
-      ? `Job ${jobId} isn't open on the chain, though you sent a payment for it. Continue with ${next}. You only pay once.`
+      ? `Job ${jobId} isn't open on the chain, though you sent a payment for it. Continue with ${next}. ` +
+          "You only pay once."
       : `Job ${jobId} was requested, but hasn't started. Start it with ${next}`,
   );
 }
@@ -140,7 +141,8 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   const until = statusName === "committing" ? view.revealAt : view.revealDeadline;
   throw new RetryableError(
     "JOB_NOT_SETTLEABLE",
-    `There's nothing to finish yet. The job is ${statusName}. It moves on by itself within ${formatDuration((until ?? 0) - view.head.timestamp)} at most. Try again then.`,
+    `There's nothing to finish yet. The job is ${statusName}. It moves on by itself within ` +
+      `${formatDuration((until ?? 0) - view.head.timestamp)} at most. Try again then.`,
   );
 }
 

@@ -21,8 +21,13 @@ export function forecast(
     funds !== undefined && funds < requiredFunds
       ? `You have only ${token.format(funds)}, so the run may stop early. You can add money and continue it`
       : "What isn't used returns to you";
-  const price = `You pay ${likelyCost === undefined ? "" : `about ${token.format(likelyCost)}, and `}at most ${token.format(maxCost)}. ${rest}`;
+  const price =
+    `You pay ${likelyCost === undefined ? "" : `about ${token.format(likelyCost)}, and `}at most ` +
+    `${token.format(maxCost)}. ${rest}`;
   if (seconds === undefined) return price;
   const turns = Math.ceil((jobs * options.seats) / Math.max(options.seats, takers.length));
-  return `Computers like this one need about ${formatDuration(turns * seconds)}, plus the wait for offers and blocks. ${price}`;
+  return (
+    `Computers like this one need about ${formatDuration(turns * seconds)}, plus the wait for offers and blocks. ` +
+    `${price}`
+  );
 }

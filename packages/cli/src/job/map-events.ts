@@ -41,7 +41,8 @@ export function showBatchEvent(
     output.step(`${job} ${REPAIRS[event.reason] ?? "ended without a quorum"}. Asking a second panel of ${event.seats}`);
   else if (event.type === "stalled")
     output.step(
-      `still waiting for ${job}. If one of its providers has stopped, it waits until that provider's time is up. See how long: ${next(`job watch ${event.jobId.slice(0, 10)}`)}`,
+      `still waiting for ${job}. If one of its providers has stopped, it waits until that provider's time is ` +
+        `up. See how long: ${next(`job watch ${event.jobId.slice(0, 10)}`)}`,
     );
   else if (!event.isDecided) output.warn(`This computer couldn't finish ${job}, so it wasn't checked.`);
   else if (event.dishonest.length > 0) output.warn(`${event.dishonest.join(", ")} gave a wrong result for ${job}.`);

@@ -103,12 +103,15 @@ export function readMap(
     if (isCollected !== true && Object.keys(jobs).length > 0)
       throw new FatalError(
         "USAGE_TASKS",
-        `The run in ${folder} isn't finished, and you may have paid for some of its jobs. Its program, data, tasks, limits or network have changed since. Finish it first: put them back as they were, and run the same command. With another --out, you pay for every task again.`,
+        `The run in ${folder} isn't finished, and you may have paid for some of its jobs. Its program, data, ` +
+          "tasks, limits or network have changed since. Finish it first: put them back as they were, and run the " +
+          "same command. With another --out, you pay for every task again.",
       );
     if (isRetry) return undefined;
     throw new FatalError(
       "USAGE_TASKS",
-      `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. Name a new folder with --out, or add --retry to keep these results and run the failed tasks.`,
+      `${folder} has results of another program, other data or tasks, or another network. Nothing was paid. ` +
+        "Name a new folder with --out, or add --retry to keep these results and run the failed tasks.",
     );
   }
   if (state.token !== undefined && state.token.toLowerCase() !== own.token?.toLowerCase()) {
@@ -187,7 +190,8 @@ export function readTaskResults(folder: string, work: Tasks): (TaskResult | unde
     if (name !== getTaskKey(work, number))
       throw new FatalError(
         "USAGE_TASKS",
-        `Task ${number + 1} has a result in ${folder}, but its line or file has changed or moved. Nothing was paid. Name all tasks again in the same order, and change only those that failed.`,
+        `Task ${number + 1} has a result in ${folder}, but its line or file has changed or moved. ` +
+          "Nothing was paid. Name all tasks again in the same order, and change only those that failed.",
       );
     results[number] = { kind: "ok", output: readFileSync(join(getRawResultsFolder(folder), name)) };
   }

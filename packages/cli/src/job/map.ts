@@ -123,7 +123,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       const { maxCost } = estimateCost([], { ...terms, jobs, maxTotal: undefined });
       if (estimate.maxTotal < maxCost) throw budgetTooLow(maxCost, token);
       output.step(
-        `${pluralize(wanted.length, "task")} in ${pluralize(jobs, "job")}. ${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
+        `${pluralize(wanted.length, "task")} in ${pluralize(jobs, "job")}. ` +
+          `${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
       );
       if (estimate.secondPanel) output.step(describeTotal(estimate, token));
       requireYes(context, options);
@@ -186,7 +187,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
         : "Run the same command again for the rest.";
       throw new RetryableError(
         "MAP_UNFINISHED",
-        `${summary}. ${[...new Set(problems), ...checks].join(" ")}\nYou have paid at least ${token.format(cost)} so far. ${advice}`,
+        `${summary}. ${[...new Set(problems), ...checks].join(" ")}\nYou have paid at least ` +
+          `${token.format(cost)} so far. ${advice}`,
       );
     }
     output.result(
@@ -206,7 +208,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
         ...(failed.length === 0
           ? []
           : [
-              "The table says why the others failed. Fix their input or the program, then run the same command with --retry.",
+              "The table says why the others failed. " +
+                "Fix their input or the program, then run the same command with --retry.",
             ]),
       ],
     );
@@ -249,7 +252,8 @@ function requireFolder(folder: string): void {
 function budgetTooLow(needed: bigint, token: Token): FatalError {
   return new FatalError(
     "BUDGET_TOO_LOW",
-    `The jobs can cost ${token.format(needed)}, which is more than --max-total. You haven't paid. Raise it, or lower --price.`,
+    `The jobs can cost ${token.format(needed)}, which is more than --max-total. You haven't paid. ` +
+      "Raise it, or lower --price.",
   );
 }
 

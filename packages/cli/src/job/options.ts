@@ -21,7 +21,8 @@ export function withPackageOptions(command: Command): Command {
     .option("--fuel <units>", "maximum fuel, a count of computing steps (default: what fits in --wall-time)")
     .addHelpText(
       "after",
-      "\nThe result is private, but anyone can see whether the program failed. To answer yes or no, print it and exit with 0 either way.",
+      "\nThe result is private, but anyone can see whether the program failed. " +
+        "To answer yes or no, print it and exit with 0 either way.",
     );
   return withTableOptions(command);
 }
@@ -55,7 +56,8 @@ export function withRequestOptions(command: Command): Command {
     )
     .option(
       "--commit-window <duration>",
-      `deadline for providers to commit to a result (default: ${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
+      "deadline for providers to commit to a result (default: " +
+        `${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
     )
     .option(
       "--reveal-window <duration>",

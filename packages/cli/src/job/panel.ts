@@ -42,7 +42,8 @@ export function requireTrust(context: Context): void {
   context.network();
   throw new FatalError(
     "TRUST_NOBODY",
-    `You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: ${context.next("trust allow ADDRESS")}`,
+    "You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: " +
+      `${context.next("trust allow ADDRESS")}`,
   );
 }
 

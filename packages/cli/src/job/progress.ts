@@ -68,7 +68,8 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
         detail(context, `requested job ${event.jobId}`);
         if (event.missingRelays.length > 0)
           output.warn(
-            `Not every relay has the job: ${event.missingRelays.join(", ")} can't be used now. Providers that listen elsewhere find it.`,
+            `Not every relay has the job: ${event.missingRelays.join(", ")} can't be used now. ` +
+              "Providers that listen elsewhere find it.",
           );
         return;
       case "offer":
@@ -78,7 +79,9 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
         return output.step(describePanel(context, event.selection));
       case "opened": {
         const { hash, escrow, resumed } = event.opened;
-        const started = `started. The contract holds ${token.format(escrow)}${hash === undefined ? "" : `, transaction ${hash}`}`;
+        const started =
+          `started. The contract holds ${token.format(escrow)}` +
+          `${hash === undefined ? "" : `, transaction ${hash}`}`;
         showView = showViews(context);
         return detail(context, resumed ? "this job is already running, and you paid only once" : started);
       }
@@ -90,7 +93,8 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
         return event.end.outcome === "result" ? output.progress("fetching the result") : undefined;
       case "secondPanel":
         return output.warn(
-          `${OUTCOMES[event.reason]} in job ${shortId(event.jobId)}. Asking a second panel of ${event.seats} providers.`,
+          `${OUTCOMES[event.reason]} in job ${shortId(event.jobId)}. ` +
+            `Asking a second panel of ${event.seats} providers.`,
         );
     }
   };
@@ -163,7 +167,8 @@ export function showViews(context: Context): (view: JobView) => void {
     const { jobId, panel, openingIsGone = false } = view;
     if (openingIsGone && !wasGone) {
       output.warn(
-        `The chain undid the start of this job, and your payment with it. If the job doesn't come back by itself, run ${context.next(`job open ${shortId(jobId)}`)}. You only pay once.`,
+        "The chain undid the start of this job, and your payment with it. If the job doesn't come back by " +
+          `itself, run ${context.next(`job open ${shortId(jobId)}`)}. You only pay once.`,
       );
     }
     wasGone = openingIsGone;
@@ -205,12 +210,18 @@ function describeTimeLeft({ statusName, head, panel, revealAt, revealDeadline }:
   const left = `, at most ${formatDuration(until - head.timestamp)} left`;
   const due = Math.max(...panel.map(({ deadline = 0 }) => deadline));
   if (statusName !== "committing" || due <= head.timestamp || due >= until) return left;
-  return `, at most ${formatDuration(due - head.timestamp)} left, or ${formatDuration(until - head.timestamp)} if a spare steps in`;
+  return (
+    `, at most ${formatDuration(due - head.timestamp)} left, or ` +
+    `${formatDuration(until - head.timestamp)} if a spare steps in`
+  );
 }
 
 /** Where the money of a settled job went. */
 export function describeMoney({ money }: JobView, token: Token): string {
   const { paid = 0n, refunded = 0n } = money;
   const cost = getJobCost({ money });
-  return `You paid ${token.format(cost)}: ${token.format(paid)} to providers and ${token.format(cost - paid)} settlement fee. ${token.format(refunded)} came back.`;
+  return (
+    `You paid ${token.format(cost)}: ${token.format(paid)} to providers and ${token.format(cost - paid)} ` +
+    `settlement fee. ${token.format(refunded)} came back.`
+  );
 }

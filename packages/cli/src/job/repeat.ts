@@ -146,7 +146,8 @@ async function draftPeriod(
       if (needed <= budgetLeft) return requireTrust(context);
       throw new FatalError(
         "BUDGET_EXCEEDED",
-        `A job can cost ${token.format(needed)}, and the budget for ${period} has ${token.format(budgetLeft)} left. Nothing was requested.`,
+        `A job can cost ${token.format(needed)}, and the budget for ${period} has ${token.format(budgetLeft)} ` +
+          "left. Nothing was requested.",
       );
     });
     return toParameters(draft, all);

@@ -101,7 +101,9 @@ export async function draftJob(
   const { commitWindow = 0 } = jobOptions;
   if (wallTimeMs > commitWindow * 500)
     output.warn(
-      `Providers won't take a program that may run for more than half of the commit window. Yours may run for ${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
+      "Providers won't take a program that may run for more than half of the commit window. Yours may run for " +
+        `${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ` +
+        `${wallTimeMs / 500} s or more.`,
     );
   // `job request` has no preview option, because its job is opened later.
   for (const { provider, price } of await checkTerms(context, pkg, jobOptions, token, options.preview !== undefined))

@@ -48,7 +48,9 @@ export async function previewJob(
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;
   if (result.diagnostics !== "") out.step(`not part of the result:\n${result.diagnostics.trimEnd()}`);
   out.step(
-    `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (${Math.ceil((100 * fuel) / pkg.manifest.limits.fuel)}% of its limit), ${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
+    `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (` +
+      `${Math.ceil((100 * fuel) / pkg.manifest.limits.fuel)}% of its limit), ` +
+      `${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
   );
   if (bytes.length === 0) out.warn(EMPTY_RESULT);
   const told = await cost;
@@ -129,7 +131,8 @@ export async function showResult(
     );
   if (confirmed === false) {
     output.step(
-      "Only one node says that the providers agreed on this result. To be sure, name a second one: quorate network add NAME --rpc URL URL",
+      "Only one node says that the providers agreed on this result. To be sure, name a second one: " +
+        "quorate network add NAME --rpc URL URL",
     );
   }
   const { output: printed, files } = readProgramResult(bytes);

@@ -62,7 +62,8 @@ export function forgetRun(home: string, jobId: Hex): void {
 /** The keys and their order must match the releases. */
 function hashCommand({ chainId, market, requester, pkg, options, label, public: isPublic }: NotedCommand): string {
   const first =
-    "token priceCeiling bond carrierFee seats quorum spares shadows calloutBps standbyBps commitWindow revealWindow offerWindow";
+    "token priceCeiling bond carrierFee seats quorum spares shadows calloutBps standbyBps " +
+    "commitWindow revealWindow offerWindow";
   const jobOptions = {
     ...Object.fromEntries(first.split(" ").map((name) => [name, options[name as keyof JobOptions]])),
     acceptProbation: options.acceptProbation === true,

@@ -270,7 +270,10 @@ function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): s
   const check = verified
     ? "matches the chain and your own run"
     : "matches the chain, and wasn't compared with a run of your own";
-  return `The result of job ${shortId(jobId)} ${check}. You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`;
+  return (
+    `The result of job ${shortId(jobId)} ${check}. ` +
+    `You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`
+  );
 }
 
 /** Names the providers that lied. A run on another engine isn't enough for that, unless a quorum agreed with it. */
@@ -357,14 +360,16 @@ export function advise(context: Context, error: unknown, token: Token, again: "o
   if (error.code === "BUDGET_TOO_LOW") {
     return reword(
       error,
-      `The first panel alone can cost ${format(needed)}, and --max-total is ${format(maxTotal)}. You haven't paid. Raise it, or lower --price.`,
+      `The first panel alone can cost ${format(needed)}, and --max-total is ${format(maxTotal)}. ` +
+        "You haven't paid. Raise it, or lower --price.",
     );
   }
   const next = context.next(`job ${again} ${shortId(jobId as Hex)}`);
   if (error.code === "TOO_FEW_OFFERS") return reword(error, `${error.message} Look again with ${next}`);
   return reword(
     error,
-    `The job can need ${format(needed)}, and you have ${format(available)}, so no provider will answer. You haven't paid for it. Get more, then continue with ${next}, or ask for less.`,
+    `The job can need ${format(needed)}, and you have ${format(available)}, so no provider will answer. ` +
+      `You haven't paid for it. Get more, then continue with ${next}, or ask for less.`,
   );
 }
 

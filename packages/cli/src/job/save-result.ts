@@ -109,6 +109,7 @@ function createConflictError(path: string, count: number): FatalError {
   const others = count === 1 ? "" : `, and so do ${count - 1} more`;
   return new FatalError(
     "FILE_EXISTS",
-    `${path} already exists${others}. Nothing was replaced. Choose another folder, or add --overwrite. It replaces files, but not folders or links.`,
+    `${path} already exists${others}. Nothing was replaced. Choose another folder, or add --overwrite. ` +
+      "It replaces files, but not folders or links.",
   );
 }

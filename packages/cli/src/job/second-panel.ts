@@ -41,7 +41,8 @@ export function parseSecondPanel(
   if (twoFirst === true && secondPanel === false) {
     throw new FatalError(
       "USAGE_SECOND_PANEL",
-      "--two-first needs a second panel for when the two disagree. Leave out --no-second-panel, or use --seats 2 instead.",
+      "--two-first needs a second panel for when the two disagree. " +
+        "Leave out --no-second-panel, or use --seats 2 instead.",
     );
   }
   const isAgreed = yes !== true || twoFirst === true || maxTotal !== undefined;

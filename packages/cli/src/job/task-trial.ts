@@ -63,7 +63,9 @@ export async function planJobs(
   const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
   if (repeated > 0)
     output.warn(
-      `${pluralize(repeated, "line")} of the table ${repeated === 1 ? "repeats" : "repeat"} an earlier one, and would get the same result, even with random numbers. For other samples, add a column that numbers the lines.`,
+      `${pluralize(repeated, "line")} of the table ${repeated === 1 ? "repeats" : "repeat"} an earlier one, ` +
+        "and would get the same result, even with random numbers. " +
+        "For other samples, add a column that numbers the lines.",
     );
   if (options.preview === false) return { perJob: Math.min(tasks.length, max ?? MOST_PER_JOB) };
   const numbers = sampleOf(tasks).map((index) => wanted[index] as number);

@@ -90,7 +90,8 @@ async function readRows(
   );
   for (const { column, from, to } of table.rewritten ?? [])
     warn(
-      `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. To keep such cells as they are, put an apostrophe before them: '${from}`,
+      `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. ` +
+        `To keep such cells as they are, put an apostrophe before them: '${from}`,
     );
   return { rows: rowsOfTable(path, table), report: { file: path, isCopy: true, ...report } };
 }

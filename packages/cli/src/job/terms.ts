@@ -67,7 +67,10 @@ export function findTermsProblem(
       ? `They take it with ${changes.map(createOptionFormatter(token)).join(" ")}`
       : `They say: ${reasons.join("; ")}`;
   const isLower = changes.some(({ figure }) => ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"].includes(figure));
-  return `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`;
+  return (
+    `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it ` +
+    `needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`
+  );
 }
 
 /** What providers' terms are compared with. */
@@ -165,7 +168,10 @@ export async function describeCost(context: Context, pkg: Package): Promise<stri
     }
     const { seats, priceCeiling } = estimate.options;
     const option = createOptionFormatter(token)({ figure: "priceCeiling", to: priceCeiling });
-    return `a job with ${seats} providers would cost about ${token.format(estimate.likelyCost)}. Ask for it with ${option}`;
+    return (
+      `a job with ${seats} providers would cost about ${token.format(estimate.likelyCost)}. ` +
+      `Ask for it with ${option}`
+    );
   } catch {
     // A local run needs no network.
     return undefined;

@@ -62,16 +62,19 @@ export async function deploy(typed: Context, named: string | undefined, options:
   const done = createContext({ ...typed.options, network: name }, output, signal);
   const tell = async (): Promise<void> =>
     output.result({ name, file: out, ...buildNetworkFile(network, publicRpc), findings }, [
-      `Your market is on ${getChainName(network)} at ${network.market}, with ${symbols.join(", ")}.${doubt === undefined ? " Its bytecode is checked." : ""}`,
+      `Your market is on ${getChainName(network)} at ${network.market}, with ${symbols.join(", ")}.` +
+        `${doubt === undefined ? " Its bytecode is checked." : ""}`,
       network.queryMarket === undefined
         ? "It takes jobs. To add questions, run this command again with --ceremony FOLDER."
         : "It takes jobs and questions. Publish the ceremony's folder too: data providers prove with its keys.",
       ...(network.foundingProviders?.length
         ? describeFounders(network)
         : [
-            'It names no founding providers, so new providers are open to framing. To name some, run this command again with --founding-provider "NAME=ADDRESS".',
+            "It names no founding providers, so new providers are open to framing. " +
+              'To name some, run this command again with --founding-provider "NAME=ADDRESS".',
           ]),
-      `Hand ${out} to others. They join with: quorate network add ${name} --file ${shellWord(out)}${publicRpc === undefined ? " --rpc URL" : ""}`,
+      `Hand ${out} to others. They join with: ` +
+        `quorate network add ${name} --file ${shellWord(out)}${publicRpc === undefined ? " --rpc URL" : ""}`,
       ...(await describeRelays(done, relayPort)),
     ]);
   if (relayPort === undefined) await tell();
@@ -137,7 +140,8 @@ async function confirmCost(
   const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
   if (ceremony !== undefined) output.step(`keys of a ceremony by ${ceremony.contributors.join(", ")}`);
   output.step(
-    `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ${getChainName(network)}, for about ${money(cost)} of gas`,
+    `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ` +
+      `${getChainName(network)}, for about ${money(cost)} of gas`,
   );
   // Nodes require a balance that covers a transaction's maximum cost. Ask for more than that, since fees may rise
   // meanwhile.
@@ -150,7 +154,8 @@ async function confirmCost(
     }
     throw new RetryableError(
       "MONEY_MISSING",
-      `Your account ${account} needs ${money(shortfall)} more on ${getChainName(network)}, with room for rising fees. Nothing was sent. Send it there, then run this command again.`,
+      `Your account ${account} needs ${money(shortfall)} more on ${getChainName(network)}, with room for ` +
+        "rising fees. Nothing was sent. Send it there, then run this command again.",
       { details: { account, wei: String(shortfall) } },
     );
   }

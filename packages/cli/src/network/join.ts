@@ -33,7 +33,8 @@ export async function checkNetworkFile(
   );
   if (added.length > 0)
     output.warn(
-      `The file adds founding providers: ${added.map(({ provider }) => provider).join(", ")}. Existing policies and trust lists stay as they are.`,
+      `The file adds founding providers: ${added.map(({ provider }) => provider).join(", ")}. ` +
+        "Existing policies and trust lists stay as they are.",
     );
 
   const node = await context.publicClient();
@@ -43,6 +44,7 @@ export async function checkNetworkFile(
   if (network.fromBlock <= (await node.getBlockNumber().catch(() => network.fromBlock))) return network;
   throw new FatalError(
     "USAGE_NETWORK",
-    `The market can't have begun at block ${network.fromBlock}: the chain isn't there yet. Name the right one with --from-block.`,
+    `The market can't have begun at block ${network.fromBlock}: the chain isn't there yet. ` +
+      "Name the right one with --from-block.",
   );
 }

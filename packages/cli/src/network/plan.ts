@@ -150,7 +150,8 @@ async function readSymbols(context: Context): Promise<readonly string[]> {
     if ((await read(node.getCode({ address }))) === undefined) {
       throw new FatalError(
         "USAGE_TOKEN",
-        `This node has no ${symbol} at ${address}. Nothing was sent. If it's a test chain, name one of its tokens with --token ADDRESS.`,
+        `This node has no ${symbol} at ${address}. Nothing was sent. ` +
+          "If it's a test chain, name one of its tokens with --token ADDRESS.",
       );
     }
     symbols.push(symbols.includes(symbol) ? `${symbol} (${address})` : symbol);

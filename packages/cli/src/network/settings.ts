@@ -57,7 +57,8 @@ export async function addNetwork(
       : await (await import("./join.ts")).checkNetworkFile(context, name, network, options);
   if (options.rpc?.length === 1 && network.agreement !== 1 && !isLocalChain(network.chainId))
     context.output.warn(
-      "You rely on one node. Providers can lose bonds while it's down. Name two or three after --rpc, or add --agreement 1 if it's your own.",
+      "You rely on one node. Providers can lose bonds while it's down. " +
+        "Name two or three after --rpc, or add --agreement 1 if it's your own.",
     );
   warnOfSlowEndpoints(context, checked);
   saveNetwork(context, name, checked);
@@ -69,7 +70,9 @@ function warnOfSlowEndpoints({ output }: Pick<Context, "output">, { chainId, rpc
   if (chain === undefined) return;
   for (const url of rpc.filter((each) => !keepsUp(chain.blockMs, each, rpcLimits)))
     output.warn(
-      `${endpointName(url)} is too slow for ${chain.title}${rpcLimits?.perSecond === undefined ? " on its free plan" : " at this --rpc-rate"}. You'd see blocks late, and providers can lose bonds. Use a plan with 15 calls a second or more.`,
+      `${endpointName(url)} is too slow for ${chain.title}` +
+        `${rpcLimits?.perSecond === undefined ? " on its free plan" : " at this --rpc-rate"}. ` +
+        "You'd see blocks late, and providers can lose bonds. Use a plan with 15 calls a second or more.",
     );
 }
 
@@ -103,8 +106,10 @@ export async function describeNetwork(
     throw new FatalError(
       "USAGE_NETWORK",
       options.file === undefined
-        ? `${endpointName(first)} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. Name another endpoint, or call the network something else.`
-        : `${options.file} is for chain ${chainId}, not ${named.title}. Use a node of that chain and the name ${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
+        ? `${endpointName(first)} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. ` +
+            "Name another endpoint, or call the network something else."
+        : `${options.file} is for chain ${chainId}, not ${named.title}. Use a node of that chain and the name ` +
+            `${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
     );
   }
   // With an explicit ID for an unknown chain, this also works offline.
@@ -276,7 +281,8 @@ async function fetchChainId(url: string, limits: NodeLimits | undefined, caller:
     caller.signal.throwIfAborted();
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `${endpointName(url)} does not say which chain it serves. ${describeAccessDenied(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
+      `${endpointName(url)} does not say which chain it serves. ` +
+        `${describeAccessDenied(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
       { cause: error },
     );
   }

@@ -55,7 +55,8 @@ export async function verifyBytecode(
         if (typeof wrong !== "string") return wrong === false ? "confirmed" : "unknown";
         throw new FatalError(
           "BYTECODE_DIFFERS",
-          `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. Ask whoever deployed it which version of Quorate they used.`,
+          `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. ` +
+            "Ask whoever deployed it which version of Quorate they used.",
           { docsPath: "operate/deploy.md#verify-a-deployment" },
         );
       } catch (error) {
@@ -73,7 +74,8 @@ export async function verifyBytecode(
       if (look === MAX_POLLS) {
         throw new FatalError(
           "CONTRACT_MISSING",
-          `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to date. If it was deployed on a test chain that is gone, deploy again under another name.`,
+          `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to ` +
+            "date. If it was deployed on a test chain that is gone, deploy again under another name.",
         );
       }
       await pause(1_000, signal);

@@ -76,7 +76,8 @@ test("an error shows its code, message, causes and documentation link", () => {
   const guide = fileURLToPath(new URL("../../../../docs/use/cli.md", import.meta.url));
   assert.equal(
     err.join(""),
-    `JOB_UNKNOWN: No such job.\n  because: NODE_UNREACHABLE: No answer.\n  because: ECONNREFUSED\n  see: ${guide}#errors\n`,
+    "JOB_UNKNOWN: No such job.\n  because: NODE_UNREACHABLE: No answer.\n  because: ECONNREFUSED\n  see: " +
+      `${guide}#errors\n`,
   );
   // A server may name a page, too.
   for (const docsPath of ["../README.md", "guides/none.md", "\u001b[5m"]) {

@@ -164,7 +164,10 @@ function formatForTerminal(bytes: Uint8Array): string {
           .toString("hex")
           .match(/.{1,64}/g) ?? []);
   const lines = words.map((word) => `  0x${word}\n`).join("");
-  return `The output is ${bytes.length} bytes that aren't UTF-8 text. To keep them, add --out FILE or redirect the output.\n${lines}`;
+  return (
+    `The output is ${bytes.length} bytes that aren't UTF-8 text. ` +
+    `To keep them, add --out FILE or redirect the output.\n${lines}`
+  );
 }
 
 /** Finds a manual page in the checkout or the installed package. The name may come from a remote server. */

@@ -42,7 +42,8 @@ export async function findAnyProgram(home: string, text: string): Promise<Progra
   const choices = found.map((program) => `${getProgramId(program)} by ${program.author}`).join(", ");
   throw new FatalError(
     "USAGE_PROGRAM",
-    `You have programs of several authors named ${text}: ${choices}. Name the version you mean, or remove the others with quorate program remove ${text}@VERSION`,
+    `You have programs of several authors named ${text}: ${choices}. ` +
+      `Name the version you mean, or remove the others with quorate program remove ${text}@VERSION`,
   );
 }
 
@@ -73,7 +74,10 @@ function findConflict(program: PublishedProgram, own: readonly PublishedProgram[
   }
   const rival = own.find((other) => isAlike(other) && !isAddressEqual(other.author, author));
   if (rival === undefined) return undefined;
-  return `${id} is by ${author}, but you have ${getProgramId(rival)} by ${rival.author}. A name has one author, and so do names that look alike. To change authors, first run: quorate program remove ${getProgramId(rival)}`;
+  return (
+    `${id} is by ${author}, but you have ${getProgramId(rival)} by ${rival.author}. A name has one author, and ` +
+    `so do names that look alike. To change authors, first run: quorate program remove ${getProgramId(rival)}`
+  );
 }
 
 /** Maps lookalike names to the same string. Names are lowercase ASCII, so few characters can be confused. */

@@ -63,7 +63,8 @@ export function bundleProgram(source: string, target: string): void {
     }
     throw new FatalError(
       "PROGRAM_UNUSABLE",
-      `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it out, or use another package.`,
+      `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it ` +
+        "out, or use another package.",
     );
   } finally {
     rmSync(folder, { recursive: true, force: true });

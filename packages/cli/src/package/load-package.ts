@@ -29,7 +29,8 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
   if (known === undefined) return;
   throw new FatalError(
     "USAGE_SERIES",
-    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows it and can choose who wins. Leave it out: then a later beacon round decides, a different one each time.`,
+    `--set ${known.name}=… would be the same each time. From the second time on, whoever makes the list knows ` +
+      "it and can choose who wins. Leave it out: then a later beacon round decides, a different one each time.",
   );
 }
 

@@ -46,7 +46,8 @@ export async function runOnProvidersEngine(
     signal.throwIfAborted();
     throw new FatalError(
       "ENGINE_UNAVAILABLE",
-      `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${(error as Error).message}`,
+      "The providers' answer differs from this computer's, and their exact engine can't run here to settle it, " +
+        `so either may be wrong. ${(error as Error).message}`,
     );
   }
 }
@@ -60,7 +61,8 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
   [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
   [FailureCause.Trap]: () => "it crashed",
   [FailureCause.FuelExhausted]: (_, { fuel, wallTimeMs }) =>
-    `it does more work than ${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}`,
+    "it does more work than " +
+    `${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}`,
   [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
   [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
   [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
@@ -124,7 +126,10 @@ function explainMissingFile(said: string): string {
   const inside = toPackageName(normalize(name));
   const there = nameInPackage(inside);
   if (there !== inside && isSafeFileName(there))
-    return ` A program can't get a file called "${name}". Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`;
+    return (
+      ` A program can't get a file called "${name}". ` +
+      `Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`
+    );
   // Passing just the file would drop its folder from the path.
   const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
   return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;
@@ -153,7 +158,11 @@ function explainMissingModule(said: string): string {
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
   // The interpreter already gave advice.
   if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
-  return ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip download -d wheels NAME\` with the name you install it by, then add --data wheels/*.whl. Modules with parts in C don't run here, and those that need a network find none.`;
+  return (
+    ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip ` +
+    "download -d wheels NAME` with the name you install it by, then add --data wheels/*.whl. " +
+    "Modules with parts in C don't run here, and those that need a network find none."
+  );
 }
 
 /**
@@ -195,6 +204,7 @@ function requireProgram({ manifest }: Package, result: RunResult): void {
   if (cause !== FailureCause.ProgramInvalid && !/^(Uncaught SyntaxError| {2}File ")/.test(diagnostics)) return;
   throw new FatalError(
     "PROGRAM_UNUSABLE",
-    `${manifest.program} can't run: ${diagnostics.trim()}. Nothing was requested or paid. Fix it, or name its kind with --runtime.`,
+    `${manifest.program} can't run: ${diagnostics.trim()}. Nothing was requested or paid. ` +
+      "Fix it, or name its kind with --runtime.",
   );
 }

@@ -116,7 +116,8 @@ export function getStaleBuildWarnings(folder: string, { program, source, build }
     .find((path) => SOURCE.test(path) && getTime(path) > getTime(program) + MTIME_TOLERANCE_MS);
   if (changed === undefined) return [];
   return [
-    `${changed} is newer than ${program}, so this is the program without your changes. Build it first: quorate package build ${shellWord(folder)}`,
+    `${changed} is newer than ${program}, so this is the program without your changes. Build it first: ` +
+      `quorate package build ${shellWord(folder)}`,
   ];
 }
 

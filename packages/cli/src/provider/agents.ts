@@ -62,10 +62,12 @@ export function agentCommand(): Command {
           });
           if (kept >= free)
             context.output.warn(
-              `You have ${token.format(free)} available and keep ${token.format(kept)} in reserve: nothing is left for bonds. Deposit more, or lower --reserve.`,
+              `You have ${token.format(free)} available and keep ${token.format(kept)} in reserve: ` +
+                "nothing is left for bonds. Deposit more, or lower --reserve.",
             );
           context.output.result({ hash, agent: address, validUntil, reserve: kept }, [
-            `Agent ${address} may lock at most ${token.format(maxBondPerSeat)} of bond per job until ${new Date(validUntil * 1_000).toISOString()}.`,
+            `Agent ${address} may lock at most ${token.format(maxBondPerSeat)} of bond per job until ` +
+              `${new Date(validUntil * 1_000).toISOString()}.`,
             kept === 0n
               ? "It may lock your whole available balance, one job after another. Set a limit with --reserve."
               : `It never touches ${token.format(kept)} of your available balance.`,
@@ -149,7 +151,8 @@ function agentAddress({ home }: Context, agent: string | undefined): Address {
     if (listKeyNames(home).includes(agentKey)) return readKeyAddress(home, agentKey);
     throw new FatalError(
       "USAGE_AGENT",
-      `The agent's key file ${keyFile(home, agentKey)} is gone. Name the agent by its address: quorate provider agent list shows it.`,
+      `The agent's key file ${keyFile(home, agentKey)} is gone. Name the agent by its address: ` +
+        "quorate provider agent list shows it.",
     );
   }
   if (listKeyNames(home).includes(agent)) return readKeyAddress(home, agent);

@@ -43,7 +43,8 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
     ...(rows.length === 0 ? ["Nothing earned and nothing paid yet."] : alignColumns([columns, ...rows])),
     ...(weeks.some(({ tokens }) => tokens.some(({ settlementFees }) => settlementFees > 0n))
       ? [
-          `Settlement fees are income, and go to the agent's own balance. To collect them, stop it and run: quorate account withdraw all --account ${agentKey} --to ${provider}`,
+          "Settlement fees are income, and go to the agent's own balance. To collect them, stop it and run: " +
+            `quorate account withdraw all --account ${agentKey} --to ${provider}`,
         ]
       : []),
     ...(csv === undefined ? [] : [`Written to ${csv}.`]),

@@ -41,7 +41,9 @@ export async function init(context: Context, options: InitOptions): Promise<void
   const { provider, agent, isolation, policy } = made;
   const rules = await loadPolicyFile(policy, (await loadAgent()).policySchema);
   context.output.result(made, [
-    `Provider ${provider}, agent ${agent}. Programs run under ${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process. Install bubblewrap for stronger isolation"}.`,
+    `Provider ${provider}, agent ${agent}. Programs run under ` +
+      `${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process. Install bubblewrap for stronger isolation"}` +
+      ".",
     describeFraming(rules, context.network().network, provider),
     `Read and adapt the policy: ${policy}`,
     `Next: ${context.next("provider setup")}. It pays in money for bonds, lets the agent sign, and sends it gas money.`,
@@ -78,7 +80,8 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   if (!listKeyNames(home).includes(options.agentKey)) {
     if (options.force === true) {
       output.warn(
-        "The previous agent can sign for you until its authorization expires. To revoke it: quorate provider agent list, then quorate provider agent revoke ADDRESS",
+        "The previous agent can sign for you until its authorization expires. To revoke it: " +
+          "quorate provider agent list, then quorate provider agent revoke ADDRESS",
       );
     }
     await context.createKey(options.agentKey);
@@ -142,7 +145,8 @@ export async function getFinalityDepth({
   signal.throwIfAborted();
   if (chain === undefined && !isLocalChain(chainId))
     output.warn(
-      `No node told how fast this chain is, so the policy takes ${DEFAULT_FINALITY_DEPTH} blocks as final. If they take less than 15 seconds, raise finality.depth there.`,
+      `No node told how fast this chain is, so the policy takes ${DEFAULT_FINALITY_DEPTH} blocks as final. ` +
+        "If they take less than 15 seconds, raise finality.depth there.",
     );
   return chain?.depth ?? DEFAULT_FINALITY_DEPTH;
 }

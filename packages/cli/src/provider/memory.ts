@@ -29,7 +29,11 @@ export function findMemoryProblem(
   has: number = getAvailableMemory(),
 ): string | undefined {
   if (maxConcurrentJobs <= countProgramsThatFit(memoryBytes, has)) return undefined;
-  return `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${toSizeFlag(memoryBytes)} of memory each. This machine has ${toSizeFlag(has)} in all, so a job may fail and cost its bond. Lower limits.memoryBytes or maxConcurrentJobs`;
+  return (
+    `Your policy lets ${maxConcurrentJobs} programs run at a time, with ${toSizeFlag(memoryBytes)} of memory ` +
+    `each. This machine has ${toSizeFlag(has)} in all, so a job may fail and cost its bond. ` +
+    "Lower limits.memoryBytes or maxConcurrentJobs"
+  );
 }
 
 /** Scales a new policy down to the machine's memory: first to one program at a time, then to less memory for it. */

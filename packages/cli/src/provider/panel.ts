@@ -24,12 +24,19 @@ export function getFirstPanelPolicy(network: Founders, own: Address): Policy["pa
 export function describeFraming({ panel, requesters }: Policy, network: Founders, own: Address): string {
   if (panel.unknown === "no-veto") {
     const names = panel.known.map(({ organization }) => organization).join(", ") || "nobody";
-    return `Your provider declines jobs where strangers could outvote it. It knows ${names} (panel.known in the policy).`;
+    return (
+      "Your provider declines jobs where strangers could outvote it. " +
+      `It knows ${names} (panel.known in the policy).`
+    );
   }
   const rival = requesters.mode === "allow" ? "A requester that you allow" : "A rival";
   const remedy =
     getOthers(network, own).length === 0
       ? "This network names no other founding providers, so list providers you know"
       : "To prevent that, list the network's founding providers (see quorate network export)";
-  return `Your provider is open to framing, because it works with any stranger. ${rival} can outvote it with fake providers: that job's bond is then on hold for up to 180 days, and a repeat burns it. ${remedy} under panel.known in the policy, and set panel.unknown to "no-veto".`;
+  return (
+    `Your provider is open to framing, because it works with any stranger. ${rival} can outvote it with fake ` +
+    "providers: that job's bond is then on hold for up to 180 days, and a repeat burns it. " +
+    `${remedy} under panel.known in the policy, and set panel.unknown to "no-veto".`
+  );
 }

@@ -15,7 +15,8 @@ export async function start(context: Context): Promise<void> {
   if (running !== undefined) {
     throw new FatalError(
       "ALREADY_RUNNING",
-      `An agent is already running in this state folder (process ${running.pid}). Two would vote twice. Stop it: quorate provider stop.`,
+      `An agent is already running in this state folder (process ${running.pid}). Two would vote twice. ` +
+        "Stop it: quorate provider stop.",
     );
   }
   const problem = await findPolicyMemoryProblem(home);
@@ -65,7 +66,8 @@ export async function stop({ home, output, signal }: Context): Promise<void> {
     if (performance.now() > deadline) {
       throw new RetryableError(
         "AGENT_NOT_STOPPED",
-        `The agent (process ${running.pid}) hasn't stopped after ${STOP_TIMEOUT_MS / 1_000} s. Look at its log. You can kill it with kill -9: it will continue where it was.`,
+        `The agent (process ${running.pid}) hasn't stopped after ${STOP_TIMEOUT_MS / 1_000} s. ` +
+          "Look at its log. You can kill it with kill -9: it will continue where it was.",
       );
     }
     await new Promise((resolve) => setTimeout(resolve, 100));

@@ -86,7 +86,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     output.warn(`The price stays as it is. Change it in ${policyFile(home)}, then run this command again.`);
   if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== max)
     output.warn(
-      `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
+      `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ` +
+        `${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
     );
   const words = await getProfileUpdate(settings.profile, options.name, policy);
   if (words !== undefined) {
@@ -136,10 +137,12 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const isRunning = readRunning(home) !== undefined;
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
-    `It takes up to ${token.format(max)} of bond for a job. Change what it takes, and for how much: ${policyFile(home)}`,
+    `It takes up to ${token.format(max)} of bond for a job. Change what it takes, and for how much: ` +
+      `${policyFile(home)}`,
     ...(isExposed ? [] : [framing]),
     isRunning
-      ? `It's running, and picks up changed settings at its next start. To see how it's doing: ${typed.next("provider status")}`
+      ? "It's running, and picks up changed settings at its next start. To see how it's doing: " +
+        `${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);
 }
@@ -180,7 +183,8 @@ async function findProblems(
     ...clock,
     ...(isAlone
       ? [
-          `Your policy declines every job, because it knows no other provider. List some under panel.known in ${policyFile(context.home)}, or set panel.unknown to "accept"`,
+          "Your policy declines every job, because it knows no other provider. " +
+            `List some under panel.known in ${policyFile(context.home)}, or set panel.unknown to "accept"`,
         ]
       : []),
   ];

@@ -49,7 +49,8 @@ export async function status(context: Context, options: { token?: string }): Pro
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
   const stands =
     running === undefined
-      ? `isn't running${open.length > 0 && locked !== undefined ? `: start it now, or ${locked} of bonds can be lost: quorate provider start` : ""}`
+      ? "isn't running" +
+        `${open.length > 0 && locked !== undefined ? `: start it now, or ${locked} of bonds can be lost: quorate provider start` : ""}`
       : `running as process ${running.pid}, ${health ?? "not taking jobs yet"}`;
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
@@ -63,11 +64,13 @@ export async function status(context: Context, options: { token?: string }): Pro
     `Agent     ${stands}`,
     `Provider  ${provider}`,
     ...lines,
-    `Jobs      ${open.length} under way, ${jobs.length - open.length} done${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
+    `Jobs      ${open.length} under way, ${jobs.length - open.length} done` +
+      `${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
     ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${describePending(call)}`),
     ...(chain === undefined
       ? [
-          `Chain     no answer from ${context.network().network.rpc.map(endpointName).join(", ")}: bonds, gas and limits are not known`,
+          `Chain     no answer from ${context.network().network.rpc.map(endpointName).join(", ")}: ` +
+            "bonds, gas and limits are not known",
         ]
       : describeChain(chain, agent, gasForDay)),
     ...(further ?? []).map(describeToken),
@@ -107,7 +110,10 @@ async function readMachines(home: string, isWaiting: boolean) {
 /** Describes a pending transaction, and what can be done about it. */
 function describePending({ key, since, problem }: WaitingCall): string {
   const seconds = Math.max(0, Math.round((Date.now() - since) / 1_000));
-  return `${key} for ${formatDuration(seconds)}: ${problem?.message ?? "it is sent and not in a block yet. There's nothing to do"}`;
+  return (
+    `${key} for ${formatDuration(seconds)}: ` +
+    `${problem?.message ?? "it is sent and not in a block yet. There's nothing to do"}`
+  );
 }
 
 type OnChain = Awaited<ReturnType<typeof readOnChain>>;
@@ -142,17 +148,25 @@ function describeChain(chain: OnChain, agent: Address, gasForDay: bigint | undef
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const left = authorization.validUntil - now;
   return [
-    `Bonds     ${token.format(account.locked)} locked, ${token.format(account.free)} free${reserve > 0n ? `, of which ${token.format(reserve)} are kept in reserve` : ""}`,
-    `Gas       ${money(agentEther)} of agent ${agent}${gasForDay === undefined ? "" : `. A day takes about ${money(gasForDay)} at today's fees${agentEther < gasForDay ? ": quorate provider setup sends it more" : ""}`}`,
+    `Bonds     ${token.format(account.locked)} locked, ${token.format(account.free)} free` +
+      `${reserve > 0n ? `, of which ${token.format(reserve)} are kept in reserve` : ""}`,
+    `Gas       ${money(agentEther)} of agent ${agent}` +
+      `${gasForDay === undefined ? "" : `. A day takes about ${money(gasForDay)} at today's fees${agentEther < gasForDay ? ": quorate provider setup sends it more" : ""}`}`,
     left > 0
-      ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for another ${formatDuration(left)}`
+      ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for ` +
+        `another ${formatDuration(left)}`
       : "Limits    the agent is not authorized: quorate provider setup",
-    `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "answer" : "answers"}, ${standing.faults} wrong, ${standing.late} late${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
+    `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "answer" : "answers"}, ` +
+      `${standing.faults} wrong, ${standing.late} late` +
+      `${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
   ];
 }
 
 /** Describes one of the policy's other tokens in a line. */
 function describeToken({ token, account, authorization, now }: OnChain): string {
   const shortfall = authorization.validUntil <= now || account.locked + account.free === 0n;
-  return `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free${shortfall ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`;
+  return (
+    `${token.symbol.padEnd(9)} ${token.format(account.locked)} locked, ${token.format(account.free)} free` +
+    `${shortfall ? `. To take jobs in it: quorate provider setup --token ${token.address}` : ""}`
+  );
 }

@@ -72,14 +72,17 @@ export function chooseDataProvider(context: Context, provider: string | undefine
   if (known.length === 0 && provider === undefined) {
     throw new FatalError(
       "USAGE_DOMAIN",
-      `You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: ${context.next("subject enroll CODE --provider 0x… --url https://…")}`,
+      "You aren't enrolled with a data provider yet. Get the address, the URL and a code from yours, then: " +
+        `${context.next("subject enroll CODE --provider 0x… --url https://…")}`,
     );
   }
   throw new FatalError(
     "USAGE_DOMAIN",
     found === undefined
-      ? "This key hasn't been used with that data provider. Name it once with its address and URL: quorate subject card --provider 0x… --url https://…"
-      : `This key is used with ${known.length} data providers: ${known.map((domain) => domain.provider).join(", ")}. Name one with --provider.`,
+      ? "This key hasn't been used with that data provider. Name it once with its address and URL: " +
+          "quorate subject card --provider 0x… --url https://…"
+      : `This key is used with ${known.length} data providers: ` +
+          `${known.map((domain) => domain.provider).join(", ")}. Name one with --provider.`,
   );
 }
 

@@ -68,7 +68,8 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   if (verified.anchored && !sure && new Set(network.rpc).size >= agreement) {
     throw new RetryableError(
       "NODES_SILENT",
-      `${proofs.judgeReceipt({ chain: "unknown" }).sentence} Too few of your RPC endpoints answered. Try again, or add another one.`,
+      `${proofs.judgeReceipt({ chain: "unknown" }).sentence} Too few of your RPC endpoints answered. ` +
+        "Try again, or add another one.",
     );
   }
   const { ok, answer, anchored, askerPresent, root } = verified;
@@ -122,7 +123,8 @@ function resolveTrustedMarket(
   if (trusted !== undefined && rpc.length > 0) return { network: { chainId, rpc }, market: trusted };
   throw new FatalError(
     "CONFIG_NO_NETWORK",
-    `The receipt is from chain ${chainId}. Name the query market that you trust, and two nodes of the chain: --market 0x… --rpc URL URL. Or check the proof alone: --offline`,
+    `The receipt is from chain ${chainId}. Name the query market that you trust, and two nodes of the chain: ` +
+      "--market 0x… --rpc URL URL. Or check the proof alone: --offline",
   );
 }
 
@@ -137,7 +139,8 @@ function expectedStatement(
     if ("proof" in json && proofs.parseReceipt(json).nullifier === shown.nullifier) {
       throw new FatalError(
         "USAGE_EXPECT",
-        "--expect is the receipt you're checking, so it would match whatever it says. Name your own request, or write the statement you expect.",
+        "--expect is the receipt you're checking, so it would match whatever it says. " +
+          "Name your own request, or write the statement you expect.",
       );
     }
     const { statement = json } = json as { readonly statement?: object };
@@ -145,7 +148,8 @@ function expectedStatement(
     if (typeof (expected.attribute ?? expected.scorecard) !== "string") return proofs.parseStatement(expected);
     throw new FatalError(
       "STATEMENT_INVALID",
-      "A name alone doesn't say the unit, so a receipt can't be held against it. Give the whole definition, or a request or receipt of the same question.",
+      "A name alone doesn't say the unit, so a receipt can't be held against it. " +
+        "Give the whole definition, or a request or receipt of the same question.",
     );
   });
 }

@@ -41,7 +41,9 @@ test("an underfunded setup says how much to send, where and why, before unlockin
   assert.ok(isQuorateError(refused, "MONEY_MISSING"), String(refused));
   assert.equal(
     refused.message,
-    `Your account ${provider} needs 200 QTD and 0.51 POL more to pay in 200 QTD for bonds, let the agent ${needs.agent} sign for you, and send the agent 0.5 POL for gas. Nothing was sent. Send it there, then run this command again. --deposit chooses another sum for bonds.`,
+    `Your account ${provider} needs 200 QTD and 0.51 POL more to pay in 200 QTD for bonds, let the agent ` +
+      `${needs.agent} sign for you, and send the agent 0.5 POL for gas. Nothing was sent. ` +
+      "Send it there, then run this command again. --deposit chooses another sum for bonds.",
   );
 });
 

@@ -99,7 +99,9 @@ export function getNextLimits(
   if (isRevoked(found, now)) {
     throw new FatalError(
       "AGENT_REVOKED",
-      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again: quorate provider agent add. Otherwise make another one: quorate provider init --force --name NAME --agent-key NEW`,
+      `You revoked the agent ${agent}, so nothing was paid. If its key is safe, let it sign again: quorate ` +
+        "provider agent add. Otherwise make another one: " +
+        "quorate provider init --force --name NAME --agent-key NEW",
     );
   }
   return validUntil < now + RENEWAL_THRESHOLD_S
@@ -186,7 +188,8 @@ export async function fundServer(
   if (missing !== "" && !isLocal({ chainId })) {
     throw new RetryableError(
       "MONEY_MISSING",
-      `Your account ${provider} needs ${missing} more to ${steps}. Nothing was sent. Send it there, then run this command again.${bond === 0n ? "" : " --deposit chooses another sum for bonds."}`,
+      `Your account ${provider} needs ${missing} more to ${steps}. Nothing was sent. Send it there, then run ` +
+        `this command again.${bond === 0n ? "" : " --deposit chooses another sum for bonds."}`,
       { details: { account: provider, tokens: String(own.tokens), wei: String(own.ether) } },
     );
   }

@@ -91,7 +91,8 @@ export async function install(
   if (existsSync(file) && readFileSync(file, "utf8") !== text && options.force !== true) {
     throw new FatalError(
       "SERVICE_EXISTS",
-      `${file} already exists with different content. See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.`,
+      `${file} already exists with different content. ` +
+        "See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.",
     );
   }
   if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile);
@@ -103,12 +104,14 @@ export async function install(
   safeWriteFile(file, text, SHARED);
   if (isSystem && (owner?.uid ?? 0) === 0)
     output.warn(
-      `The service will run as root, because ${home} belongs to root. Give the folder to a user of its own, then install again.`,
+      `The service will run as root, because ${home} belongs to root. ` +
+        "Give the folder to a user of its own, then install again.",
     );
   const systemctl = isSystem ? "systemctl" : "systemctl --user";
   output.result({ file, unit: text, passphraseFile }, [
     `Wrote ${file}`,
-    `Next: ${systemctl} daemon-reload && ${systemctl} enable --now ${unit}${isSystem ? "" : " && loginctl enable-linger"}`,
+    `Next: ${systemctl} daemon-reload && ${systemctl} enable --now ${unit}` +
+      `${isSystem ? "" : " && loginctl enable-linger"}`,
     `Its log: journalctl ${isSystem ? "" : "--user "}-fu ${unit}`,
   ]);
 }

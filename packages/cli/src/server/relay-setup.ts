@@ -66,11 +66,13 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
   if (free < max)
     output.warn(
-      `The relay may keep ${size(max)}, and its disk has ${size(free)} free. Make room, or lower limits.blockBytes in ${file}.`,
+      `The relay may keep ${size(max)}, and its disk has ${size(free)} free. ` +
+        `Make room, or lower limits.blockBytes in ${file}.`,
     );
   requireNoProblem("Your relay can't take messages yet", await findClockProblems(context));
   output.result({ settings: file, url, running: url === undefined }, [
-    `Your relay can take messages for the network ${name}${url === undefined ? "" : ` at ${url}`}. It needs no key and no money.`,
+    `Your relay can take messages for the network ${name}${url === undefined ? "" : ` at ${url}`}. ` +
+      "It needs no key and no money.",
     `Its settings: ${file}`,
     url === undefined
       ? "It's running. Changes apply from its next start."

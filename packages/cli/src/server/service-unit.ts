@@ -103,7 +103,8 @@ function escapeSpecifiers(text: string): string {
   if (/[\u0000-\u001f\u007f]/.test(text))
     throw new FatalError(
       "USAGE_SERVICE",
-      `${JSON.stringify(text)} contains a line break or another control character, which a service can't handle. Rename it.`,
+      `${JSON.stringify(text)} contains a line break or another control character, which a ` +
+        "service can't handle. Rename it.",
     );
   return text.replaceAll("%", "%%");
 }

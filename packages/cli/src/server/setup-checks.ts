@@ -22,7 +22,8 @@ export async function requireMarket(context: Context, market: Address, option: s
   if ((await node.getCode({ address: market })) !== undefined) return;
   throw new FatalError(
     "USAGE_NETWORK",
-    `There's no market at ${market} on chain ${context.network().network.chainId}. Nothing was sent. Run this command again with the right address after ${option}.`,
+    `There's no market at ${market} on chain ${context.network().network.chainId}. Nothing was sent. ` +
+      `Run this command again with the right address after ${option}.`,
   );
 }
 

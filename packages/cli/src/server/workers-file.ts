@@ -48,6 +48,8 @@ export async function warnOfSharedDatabase(
   const name = databaseName(queue);
   if (data.some((url) => url !== undefined && databaseName(url) === name))
     output.warn(
-      `Your workers and your data share the database ${name}. Workers run strangers' programs, and whoever can write to your data can make your agent send transactions. Give the workers a database and a user of their own, and name it with quorate worker use.`,
+      `Your workers and your data share the database ${name}. Workers run strangers' programs, and whoever can ` +
+        "write to your data can make your agent send transactions. " +
+        "Give the workers a database and a user of their own, and name it with quorate worker use.",
     );
 }

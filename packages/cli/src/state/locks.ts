@@ -36,14 +36,16 @@ export async function withStateLock<T>(
       if (!isQuorateError(error, "ALREADY_RUNNING")) {
         throw new FatalError(
           "FILE_UNUSABLE",
-          `Can't create a lock in ${home}, so nothing was sent. Check that the folder can be written and the disk is not full, or name another folder with --home.`,
+          `Can't create a lock in ${home}, so nothing was sent. ` +
+            "Check that the folder can be written and the disk is not full, or name another folder with --home.",
           { cause: error, details: { path: home } },
         );
       }
       if (performance.now() > deadline) {
         throw new RetryableError(
           "STATE_BUSY",
-          `Another quorate command of ${home} has been sending for more than ${Math.round(timeoutMs / 1_000)} s. This one hasn't sent anything. Wait for the other to finish, or stop it.`,
+          `Another quorate command of ${home} has been sending for more than ${Math.round(timeoutMs / 1_000)} ` +
+            "s. This one hasn't sent anything. Wait for the other to finish, or stop it.",
           { cause: error },
         );
       }

@@ -25,7 +25,9 @@ for (const program of programs) {
         assert.deepEqual(there.output, here.output);
         assert.equal(there.usage.fuel, here.usage.fuel);
         t.diagnostic(
-          `${isolation}: ${there.usage.elapsedMs} ms, ${there.usage.fuel} fuel, ${Math.round((there.usage.peakProcessBytes ?? 0) / 2 ** 20)} MiB resident, package ${encodePackage(pkg).length} bytes`,
+          `${isolation}: ${there.usage.elapsedMs} ms, ${there.usage.fuel} fuel, ` +
+            `${Math.round((there.usage.peakProcessBytes ?? 0) / 2 ** 20)} MiB resident, package ` +
+            `${encodePackage(pkg).length} bytes`,
         );
       }
     });

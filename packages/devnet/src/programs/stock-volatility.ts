@@ -68,7 +68,8 @@ export const stockVolatility: DemoProgram = {
   name: "stock-volatility",
   title: "Risk and return of five stocks",
   description:
-    "Monthly returns, yearly volatility, worst drawdown and correlation with MSFT over stocks.csv of vega-datasets, in JavaScript.",
+    "Monthly returns, yearly volatility, worst drawdown and correlation with MSFT over stocks.csv of " +
+    "vega-datasets, in JavaScript.",
 
   async build() {
     return {

@@ -145,5 +145,8 @@ function toCsv({ people, stale, demo, now }: DataProviderSetupOptions): string {
       person === demo ? DEMO_BUDGET : BUDGET,
     ].join(","),
   );
-  return `${["number,name,birth_date,document,income,debt_service,score,valid_from,valid_until,answers", ...rows].join("\n")}\n`;
+  return (
+    `${["number,name,birth_date,document,income,debt_service,score,valid_from,valid_until,answers", ...rows].join("\n")}` +
+    "\n"
+  );
 }

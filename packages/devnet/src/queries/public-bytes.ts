@@ -49,7 +49,7 @@ export function readFolderBytes(folder: string): readonly PublicBytes[] {
     });
 }
 
-/** Splits the output of {@link readChainBytes} into 32-byte words: topics, calldata after the selector, and log data. */
+/** Splits {@link readChainBytes} into 32-byte words: topics, calldata after the selector, and log data. */
 export function splitIntoWords(all: readonly PublicBytes[]): ReadonlySet<bigint> {
   const words = new Set<bigint>();
   for (const { where, bytes } of all) {

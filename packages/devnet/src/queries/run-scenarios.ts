@@ -245,7 +245,8 @@ async function searchLeaks(
   const { client, site, desk } = services;
   narrator.chapter(
     "What the chain saw, and what it didn't",
-    "We search every byte of every transaction and log, and everything the relays store, for leaked secrets. We skip what the contract was told in the last question, because that's public on purpose.",
+    "We search every byte of every transaction and log, and everything the relays store, for leaked secrets. " +
+      "We skip what the contract was told in the last question, because that's public on purpose.",
   );
   const toDesk = new Set(observed.flatMap((item) => item.desk ?? []).concat(services.deskDeployment));
   const all = await readChainBytes(client, site.fromBlock);
@@ -279,7 +280,8 @@ async function searchLeaks(
   narrator.item("didn't see", "who was asked about, what was asked, what the record says, what the answer is");
   narrator.item(
     "searched",
-    `${bytes(onChain)} bytes on chain and ${bytes(relayed)} at the relays for ${canaries.length} secrets: ${found.length} found`,
+    `${bytes(onChain)} bytes on chain and ${bytes(relayed)} at the relays for ${canaries.length} secrets: ` +
+      `${found.length} found`,
   );
   narrator.item(
     "guessed",

@@ -157,7 +157,9 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "income-true",
     title: "Is the income high enough? Yes",
     explanation:
-      "The lender asks the payroll provider about someone whose ID it has seen. The applicant reads what the lender would learn, and agrees. The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
+      "The lender asks the payroll provider about someone whose ID it has seen. The applicant reads what the " +
+      "lender would learn, and agrees. " +
+      "The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
     applicant: "ada",
     at: "payroll",
     manner: "looks",
@@ -188,7 +190,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "stale-record",
     title: "An expired record proves nothing",
     explanation:
-      "The applicant's record expired last month, but a careless app agrees anyway. Nothing can be proved, so the provider refuses without saying why.",
+      "The applicant's record expired last month, but a careless app agrees anyway. " +
+      "Nothing can be proved, so the provider refuses without saying why.",
     applicant: STALE_APPLICANT,
     at: "payroll",
     manner: "blindly",
@@ -199,7 +202,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "borrowed-record",
     title: "A borrowed record proves nothing either",
     explanation:
-      "Someone with a low income shows their own ID, and has a friend who earns more sign the consent. The friend's record doesn't match the ID.",
+      "Someone with a low income shows their own ID, and has a friend who earns more sign the consent. " +
+      "The friend's record doesn't match the ID.",
     applicant: BORROWER,
     lentBy: "ada",
     at: "payroll",
@@ -211,7 +215,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "scorecard",
     title: "Debt ratio and credit score in one answer",
     explanation:
-      "Loans cost at most 36 % of the income, and the score is at least 700: two conditions, and one yes or no. The lender doesn't learn which one decided.",
+      "Loans cost at most 36 % of the income, and the score is at least 700: " +
+      "two conditions, and one yes or no. The lender doesn't learn which one decided.",
     applicant: "greta",
     at: "credit",
     manner: "looks",
@@ -222,7 +227,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "silent",
     title: "A provider that doesn't answer isn't paid",
     explanation:
-      "The credit provider is shut down right after it's asked. When its time is up, anyone can end the question. The lender gets its money back, and the provider loses its bond.",
+      "The credit provider is shut down right after it's asked. When its time is up, anyone can end the " +
+      "question. The lender gets its money back, and the provider loses its bond.",
     applicant: "hugo",
     at: "credit",
     manner: "looks",
@@ -234,7 +240,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "contract",
     title: "A contract acts on an answer",
     explanation:
-      "This applicant agreed that the lender and the contract may show the answer. The contract checks that it fits its own question, decrypts it and approves the loan. Everything it's told is public from then on.",
+      "This applicant agreed that the lender and the contract may show the answer. The contract checks that it " +
+      "fits its own question, decrypts it and approves the loan. Everything it's told is public from then on.",
     applicant: "ines",
     at: "payroll",
     manner: "looks",

@@ -130,7 +130,8 @@ export async function startQueryServices(
     };
     const { people, applicants: players } = await createPopulation(count);
     onStep(
-      `two data providers import records of ${people.length.toLocaleString("en")} made-up people, based on the household incomes in vega-datasets`,
+      `two data providers import records of ${people.length.toLocaleString("en")} made-up people, based on the ` +
+        "household incomes in vega-datasets",
     );
     const homes = { payroll: join(folder, "payroll"), credit: join(folder, "credit") };
     const keys = {
@@ -222,7 +223,8 @@ export async function startQueryServices(
     const code = payroll.codes.get(visitor) as string;
     writePrivate(
       visitorFile,
-      `${JSON.stringify({ code, papers: getIdentityDocument(visitor), provider: payroll.address, providerUrl: payroll.url }, null, 2)}\n`,
+      `${JSON.stringify({ code, papers: getIdentityDocument(visitor), provider: payroll.address, providerUrl: payroll.url }, null, 2)}` +
+        "\n",
     );
 
     return {
