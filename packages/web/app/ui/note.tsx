@@ -40,7 +40,7 @@ export function ErrorNote({
   return (
     <Note tone={isRejection ? "warn" : "bad"}>
       <p>{message}</p>
-      {isRejection ? undefined : <code className="soft small">{code}</code>}
+      {isRejection || code === "SHARED_TEXT_INVALID" ? undefined : <code className="soft small">{code}</code>}
       <div className="row">
         {onRetry === undefined ? undefined : (
           <Button isSmall onPress={onRetry}>
