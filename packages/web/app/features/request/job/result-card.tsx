@@ -79,7 +79,9 @@ export function ResultCard({
           />
         </Suspense>
       ) : undefined}
-      <ResultView bytes={output.bytes} name={getFileName(record)} headings={headings} summary={summary} />
+      <section className="stack" aria-label="Result">
+        <ResultView bytes={output.bytes} name={getFileName(record)} headings={headings} summary={summary} />
+      </section>
       {output.recomputed ? undefined : (
         <p className="soft small">
           <AddressName address={output.from} /> delivered it, and its hash matches the one on the chain:{" "}
