@@ -47,7 +47,9 @@ function hasTarget(page: string, anchor: string | undefined): boolean {
   return anchor === undefined || !page.endsWith(".md") || anchorsOf(readFileSync(page, "utf8")).includes(anchor);
 }
 
-/** The pages and headings that a source file's errors refer to (`docsPath`), and that the repository `at` doesn't have. */
+/**
+ * The pages and headings that a source file's errors refer to (`docsPath`), and that the repository `at` doesn't have.
+ */
 export function findDeadDocsPaths(file: string, at: string): readonly string[] {
   const text = readFileSync(join(at, file), "utf8");
   return Array.from(text.matchAll(/(?:docsPath:|const \w+ =) "(([a-z/-]+\.md)(?:#([\w-]+))?)"/g))
@@ -84,7 +86,9 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
     if (declaration === undefined || source === undefined || source.fileName.includes("/node_modules/")) return [];
     const line = source.getLineAndCharacterOfPosition(declaration.getStart()).line + 1;
     const where = `${relative(root, source.fileName)}:${line}: ${symbol.name}`;
-    return symbol.getDocumentationComment(checker).length === 0 ? [`${where} has no doc comment`] : [];
+    // An old name only has to say what replaces it.
+    const isDeprecated = symbol.getJsDocTags().some(({ name, text }) => name === "deprecated" && text !== undefined);
+    return isDeprecated || symbol.getDocumentationComment(checker).length > 0 ? [] : [`${where} has no doc comment`];
   });
 }
 

@@ -1,5 +1,5 @@
-// docs/reference/errors.md has a cause and a remedy for every error code in the source. Those two columns are written by hand. This
-// script keeps the rest of the page current.
+// docs/reference/errors.md has a cause and a remedy for every error code in the source. Those two columns are written
+// by hand. This script keeps the rest of the page current.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { contractErrors, queryContractErrors, tokenErrors } from "@quorate/sdk";
@@ -35,8 +35,8 @@ function inside(node: ts.Node): readonly ts.Node[] {
 }
 
 /**
- * Finds the error codes of files: string literals that are passed for a parameter called `code`, to an error's constructor or to a
- * helper that makes errors; a helper's own prefix (`INVALID_${code}`) is put before.
+ * Finds the error codes of files: string literals that are passed for a parameter called `code`, to an error's
+ * constructor or to a helper that makes errors; a helper's own prefix (`INVALID_${code}`) is put before.
  */
 export function findErrorUses(program: ts.Program, files: readonly string[]): readonly ErrorUse[] {
   const checker = program.getTypeChecker();
@@ -94,7 +94,10 @@ function renderReverts(): string {
   return table(["Code", "Solidity error", "Cause", "Remedy", "Retry"], rows);
 }
 
-/** The page with one row for each code in use. It keeps the causes and remedies of the current page, and drops stale rows. */
+/**
+ * The page with one row for each code in use. It keeps the causes and remedies of the current page, and drops stale
+ * rows.
+ */
 export function renderPage(uses: readonly ErrorUse[], current: string): string {
   const catalog = readCatalog(current);
   const rows = [...Map.groupBy(uses, ({ code }) => code)]
@@ -109,13 +112,13 @@ export function renderPage(uses: readonly ErrorUse[], current: string): string {
     ([letter, same]) => joinBlocks(`### ${letter}`, table(["Code", "Cause", "Remedy", "Retry"], same)),
   );
   return joinBlocks(
-    `<!-- Write the causes and remedies under "Codes" by hand. \`npm run docs -- --write\` generates everything else. -->
+    `<!-- Write the causes and remedies under "Codes" by hand. \`npm run docs -- --write\` generates the rest. -->
 # Error reference`,
-    `Every error is a \`QuorateError\` with a stable \`code\`, so programs should branch on the code, not on the message. The message has
-the specifics, \`details\` has them as plain values, and \`cause\` is the underlying error. *Retry* says whether the same call may succeed
-later, as it may after a \`RetryableError\`.`,
-    `The CLI and the web app show anything else as \`UNEXPECTED\`. That's a bug, so please report it. The reasons why a provider makes no
-offer aren't errors, and are listed in [the policy's guide](../operate/agent-policy.md).`,
+    `Every error is a \`QuorateError\` with a stable \`code\`, so programs should branch on the code, not on the
+message. The message has the specifics, \`details\` has them as plain values, and \`cause\` is the underlying error.
+*Retry* says whether the same call may succeed later, as it may after a \`RetryableError\`.`,
+    `The CLI and the web app show anything else as \`UNEXPECTED\`. That's a bug, so please report it. The reasons why a
+provider makes no offer aren't errors, and are listed in [the policy's guide](../operate/agent-policy.md).`,
     "## Codes",
     ...sections,
     "## Contract reverts",
@@ -124,7 +127,9 @@ offer aren't errors, and are listed in [the policy's guide](../operate/agent-pol
   );
 }
 
-/** The codes that HTTP servers respond with, and those of the CLI's launcher, which runs before any package is loaded. */
+/**
+ * The codes that HTTP servers respond with, and those of the CLI's launcher, which runs before any package is loaded.
+ */
 function listOtherUses(): readonly ErrorUse[] {
   const http = [relayErrors, domainErrors].flatMap((errors) => Object.entries(errors));
   const launcher = globSync("packages/cli/bin/*.mjs", { cwd: root }).flatMap((file) => [

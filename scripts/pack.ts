@@ -1,5 +1,6 @@
-// Packs every package that users install: JavaScript with types in place of TypeScript, a package.json that names them, licence and
-// README. Node refuses to strip types below node_modules, so what is published is never what the workspace runs.
+// Packs every package that users install: JavaScript with types in place of TypeScript, a package.json that names them,
+// licence and README. Node refuses to strip types below node_modules, so what is published is never what the workspace
+// runs.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
@@ -138,7 +139,9 @@ async function stage(name: string, work: string): Promise<string> {
   return target;
 }
 
-/** The package.json that is published: exports name JavaScript and types, and what only the workspace needs is left out. */
+/**
+ * The package.json that is published: exports name JavaScript and types, and what only the workspace needs is left out.
+ */
 export function packedManifest(manifest: Manifest): Record<string, unknown> {
   const { private: _, devDependencies: _dev, scripts: _scripts, exports, files = [], ...rest } = manifest;
   // Without exports every file may be named, as compilers of Solidity do.
@@ -157,8 +160,8 @@ function renderSlimReadme({ name, description, engines, license, exports = {} }:
 
 ${description}.
 
-Quorate is an escrow marketplace for replicated computing on EVM blockchains. The guide is \`docs/integrate/sdk.md\` in the repository.
-Entry points:
+Quorate is an escrow marketplace for replicated computing on EVM blockchains. The guide is \`docs/integrate/sdk.md\` in
+the repository. Entry points:
 
 ${entries.join("\n")}
 
@@ -169,8 +172,9 @@ Node ${engines?.node}. License: ${license}.
 if (isMain(import.meta.url)) {
   const usage = `usage: npm run build -- [--out <folder>] [--deb] [package…]
 
-Packs these as tarballs, into dist/ by default: quorate (command line, web app, SDK and Solidity interfaces), slim (only the last two),
-and each package on its own, such as sdk or contracts. Without names it packs all. --deb adds a Debian package of the command line.`;
+Packs these as tarballs, into dist/ by default: quorate (command line, web app, SDK and Solidity interfaces), slim (only
+the last two), and each package on its own, such as sdk or contracts. Without names it packs all. --deb adds a Debian
+package of the command line.`;
   const options = { out: { type: "string", default: join(root, "dist") }, deb: { type: "boolean" } } as const;
   const { out, deb, positionals } = readOptions(usage, options);
   const known = [COMMAND, SLIM, ...publicPackages()];

@@ -1,8 +1,10 @@
 #!/usr/bin/env node
-// Behind `npm start`, `npm test` and the other commands of package.json: makes the checkout runnable, then runs the command
-// with the pinned Node. Plain JavaScript without dependencies, for Node 20: nothing is installed yet when it starts.
+// Behind `npm start`, `npm test` and the other commands of package.json: makes the checkout runnable, then runs the
+// command with the pinned Node. Plain JavaScript without dependencies, for Node 20: nothing is installed yet when it
+// starts.
 //
-// Standard output belongs to the command (`npm start -- --once --json` is read by programs); set-up speaks on standard error.
+// Standard output belongs to the command (`npm start -- --once --json` is read by programs); set-up speaks on standard
+// error.
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ensureInstalled, isInstalled } from "./setup/install.mjs";

@@ -1,4 +1,5 @@
-// The checks that look at the packages as TypeScript sees them, in one process: to load the packages takes longer than to look.
+// The checks that look at the packages as TypeScript sees them, in one process: to load the packages takes longer than
+// to look.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkDocs } from "./check-docs.ts";

@@ -1,5 +1,5 @@
-// What each route of the relay and the data provider does. Paths, schemas and errors come from the tables that the servers use, and
-// the compiler demands an entry for every route.
+// What each route of the relay and the data provider does. Paths, schemas and errors come from the tables that the
+// servers use, and the compiler demands an entry for every route.
 import * as wire from "@quorate/wire";
 import * as z from "zod";
 import type { Api, Operation } from "./http.ts";
@@ -8,8 +8,8 @@ import { type JsonSchema, toJsonSchema } from "./schema.ts";
 const fromWire = (schema: z.ZodType, type: string): JsonSchema => toJsonSchema(schema, ["wire", type]);
 const ADDRESS = { type: "string", pattern: "^0x[0-9a-fA-F]{40}$" };
 const RAW_BLOCK = "application/vnd.ipld.raw";
-const CONVENTIONS = `Bodies are JSON unless a route says otherwise. Amounts are decimal strings in base units, and times are Unix seconds.
-There are no API keys or cookies, and any origin may call (CORS).`;
+const CONVENTIONS = `Bodies are JSON unless a route says otherwise. Amounts are decimal strings in base units, and times
+are Unix seconds. There are no API keys or cookies, and any origin may call (CORS).`;
 
 /** The relay's HTTP API. */
 export function describeRelayApi(): Api {
@@ -46,19 +46,22 @@ export function describeRelayApi(): Api {
   const operations: Record<keyof typeof wire.routes, Operation<keyof typeof schemas>> = {
     postMessage: {
       summary: "Post a message",
-      description: `Stores a signed message of up to ${wire.MAX_MESSAGE_BYTES} bytes in its topic until it expires. The sender must be an
-externally owned account (EOA), and must sign for one of the relay's markets. Posting the same message again is safe.`,
+      description: `Stores a signed message of up to ${wire.MAX_MESSAGE_BYTES} bytes in its topic until it expires. The
+sender must be an externally owned account (EOA), and must sign for one of the relay's markets. Posting the same message
+again is safe.`,
       body: "Envelope",
       response: "PostedMessage",
       statuses,
     },
     getMessages: {
       summary: "Read a topic's messages",
-      description: `Returns up to ${wire.MAX_PAGE_MESSAGES} messages, oldest first. Verify each one yourself: a relay isn't trusted.`,
+      description: `Returns up to ${wire.MAX_PAGE_MESSAGES} messages, oldest first. Verify each one yourself: a relay
+isn't trusted.`,
       query: {
         after: cursor,
         waitMs: {
-          description: `Long polling: how long to wait if there's no new message, from 0 (the default) to ${wire.MAX_WAIT_MS} ms.`,
+          description: `Long polling: how long to wait if there's no new message, from 0 (the default) to
+${wire.MAX_WAIT_MS} ms.`,
           schema: { type: "integer", minimum: 0, maximum: wire.MAX_WAIT_MS, default: 0 },
         },
       },
@@ -66,8 +69,8 @@ externally owned account (EOA), and must sign for one of the relay's markets. Po
     },
     streamMessages: {
       summary: "Stream a topic's messages",
-      description: `Server-sent events. Each \`message\` event has one item of a page's \`messages\` as its data, and the cursor as its ID.
-A \`Last-Event-ID\` header takes precedence over \`after\`.`,
+      description: `Server-sent events. Each \`message\` event has one item of a page's \`messages\` as its data, and
+the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`.`,
       query: { after: cursor },
       response: "text/event-stream",
     },
@@ -103,7 +106,8 @@ A \`Last-Event-ID\` header takes precedence over \`after\`.`,
     },
     getBlock: {
       summary: "Download a block",
-      description: `Works like an IPFS trustless gateway for raw blocks. Pass \`format=raw\`, or send \`Accept: ${RAW_BLOCK}\`.`,
+      description: `Works like an IPFS trustless gateway for raw blocks. Pass \`format=raw\`, or send
+\`Accept: ${RAW_BLOCK}\`.`,
       query: { format: { description: "Only `raw` is served.", schema: { type: "string", const: "raw" } } },
       response: RAW_BLOCK,
     },
@@ -120,7 +124,8 @@ A \`Last-Event-ID\` header takes precedence over \`after\`.`,
   return {
     title: "Relay HTTP API",
     name: "relay-api",
-    description: `A relay passes signed messages, providers' profiles and encrypted blocks between requesters and providers.
+    description: `A relay passes signed messages, providers' profiles and encrypted blocks between requesters and
+providers.
 ${CONVENTIONS}`,
     links:
       "`createRelayClient` of `quorate/wire` is a typed client. To run a relay, read [its guide](../operate/relay.md).",
@@ -153,7 +158,8 @@ export function describeDataProviderApi(): Api {
   const fromSubject = (summary: string, action: wire.SubjectAction, reply: string) =>
     ({
       summary,
-      description: `The subject signs a request with the action \`${action}\`, and encrypts it to a one-time key. The encrypted reply has
+      description: `The subject signs a request with the action \`${action}\`, and encrypts it to a one-time key. The
+encrypted reply has
 ${reply}, or the reason for a refusal.`,
       body: "SubjectMessage",
       response: "SealedReply",
@@ -168,8 +174,9 @@ ${reply}, or the reason for a refusal.`,
     },
     postQuestion: {
       summary: "Request a quote for a question",
-      description: `The encrypted question includes the subject's consent. The asker then pays for the quote on chain, where the answer
-arrives. A refusal that depends on a record, a subject or the policy is always \`CANNOT_ANSWER\`, so that it doesn't reveal its reason.`,
+      description: `The encrypted question includes the subject's consent. The asker then pays for the quote on chain,
+where the answer arrives. A refusal that depends on a record, a subject or the policy is always \`CANNOT_ANSWER\`, so
+that it doesn't reveal its reason.`,
       body: "QuestionMessage",
       response: "SignedQuote",
     },
@@ -182,8 +189,8 @@ arrives. A refusal that depends on a record, a subject or the policy is always \
     name: "data-provider-api",
     description: `A data provider quotes zero-knowledge queries, and serves subjects, the people whose records it holds.
 ${CONVENTIONS}`,
-    links: `\`createDomainClient\` of \`quorate/wire\` is a typed client. [The query protocol](../protocol/queries.md) explains what is
-encrypted and signed. To run a data provider, read [its guide](../operate/data-provider.md).`,
+    links: `\`createDomainClient\` of \`quorate/wire\` is a typed client. [The query protocol](../protocol/queries.md)
+explains what is encrypted and signed. To run a data provider, read [its guide](../operate/data-provider.md).`,
     routes: wire.domainRoutes,
     operations,
     pathParameters: {},

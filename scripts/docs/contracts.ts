@@ -92,7 +92,9 @@ function renderContract(contract: Declaration): string {
   return joinBlocks(`## ${name}`, `${code(header)}, in ${code(file)}.`, renderNatSpec(contract), ...groups);
 }
 
-/** The reference of the contracts in these files, of Job.sol, and of the other types and constants that they mention. */
+/**
+ * The reference of the contracts in these files, of Job.sol, and of the other types and constants that they mention.
+ */
 export function renderContracts(files: Readonly<Record<string, string>>): string {
   const declarations = parse(files);
   const rank = ({ name }: Declaration): number => (MAIN.includes(name) ? MAIN.indexOf(name) : MAIN.length);
@@ -112,8 +114,9 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
     for (const { name, text } of shared) if (new RegExp(`\\b${name}\\b`).test(mentioning)) mentioned.add(text);
   return joinBlocks(
     `${banner("the NatSpec in contracts/")}\n# Contract reference`,
-    `The functions, events, errors and types of the smart contracts. \`JobMarket\` implements \`IJobMarket\`, and \`QueryMarket\` implements
-\`IQueryMarket\`. To call them from your own contract, read [the integration guide](../integrate/contracts.md).`,
+    `The functions, events, errors and types of the smart contracts. \`JobMarket\` implements \`IJobMarket\`, and
+\`QueryMarket\` implements \`IQueryMarket\`. To call them from your own contract, read
+[the integration guide](../integrate/contracts.md).`,
     ...contracts,
     "## Types and constants",
     ...shared.map(({ text }) => text).filter((text) => mentioned.has(text)),

@@ -38,12 +38,14 @@ export const slugify = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
     .replaceAll(/\s/g, "-");
 
-/** A code block, inline code, a Markdown link or image (groups 2 and 3), or the address in an HTML attribute (group 4). */
+/**
+ * A code block, inline code, a Markdown link or image (groups 2 and 3), or the address in an HTML attribute (group 4).
+ */
 const LINK = /^(```|~~~)[\s\S]*?^\1|`[^`\n]*`|\[((?:[^[\]`]|`[^`\n]*`)*)\]\(([^)\s]+)\)|(?<= (?:src|href)=")([^"]+)/gm;
 
 /**
- * Rewrites the links of a page for a copy of the documentation. A link to a file that the copy lacks becomes that file's path in the
- * repository, so the sentence still says where to look.
+ * Rewrites the links of a page for a copy of the documentation. A link to a file that the copy lacks becomes that
+ * file's path in the repository, so the sentence still says where to look.
  *
  * @param page - Its path in the repository.
  * @param locate - Maps a path in the repository to the path in the copy, or to undefined if the copy lacks it.

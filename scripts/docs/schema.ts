@@ -1,5 +1,5 @@
-// A zod schema as JSON Schema and as a table. The schema gives types, limits and defaults. The doc comments of the TypeScript type
-// that it parses to give the descriptions, so editors and the reference show the same words.
+// A zod schema as JSON Schema and as a table. The schema gives types, limits and defaults. The doc comments of the
+// TypeScript type that it parses to give the descriptions, so editors and the reference show the same words.
 import ts from "typescript";
 import * as z from "zod";
 import { prettyJson } from "../lib/check.ts";

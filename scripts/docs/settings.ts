@@ -39,35 +39,38 @@ export function renderSettings(): string {
   const isShared = ({ path }: Member): boolean => shared.includes(path.replace(/[.[].*/, ""));
   return joinBlocks(
     `${banner("the settings' schemas and the doc comments of their types")}\n# Settings reference`,
-    `All settings files are JSON. An unknown member is an error, except in a network file. Token amounts are decimal strings in base units.
-In a setting's name, \`[]\` stands for each item of an array and \`*\` for each key of a map. A required member of an optional object
-is required only if that object is there. Paths are relative to the CLI's state folder, \`~/.quorate\` by default.`,
+    `All settings files are JSON. An unknown member is an error, except in a network file. Token amounts are decimal
+strings in base units. In a setting's name, \`[]\` stands for each item of an array and \`*\` for each key of a map. A
+required member of an optional object is required only if that object is there. Paths are relative to the CLI's state
+folder, \`~/.quorate\` by default.`,
     "## Provider agent",
-    `The configuration that \`runAgent\` of \`@quorate/agent\` takes. The CLI builds it from your network, \`provider/provider.json\` and the
-options of \`quorate provider start\`. See [the provider's guide](../operate/provider.md).`,
+    `The configuration that \`runAgent\` of \`@quorate/agent\` takes. The CLI builds it from your network,
+\`provider/provider.json\` and the options of \`quorate provider start\`. See
+[the provider's guide](../operate/provider.md).`,
     renderMembers(listSettings(toJsonSchema(agentConfigSchema, ["agent", "AgentConfig"]))),
     "## Provider policy",
-    `\`provider/policy.json\` says which jobs a provider takes, and at what price. See [the policy's guide](../operate/agent-policy.md).`,
+    `\`provider/policy.json\` says which jobs a provider takes, and at what price. See
+[the policy's guide](../operate/agent-policy.md).`,
     renderMembers(listSettings(toJsonSchema(policySchema, ["agent", "Policy"]))),
     "## Relay",
     `Pass these in a file to \`quorate relay start --config\`, or to \`startRelay\` of \`@quorate/relay\`. See
 [the relay's guide](../operate/relay.md).`,
     renderMembers(listSettings(toJsonSchema(relayConfigSchema, ["relay", "RelayConfig"]))),
     "## Data provider",
-    `The configuration that \`runDomain\` of \`@quorate/domain\` takes. The CLI builds it from your network and \`domain/domain.json\`, where you can add
-these settings. See
+    `The configuration that \`runDomain\` of \`@quorate/domain\` takes. The CLI builds it from your network and
+\`domain/domain.json\`, where you can add these settings. See
 [the data provider's guide](../operate/data-provider.md).`,
     renderMembers(listSettings(toJsonSchema(domainConfigSchema, ["domain", "DomainConfig"]))),
     "## Network file",
-    `What others need to join a market. \`quorate network export\` prints it. Besides the members below it has \`"version": 1\`, and may list
-public RPC endpoints in \`rpc\`. See [deployment](../operate/deploy.md).`,
+    `What others need to join a market. \`quorate network export\` prints it. Besides the members below it has
+\`"version": 1\`, and may list public RPC endpoints in \`rpc\`. See [deployment](../operate/deploy.md).`,
     renderMembers(network.filter(isShared)),
     "### Your own network settings",
     "Each network in the CLI's `config.json` has these members too. Apart from `rpc`, a network file can't set them.",
     renderMembers(network.filter((member) => !isShared(member))),
     "## Web app",
-    `The \`config.json\` that is served next to the web app is \`{ "version": 1, "networks": [...] }\`. A new visitor sees the first network.
-\`quorate network export --web\` prints the file. Each network has these members:`,
+    `The \`config.json\` that is served next to the web app is \`{ "version": 1, "networks": [...] }\`. A new visitor
+sees the first network. \`quorate network export --web\` prints the file. Each network has these members:`,
     renderMembers(listSettings(toJsonSchema(webNetworkSchema, ["web", "NetworkConfig"]))),
   );
 }

@@ -1,5 +1,6 @@
-// The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and not needed by
-// everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a command needs it.
+// The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and
+// not needed by everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a
+// command needs it.
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
@@ -12,7 +13,10 @@ import { ALL_LIBRARIES, addLibraries } from "./libraries.ts";
 import { commandLine, pointAtScripts, startsPreviewThread } from "./programs.ts";
 import { readManifest, root } from "./workspace.ts";
 
-/** Of the local market alone, since they load their own files or have parts for one platform; and what packages only try to load. */
+/**
+ * Of the local market alone, since they load their own files or have parts for one platform; and what packages only try
+ * to load.
+ */
 const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
@@ -38,7 +42,9 @@ const threads: Plugin = {
   },
 };
 
-/** Builds the package `quorate` in a new folder: the command line, the web app (which must be built) and the libraries. */
+/**
+ * Builds the package `quorate` in a new folder: the command line, the web app (which must be built) and the libraries.
+ */
 export async function buildCommand(target: string): Promise<void> {
   const { files = [], devDependencies: _, scripts: __, workspaces: ___, ...manifest } = readManifest(root);
   const filter = (path: string): boolean => !LEFT_OUT.test(path.slice(root.length));

@@ -24,7 +24,9 @@ export const ALL_LIBRARIES: readonly string[] = [...SDK_LIBRARIES, "proofs", "ru
 /** What is under the GPL in the SDK's libraries, or imports GPL code. A package without `proofs` leaves it out. */
 const GPL_ENTRIES = ["./abi/artifacts", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
-/** The user's own viem is a peer. Only the prover's process uses the others, and that is bundled with the command line. */
+/**
+ * The user's own viem is a peer. Only the prover's process uses the others, and that is bundled with the command line.
+ */
 const NOT_COPIED = /^(@quorate\/.*|viem|snarkjs|circom_runtime|ffjavascript)$/;
 /** Files of a dependency that neither Node, a bundler nor a type checker reads. Licenses and notices stay. */
 const UNUSED_FILE = /\.map$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|copying|notice)).*\.md$/i;
@@ -84,7 +86,10 @@ function linkImports(text: string, path: string, scripts: ReadonlyMap<string, st
   });
 }
 
-/** Copies the libraries' dependencies as the lockfile installed them, licenses included, to where only the libraries find them. */
+/**
+ * Copies the libraries' dependencies as the lockfile installed them, licenses included, to where only the libraries
+ * find them.
+ */
 function copyDependencies(target: string, names: readonly string[]): void {
   const own = names.map((name) => join(root, "packages", name));
   const folders = new Set(own);

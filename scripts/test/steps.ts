@@ -1,4 +1,5 @@
-// The steps of each test tier. Packages with tests, and the folders in test/integration and test/e2e, are found automatically.
+// The steps of each test tier. Packages with tests, and the folders in test/integration and test/e2e, are found
+// automatically.
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { TSC } from "../lib/compile.ts";
@@ -12,7 +13,9 @@ export type Command = {
   readonly name: string;
   /** Run in the repository's root; `node` is the running Node. */
   readonly argv: readonly string[];
-  /** Path prefixes of all it reads, besides scripts/ and the root's settings. It's rerun only when one of them changes. */
+  /**
+   * Path prefixes of all it reads, besides scripts/ and the root's settings. It's rerun only when one of them changes.
+   */
   readonly inputs?: readonly string[];
 };
 
