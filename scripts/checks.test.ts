@@ -303,6 +303,8 @@ describe("checks of TypeScript", () => {
     const file = put(
       "entry.ts",
       `export function bare(): void {}
+      /** @deprecated Use add. */
+      export const old: number = 1;
       /** Adds. */
       export function add(a: number, b: number): number { return a + b; }`,
     );
@@ -312,7 +314,7 @@ describe("checks of TypeScript", () => {
     );
   });
 
-  it("find error codes in constructors, subclasses, helpers and conditions, with message and kind", () => {
+  it("find error codes in constructors, subclasses, helpers and conditions, and whether to retry", () => {
     const file = put(
       "errors.ts",
       `class QuorateError extends Error { constructor(code: string, message: string) { super(code + message); } }

@@ -35,6 +35,7 @@ export type MarketRig = {
   settingsOf(slug: string, settings: LocalAgentConfig): Promise<LocalAgentConfig>;
 };
 
+/** Where a local market keeps its files and listens, and which faults it injects. */
 export type LocalMarketOptions = {
   /** The folder for keys, journals and logs. An earlier market's files there are deleted. */
   readonly folder: string;

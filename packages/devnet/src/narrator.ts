@@ -28,6 +28,7 @@ export type Narrator = {
   end(job: ObservedJob, jobName: string): void;
 };
 
+/** Prints the progress of the demo scenarios, in color on a terminal. */
 export function createNarrator(
   out: Pick<OutputStream, "write" | "isTTY">,
   getAccountName: (account: Address) => string,

@@ -14,6 +14,7 @@ import { startWebApp, type WebApp } from "./web-app.ts";
 /** The outcome of the job and query scenarios. */
 export type DevnetSummary = ScenariosSummary & Partial<QueriesSummary>;
 
+/** What `quorate devnet start` passes to {@link runDevnet}. */
 export type RunDevnetOptions = {
   /** The folder for all its files. */
   readonly folder: string;

@@ -207,6 +207,6 @@ function refused(index: BlockSource, why: string): FatalError {
   return new FatalError(
     "INDEX_REFUSED",
     `The index at ${index.name} can't be used: ${why}. Read older history from the chain, or name another index in the settings.`,
-    { docsPath: "web.md#older-history" },
+    { docsPath: "operate/web-app.md#configuration" },
   );
 }
