@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Program, programs } from "@quorate/programs";
 import { type Certificate, checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
-import { forgeriesOf, type Genuine } from "../../packages/sdk/src/testing/forgeries.ts";
+import { buildForgeries, type Genuine } from "../../packages/sdk/src/testing/forgeries.ts";
 import { launchChromium } from "../../scripts/lib/chromium.ts";
 import { ensureBuilt } from "../../scripts/web.ts";
 import { ok } from "../../test/e2e/cli/quorate.ts";
@@ -64,7 +64,7 @@ export async function measureCertificates() {
   const forged: string[] = [];
   for (const [index, one] of made.entries()) {
     const another = made.at(index - 1)?.everything ?? one.everything;
-    for (const { name, certificate } of forgeriesOf({ ...one, another })) {
+    for (const { name, certificate } of buildForgeries({ ...one, another })) {
       const { verdict } = await checkCertificate(certificate, { accepts: { chainId, market }, rpc });
       if (verdict !== "refused") forged.push(name);
     }

@@ -38,9 +38,12 @@ export type MarketClient = {
 };
 
 /** Returns the chain ID and market address for the EIP-712 domain of a client's market. */
-export function domainOf(client: MarketClient): MarketDomain {
+export function getMarketDomain(client: MarketClient): MarketDomain {
   return { chainId: client.chainId, market: client.market };
 }
 
 /** A wallet that has an account. */
 export type SigningWallet = WalletClient & { readonly account: Account };
+
+/** @deprecated Use {@link getMarketDomain}. */
+export const domainOf: typeof getMarketDomain = getMarketDomain;

@@ -54,7 +54,7 @@ export class ContractRefused extends QuorateError {
 
   /** The rejected offers. Empty unless the error is about offers. */
   get refusedOffers(): readonly RefusedOffer[] {
-    return refusedOffersIn(this.errorArguments);
+    return getRefusedOffers(this.errorArguments);
   }
 }
 
@@ -70,7 +70,7 @@ export function offerFaultName(fault: number): keyof typeof OfferFault {
   return entry[0] as keyof typeof OfferFault;
 }
 
-function refusedOffersIn(args: ContractErrorArguments): RefusedOffer[] {
+function getRefusedOffers(args: ContractErrorArguments): RefusedOffer[] {
   return Object.values(args).flatMap((value) =>
     Array.isArray(value)
       ? value
@@ -117,7 +117,7 @@ function flatten(args: ContractErrorArguments): Record<string, string | number |
  *
  * @returns Undefined if the error isn't a revert with data.
  */
-export function revertDataOf(error: unknown): Hex | undefined {
+export function getRevertData(error: unknown): Hex | undefined {
   const data = revertDataIn(error);
   return data !== undefined && data.length >= 10 ? data : undefined;
 }
@@ -150,7 +150,7 @@ export function decodeContractError(
   }
   const row = contractErrors[name] ??
     queryContractErrors[name] ??
-    tokenErrors[name === "Error" ? tokenErrorIn(String(args[0])) : name] ?? {
+    tokenErrors[name === "Error" ? findTokenError(String(args[0])) : name] ?? {
       code: "CONTRACT_ERROR_UNKNOWN",
       reason: `The contract refused the call with ${name}`,
       advice: "Update the package: this version has no advice for it.",
@@ -161,7 +161,7 @@ export function decodeContractError(
 }
 
 /** The markets never revert with a string. Tokens that predate ERC-6093 do, such as USDC and DAI. */
-function tokenErrorIn(words: string): string {
+function findTokenError(words: string): string {
   if (/allowance/i.test(words)) return "ERC20InsufficientAllowance";
   return /balance/i.test(words) ? "ERC20InsufficientBalance" : "Error";
 }
@@ -175,12 +175,12 @@ function tokenErrorIn(words: string): string {
 export function toContractError(error: unknown, options: { readonly hash?: Hex } = {}): QuorateError {
   const own = quorateErrorIn(error);
   if (own !== undefined) return own;
-  const data = revertDataOf(error);
+  const data = getRevertData(error);
   if (data !== undefined) return decodeContractError(data, { cause: error, ...options });
   const said = error instanceof BaseError ? error.shortMessage || error.details : String(error);
   const message = said.replace(/\.$/, "");
-  const names = namesIn(error);
-  if (names.has("InsufficientFundsError")) return gasMissing(error);
+  const names = listErrorNames(error);
+  if (names.has("InsufficientFundsError")) return insufficientGas(error);
   if (names.has("ExecutionRevertedError")) {
     return new FatalError(
       "CONTRACT_ERROR_UNKNOWN",
@@ -201,7 +201,7 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
 }
 
 /** The error for an account that can't pay for gas. */
-export function gasMissing(cause: unknown): RetryableError {
+export function insufficientGas(cause: unknown): RetryableError {
   return new RetryableError(
     "INSUFFICIENT_GAS_FUNDS",
     "This account can't pay for gas. Add some of the chain's own currency and try again.",
@@ -209,7 +209,7 @@ export function gasMissing(cause: unknown): RetryableError {
   );
 }
 
-function namesIn(error: unknown): Set<string> {
+function listErrorNames(error: unknown): Set<string> {
   const names = new Set<string>();
   if (error instanceof BaseError) {
     error.walk((cause) => {
@@ -219,3 +219,6 @@ function namesIn(error: unknown): Set<string> {
   }
   return names;
 }
+
+/** @deprecated Use {@link getRevertData}. */
+export const revertDataOf: typeof getRevertData = getRevertData;

@@ -77,7 +77,7 @@ export { parseDrawName } from "./draws/draw-name.ts";
 export type * from "./draws/draw-options.ts";
 export * from "./draws/draw-seed.ts";
 export * from "./draws/fix-draw.ts";
-export { fixedDrawOf } from "./draws/fixed-draw-of.ts";
+export { fixedDrawOf, toFixedDraw } from "./draws/fixed-draw-of.ts";
 export * from "./draws/read-draw.ts";
 export { DRAW_REGISTRY } from "./draws/registry.ts";
 export * from "./draws/verify-draw.ts";
@@ -85,6 +85,7 @@ export {
   type ContractErrorArguments,
   ContractRefused,
   decodeContractError,
+  getRevertData,
   offerFaultName,
   type RefusedOffer,
   revertDataOf,
@@ -103,7 +104,7 @@ export { browserKeyStore } from "./requester/browser-key-store.ts";
 export * from "./requester/build-request.ts";
 export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/collect-offers.ts";
 export * from "./requester/compare-terms.ts";
-export type { SelfHelp } from "./requester/context.ts";
+export type { KeeperFallback, SelfHelp } from "./requester/context.ts";
 export {
   type CallOptions,
   createRequester,
@@ -115,9 +116,11 @@ export * from "./requester/derive-job-keys.ts";
 export type { ProviderFacts, ReceivedOffer } from "./requester/examine-offer.ts";
 export type { FetchResultOptions } from "./requester/fetch-result.ts";
 export {
+  buildJobView,
   type HelpView,
   type JobView,
   jobViewOf,
+  type KeeperActionView,
   type MessageView,
   type SeatState,
   type SeatView,

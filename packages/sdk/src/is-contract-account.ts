@@ -6,7 +6,10 @@ const DELEGATION = "0xef0100";
 /**
  * Whether an account is a contract, which signs via ERC-1271. False for an EIP-7702 account, which signs with its key.
  */
-export async function isContractAccount(node: Pick<PublicClient, "getCode">, address: Address): Promise<boolean> {
-  const code = await node.getCode({ address });
+export async function isContractAccount(
+  publicClient: Pick<PublicClient, "getCode">,
+  address: Address,
+): Promise<boolean> {
+  const code = await publicClient.getCode({ address });
   return code !== undefined && !code.toLowerCase().startsWith(DELEGATION);
 }

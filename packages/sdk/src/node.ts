@@ -8,7 +8,14 @@ export { cacheFolder } from "./load/cache-folder.ts";
 export { loadProgram } from "./load/load-program.ts";
 export * from "./load/preview.ts";
 export { nameInPackage } from "./load/read-files.ts";
-export { type LaterNumber, laterSettingsOf, withNumber } from "./load/rehearsal.ts";
+export {
+  type DrawnSeed,
+  getSeedSettings,
+  type LaterNumber,
+  laterSettingsOf,
+  withDrawnSeed,
+  withNumber,
+} from "./load/rehearsal.ts";
 export * from "./load/table-doubts.ts";
 export type * from "./load/types.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";

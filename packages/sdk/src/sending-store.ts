@@ -24,9 +24,9 @@ export function memorySendingStore(): SendingStore {
   const texts = new Map<string, string>();
   return {
     alone(account, task, signal) {
-      const turn = turns.get(account) ?? new Mutex();
-      turns.set(account, turn);
-      return turn.run(task, signal);
+      const lock = turns.get(account) ?? new Mutex();
+      turns.set(account, lock);
+      return lock.run(task, signal);
     },
     async read(account) {
       return texts.get(account);

@@ -25,7 +25,7 @@ import {
 } from "@quorate/sdk";
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, http, type PublicClient, toHex } from "viem";
-import { forgeriesOf } from "../../../packages/sdk/src/testing/forgeries.ts";
+import { buildForgeries } from "../../../packages/sdk/src/testing/forgeries.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { openResultPage } from "../../../packages/sdk/src/testing/result-page.ts";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
@@ -180,7 +180,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   test("forgeries are refused, each with its reason", async () => {
     const { package: pkg } = await check(everything);
     assert.ok(pkg !== undefined);
-    const forgeries = forgeriesOf({ everything, program, another, pkg });
+    const forgeries = buildForgeries({ everything, program, another, pkg });
     assert.ok(forgeries.length >= 30, `${forgeries.length}`);
     for (const { name, certificate, reason } of forgeries) {
       const { verdict, sentence, settlement } = await check(certificate);

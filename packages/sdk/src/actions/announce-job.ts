@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link announceJob}. */
@@ -16,7 +16,7 @@ export type AnnounceJobReturnType = WriteResult;
 export type AnnounceJobErrorType = WriteError;
 
 /** Encodes the call that {@link announceJob} sends, without sending it. */
-export const encodeAnnounceJob: Encode<AnnounceJobParameters> = encoderOf(jobMarketAbi, "announce");
+export const encodeAnnounceJob: Encode<AnnounceJobParameters> = createEncoder(jobMarketAbi, "announce");
 
 /**
  * Publishes a job request as an on-chain event. Providers fetch its requirements from a relay by their hash. It costs

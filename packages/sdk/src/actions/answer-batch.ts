@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { ProvedAnswer } from "./answer.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
@@ -16,7 +16,7 @@ export type AnswerBatchReturnType = WriteResult;
 export type AnswerBatchErrorType = WriteError;
 
 /** Encodes the call that {@link answerBatch} sends, without sending it. */
-export const encodeAnswerBatch: Encode<AnswerBatchParameters> = encoderOf(queryMarketAbi, "answerBatch");
+export const encodeAnswerBatch: Encode<AnswerBatchParameters> = createEncoder(queryMarketAbi, "answerBatch");
 
 /**
  * Answers several questions with one batch verification. Questions that are no longer open are skipped, and each emits

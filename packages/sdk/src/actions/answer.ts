@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /**
@@ -29,7 +29,7 @@ export type AnswerReturnType = WriteResult;
 export type AnswerErrorType = WriteError;
 
 /** Encodes the call that {@link answer} sends, without sending it. */
-export const encodeAnswer: Encode<AnswerParameters> = encoderOf(queryMarketAbi, "answer");
+export const encodeAnswer: Encode<AnswerParameters> = createEncoder(queryMarketAbi, "answer");
 
 /**
  * Answers a question with a proof. The contract stores the encrypted answer and pays the quote's provider, no matter

@@ -1,5 +1,5 @@
 import { type Address, erc20Abi } from "viem";
-import { type Encode, encoderOf, type Write, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link approveToken}. */
@@ -15,7 +15,7 @@ export type ApproveTokenReturnType = WriteResult;
 /** Errors that {@link approveToken} can throw. */
 export type ApproveTokenErrorType = { readonly code: WriteErrorCode };
 
-const encodeApprove = encoderOf(erc20Abi, "approve");
+const encodeApprove = createEncoder(erc20Abi, "approve");
 
 /** Encodes the call that {@link approveToken} sends, without sending it. It goes to the token, not the market. */
 export const encodeApproveToken: Encode<ApproveTokenParameters> = ({ token, market, amount }) =>

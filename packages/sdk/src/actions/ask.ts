@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link ask}. */
@@ -19,7 +19,7 @@ export type AskReturnType = WriteResult;
 export type AskErrorType = WriteError;
 
 /** Encodes the call that {@link ask} sends, without sending it. */
-export const encodeAsk: Encode<AskParameters> = encoderOf(queryMarketAbi, "ask");
+export const encodeAsk: Encode<AskParameters> = createEncoder(queryMarketAbi, "ask");
 
 /**
  * Asks a question, which puts the price in escrow and locks the provider's bond. Each query can be asked only once per

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import { encodeMulticall } from "../internal/encode-multicall.ts";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import { encodeSetAgentReserve } from "./set-agent-reserve.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
@@ -27,7 +27,7 @@ export type AuthorizeAgentReturnType = WriteResult;
 /** Errors that {@link authorizeAgent} can throw. */
 export type AuthorizeAgentErrorType = WriteError;
 
-const encodeAuthorize = encoderOf(jobMarketAbi, "authorize");
+const encodeAuthorize = createEncoder(jobMarketAbi, "authorize");
 
 /** Encodes the call that {@link authorizeAgent} sends, without sending it. */
 export const encodeAuthorizeAgent: Encode<AuthorizeAgentParameters> = ({ reserve, ...limits }) => {

@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link claimQuarantine}. */
@@ -18,7 +18,7 @@ export type ClaimQuarantineReturnType = WriteResult;
 /** Errors that {@link claimQuarantine} can throw. */
 export type ClaimQuarantineErrorType = WriteError;
 
-const encodeClaim = encoderOf(jobMarketAbi, "claimQuarantine");
+const encodeClaim = createEncoder(jobMarketAbi, "claimQuarantine");
 
 /** Encodes the call that {@link claimQuarantine} sends, without sending it. */
 export const encodeClaimQuarantine: Encode<ClaimQuarantineParameters> = ({ number, ...claim }) =>

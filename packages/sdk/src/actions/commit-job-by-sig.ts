@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { CarriedCommitment, Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link commitJobBySig}. */
@@ -20,7 +20,7 @@ export type CommitJobBySigReturnType = WriteResult;
 export type CommitJobBySigErrorType = WriteError;
 
 /** Encodes the call that {@link commitJobBySig} sends, without sending it. */
-export const encodeCommitJobBySig: Encode<CommitJobBySigParameters> = encoderOf(jobMarketAbi, "commitBySig");
+export const encodeCommitJobBySig: Encode<CommitJobBySigParameters> = createEncoder(jobMarketAbi, "commitBySig");
 
 /**
  * Submits commitments that providers or their agents signed. Invalid, late and duplicate ones are skipped, and each

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link commitJob}. */
@@ -22,7 +22,7 @@ export type CommitJobReturnType = WriteResult;
 export type CommitJobErrorType = WriteError;
 
 /** Encodes the call that {@link commitJob} sends, without sending it. */
-export const encodeCommitJob: Encode<CommitJobParameters> = encoderOf(jobMarketAbi, "commit");
+export const encodeCommitJob: Encode<CommitJobParameters> = createEncoder(jobMarketAbi, "commit");
 
 /** Commits a seat's vote. The sender must be the provider or its agent. */
 export const commitJob: Write<CommitJobParameters> = writeAction(encodeCommitJob);

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link declineSeat}. */
@@ -20,7 +20,7 @@ export type DeclineSeatReturnType = WriteResult;
 export type DeclineSeatErrorType = WriteError;
 
 /** Encodes the call that {@link declineSeat} sends, without sending it. */
-export const encodeDeclineSeat: Encode<DeclineSeatParameters> = encoderOf(jobMarketAbi, "decline");
+export const encodeDeclineSeat: Encode<DeclineSeatParameters> = createEncoder(jobMarketAbi, "decline");
 
 /** Declines a place during the first quarter of its commit window. The bond is released immediately. */
 export const declineSeat: Write<DeclineSeatParameters> = writeAction(encodeDeclineSeat);

@@ -1,8 +1,8 @@
 import { type Hex, isQuorateError, pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
-import { approvalFor } from "../internal/pay-and-send.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
+import { getApprovalCalls } from "../internal/pay-and-send.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
 import type { WriteErrorCode, WriteResult } from "./types.ts";
@@ -27,7 +27,7 @@ export type DepositTokensErrorType =
   | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" | "ACCOUNT_BUSY" };
 
 /** How often to poll for a mined approval. Behind a load balancer, the next RPC server may be a few blocks behind. */
-const LOOKS = 10;
+const MAX_POLLS = 10;
 
 /**
  * Deposits any ERC-20 token into a market account. It takes one transaction if the token supports ERC-2612 permits.
@@ -41,24 +41,24 @@ export async function depositTokens(
   { onStep, onApprovalSent, ...payment }: DepositTokensParameters,
 ): Promise<DepositTokensReturnType> {
   const { token, amount, account: _account, onSigned: _onSigned, onSent: _onSent, ...waiting } = payment;
-  await requireTokens(client, { token, payer: accountOf(client).address, amount });
+  await requireTokens(client, { token, payer: requireAccount(client).address, amount });
   try {
     onStep?.("permit");
     return await depositWithPermit(client, payment);
   } catch (error) {
     if (!isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
   }
-  for (const approve of await approvalFor(client, token, amount)) {
+  for (const approve of await getApprovalCalls(client, token, amount)) {
     onStep?.("approve");
     await sendCall(client, approve, { ...waiting, onSent: (hash) => onApprovalSent?.(hash) });
   }
   onStep?.("deposit");
-  for (let look = 1; ; look++) {
+  for (let poll = 1; ; poll++) {
     try {
       return await deposit(client, payment);
     } catch (error) {
       const isEarly = isQuorateError(error, "TOKEN_ALLOWANCE_TOO_LOW") && error.details?.hash === undefined;
-      if (!isEarly || look === LOOKS) throw error;
+      if (!isEarly || poll === MAX_POLLS) throw error;
       await pause(client.public.pollingInterval, payment.signal);
     }
   }

@@ -2,9 +2,9 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import { sendWithPermit } from "../internal/send-with-permit.ts";
-import { type Encode, encoderOf } from "../internal/write-action.ts";
+import { createEncoder, type Encode } from "../internal/write-action.ts";
 import type { Permit } from "./sign-permit.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
@@ -28,7 +28,7 @@ export type DepositWithPermitErrorType =
   | ContractRefused
   | { readonly code: WriteErrorCode | "PERMIT_UNSUPPORTED" | "ACCOUNT_BUSY" };
 
-const encodePermitted = encoderOf(jobMarketAbi, "depositWithPermit");
+const encodePermitted = createEncoder(jobMarketAbi, "depositWithPermit");
 
 /** Encodes the call that {@link depositWithPermit} sends, without sending it. The permit must be the sender's. */
 export const encodeDepositWithPermit: Encode<
@@ -45,7 +45,7 @@ export async function depositWithPermit(
   client: MarketClient,
   parameters: DepositWithPermitParameters,
 ): Promise<DepositWithPermitReturnType> {
-  const { token, amount: value, permit, account = accountOf(client).address } = parameters;
+  const { token, amount: value, permit, account = requireAccount(client).address } = parameters;
   return sendWithPermit(
     client,
     { token, value, permit },

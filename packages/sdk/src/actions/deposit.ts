@@ -3,8 +3,8 @@ import { RetryableError } from "@quorate/core";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
 import { type ContractRefused, toContractError } from "../errors.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
-import { type Encode, encoderOf } from "../internal/write-action.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
+import { createEncoder, type Encode } from "../internal/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deposit}. */
@@ -25,7 +25,7 @@ export type DepositErrorType =
   | { readonly code: WriteErrorCode | "TOKEN_BALANCE_TOO_LOW" | "TOKEN_ALLOWANCE_TOO_LOW" };
 
 /** Encodes the call that {@link deposit} sends, without sending it. */
-export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = encoderOf(
+export const encodeDeposit: Encode<DepositParameters & { readonly account: Address }> = createEncoder(
   jobMarketAbi,
   "deposit",
 );
@@ -38,7 +38,7 @@ export const encodeDeposit: Encode<DepositParameters & { readonly account: Addre
  */
 export async function deposit(client: MarketClient, parameters: DepositParameters): Promise<DepositReturnType> {
   const { token, amount } = parameters;
-  const payer = accountOf(client).address;
+  const payer = requireAccount(client).address;
   const account = parameters.account ?? payer;
   await requireTokens(client, { token, payer, amount });
   let allowance: bigint;

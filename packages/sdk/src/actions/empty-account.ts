@@ -1,7 +1,7 @@
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { getAccount } from "./get-account.ts";
 import type { WriteErrorCode, WriteOptions } from "./types.ts";
 import { withdraw } from "./withdraw.ts";
@@ -31,7 +31,7 @@ export async function emptyAccount(
   client: MarketClient,
   { token, to, ...options }: EmptyAccountParameters,
 ): Promise<bigint> {
-  const { address } = accountOf(client);
+  const { address } = requireAccount(client);
   const { free } = await getAccount(client, { token, account: address });
   if (free > 0n) await withdraw(client, { token, to, amount: free, ...options });
   const [wei, { maxFeePerGas }] = await read(

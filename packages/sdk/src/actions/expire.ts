@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link expire}. */
@@ -16,7 +16,7 @@ export type ExpireReturnType = WriteResult;
 export type ExpireErrorType = WriteError;
 
 /** Encodes the call that {@link expire} sends, without sending it. */
-export const encodeExpire: Encode<ExpireParameters> = encoderOf(queryMarketAbi, "expire");
+export const encodeExpire: Encode<ExpireParameters> = createEncoder(queryMarketAbi, "expire");
 
 /**
  * Ends an unanswered question: refunds the asker and burns the provider's bond. The provider can call it at any time,

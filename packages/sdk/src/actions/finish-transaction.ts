@@ -1,6 +1,6 @@
 import { silentLogger, systemClock } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { finishOne } from "../internal/finish-sent.ts";
+import { resolveTransaction } from "../internal/finish-sent.ts";
 import type { SendProgress } from "../internal/send-journal.ts";
 import type { ReadErrorType, SignedTransaction, WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
@@ -37,7 +37,7 @@ export async function finishTransaction(
   let progress: SendProgress = {
     transactions: transactions.map((each) => ({ ...each, purpose: "call", sentAt: signedAt })),
   };
-  return await finishOne({
+  return await resolveTransaction({
     client,
     clock: systemClock,
     logger: silentLogger,

@@ -1,10 +1,10 @@
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
-import { walletSilent } from "../internal/finish-sent.ts";
-import { approvalFor } from "../internal/pay-and-send.ts";
+import { walletUnresponsive } from "../internal/finish-sent.ts";
+import { getApprovalCalls } from "../internal/pay-and-send.ts";
 import { read } from "../internal/read.ts";
 import { awaitBatch, batchFailed, canBatchCalls, newBatchId, sendBatch } from "../internal/send-batch.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
 import { depositTokens } from "./deposit-tokens.ts";
 import { getAccount } from "./get-account.ts";
@@ -42,16 +42,16 @@ export async function fundAccount(client: MarketClient, parameters: FundAccountP
   ]);
   const missing = amount > free ? amount - free : 0n;
   const transfer = { to: account, data: "0x", value: gas > wei ? gas - wei : 0n } as const;
-  if (missing > 0n) await requireTokens(client, { token, payer: accountOf(client).address, amount: missing });
+  if (missing > 0n) await requireTokens(client, { token, payer: requireAccount(client).address, amount: missing });
   const transfers = transfer.value === 0n ? [] : [transfer];
   if (missing > 0n && (await canBatchCalls(client))) {
-    const approve = await approvalFor(client, token, missing);
+    const approve = await getApprovalCalls(client, token, missing);
     const payIn = encodeDeposit({ market: client.market, token, account, amount: missing });
     const id = await sendBatch(client, [...approve, payIn, ...transfers], newBatchId());
     if (id !== undefined) {
       const end = await awaitBatch(client, id, { signal: options.signal, timeoutMs: options.timeoutMs ?? 180_000 });
       if (end === "failed") throw batchFailed();
-      if (end === "unknown") throw walletSilent({ account });
+      if (end === "unknown") throw walletUnresponsive({ account });
       return;
     }
   }

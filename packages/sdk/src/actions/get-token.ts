@@ -1,7 +1,7 @@
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
-import { readSurely } from "../internal/read-surely.ts";
+import { quorumRead } from "../internal/read-surely.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getToken}. */
@@ -29,7 +29,7 @@ export type GetTokenErrorType = ReadErrorType | { readonly code: "NODES_DISAGREE
  */
 export async function getToken(client: MarketClient, { token }: GetTokenParameters): Promise<GetTokenReturnType> {
   const contract = { address: token, abi: erc20Abi } as const;
-  const { value, sure } = await readSurely(client, async (reader) => {
+  const { value, sure } = await quorumRead(client, async (reader) => {
     const [symbol, decimals] = await Promise.all([
       read(reader.public.readContract({ ...contract, functionName: "symbol" })),
       read(reader.public.readContract({ ...contract, functionName: "decimals" })),

@@ -45,7 +45,7 @@ export async function listAgents(
   const { timestamp } = await read(client.public.getBlock());
   const seen = new Set<string>();
   const agents: ListAgentsReturnType[number][] = [];
-  const look = async ({ agent, token }: { readonly agent: Address; readonly token: Address }): Promise<void> => {
+  const poll = async ({ agent, token }: { readonly agent: Address; readonly token: Address }): Promise<void> => {
     const key = (agent + token).toLowerCase();
     if (seen.has(key)) return;
     seen.add(key);
@@ -54,11 +54,11 @@ export async function listAgents(
     agents.push(found);
     await onFound?.(found);
   };
-  for (const each of known) await look(each);
+  for (const each of known) await poll(each);
   const topics = [selector, pad(provider, { size: 32 })];
   for await (const log of findLogs(client, topics, fromBlock, { onProgress, signal })) {
     const event = decodeMarketLog({ ...log, address: client.market, transactionIndex: 0, logIndex: 0 });
-    if (event?.name === "AgentAuthorized") await look(event.args);
+    if (event?.name === "AgentAuthorized") await poll(event.args);
   }
   return agents;
 }

@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf, type Request, type SignedOffer, termsOf } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link openJob}. */
@@ -20,7 +20,7 @@ export type OpenJobReturnType = WriteResult;
 export type OpenJobErrorType = WriteError;
 
 /** Encodes the call that {@link openJob} sends, without sending it. */
-export const encodeOpenJob: Encode<OpenJobParameters> = encoderOf(jobMarketAbi, "open");
+export const encodeOpenJob: Encode<OpenJobParameters> = createEncoder(jobMarketAbi, "open");
 
 /**
  * Opens a job: verifies every offer, puts the requester's payment in escrow, and locks the providers' bonds. A job ID

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link promoteSpares}. */
@@ -18,7 +18,7 @@ export type PromoteSparesReturnType = WriteResult;
 export type PromoteSparesErrorType = WriteError;
 
 /** Encodes the call that {@link promoteSpares} sends, without sending it. */
-export const encodePromoteSpares: Encode<PromoteSparesParameters> = encoderOf(jobMarketAbi, "promote");
+export const encodePromoteSpares: Encode<PromoteSparesParameters> = createEncoder(jobMarketAbi, "promote");
 
 /** Fills vacant seats with the remaining spares, both in index order. Anyone can call it. */
 export const promoteSpares: Write<PromoteSparesParameters> = writeAction(encodePromoteSpares);

@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link publishRoot}. */
@@ -17,7 +17,7 @@ export type PublishRootReturnType = WriteResult;
 export type PublishRootErrorType = WriteError;
 
 /** Encodes the call that {@link publishRoot} sends, without sending it. */
-export const encodePublishRoot: Encode<PublishRootParameters> = encoderOf(queryMarketAbi, "publishRoot");
+export const encodePublishRoot: Encode<PublishRootParameters> = createEncoder(queryMarketAbi, "publishRoot");
 
 /**
  * Publishes a dataset's new Merkle root. The previous root can still be queried during the grace period. The sender

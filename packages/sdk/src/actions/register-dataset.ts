@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link registerDataset}. */
@@ -20,7 +20,10 @@ export type RegisterDatasetReturnType = WriteResult;
 export type RegisterDatasetErrorType = WriteError;
 
 /** Encodes the call that {@link registerDataset} sends, without sending it. */
-export const encodeRegisterDataset: Encode<RegisterDatasetParameters> = encoderOf(queryMarketAbi, "registerDataset");
+export const encodeRegisterDataset: Encode<RegisterDatasetParameters> = createEncoder(
+  queryMarketAbi,
+  "registerDataset",
+);
 
 /** Registers a dataset for the client's account. This is permanent. Publish its first root with `publishRoot`. */
 export const registerDataset: Write<RegisterDatasetParameters> = writeAction(encodeRegisterDataset);

@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link retryCallback}. */
@@ -16,7 +16,7 @@ export type RetryCallbackReturnType = WriteResult;
 export type RetryCallbackErrorType = WriteError;
 
 /** Encodes the call that {@link retryCallback} sends, without sending it. */
-export const encodeRetryCallback: Encode<RetryCallbackParameters> = encoderOf(jobMarketAbi, "retryCallback");
+export const encodeRetryCallback: Encode<RetryCallbackParameters> = createEncoder(jobMarketAbi, "retryCallback");
 
 /** Retries the failed callback of a settled job. Anyone can call it, and it moves no money. */
 export const retryCallback: Write<RetryCallbackParameters> = writeAction(encodeRetryCallback);

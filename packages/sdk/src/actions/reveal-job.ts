@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealJob}. */
@@ -22,7 +22,7 @@ export type RevealJobReturnType = WriteResult;
 export type RevealJobErrorType = WriteError;
 
 /** Encodes the call that {@link revealJob} sends, without sending it. */
-export const encodeRevealJob: Encode<RevealJobParameters> = encoderOf(jobMarketAbi, "reveal");
+export const encodeRevealJob: Encode<RevealJobParameters> = createEncoder(jobMarketAbi, "reveal");
 
 /**
  * Reveals any provider's votes. The last reveal settles the job. Invalid reveals are skipped, and each emits an event.

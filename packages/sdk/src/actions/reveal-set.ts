@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, SetSignature, Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealSet}. */
@@ -29,7 +29,7 @@ export type RevealSetReturnType = WriteResult;
 export type RevealSetErrorType = WriteError;
 
 /** Encodes the call that {@link revealSet} sends, without sending it. */
-export const encodeRevealSet: Encode<RevealSetParameters> = encoderOf(jobMarketAbi, "revealSet");
+export const encodeRevealSet: Encode<RevealSetParameters> = createEncoder(jobMarketAbi, "revealSet");
 
 /**
  * Submits a job's votes in one call: a commitment set that every seat signed, plus the reveals. It settles the job if

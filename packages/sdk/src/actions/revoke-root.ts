@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revokeRoot}. */
@@ -17,7 +17,7 @@ export type RevokeRootReturnType = WriteResult;
 export type RevokeRootErrorType = WriteError;
 
 /** Encodes the call that {@link revokeRoot} sends, without sending it. */
-export const encodeRevokeRoot: Encode<RevokeRootParameters> = encoderOf(queryMarketAbi, "revokeRoot");
+export const encodeRevokeRoot: Encode<RevokeRootParameters> = createEncoder(queryMarketAbi, "revokeRoot");
 
 /**
  * Revokes a root, so that new questions can't use it. Pending questions can still be answered. The sender must be the

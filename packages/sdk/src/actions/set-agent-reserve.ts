@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link setAgentReserve}. */
@@ -22,7 +22,7 @@ export type SetAgentReserveReturnType = WriteResult;
 export type SetAgentReserveErrorType = WriteError;
 
 /** Encodes the call that {@link setAgentReserve} sends, without sending it. */
-export const encodeSetAgentReserve: Encode<SetAgentReserveParameters> = encoderOf(jobMarketAbi, "setReserve");
+export const encodeSetAgentReserve: Encode<SetAgentReserveParameters> = createEncoder(jobMarketAbi, "setReserve");
 
 /**
  * Protects part of the available balance from an agent's signatures. A stolen agent key can then cost only the balance

@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link setPublisher}. */
@@ -17,7 +17,7 @@ export type SetPublisherReturnType = WriteResult;
 export type SetPublisherErrorType = WriteError;
 
 /** Encodes the call that {@link setPublisher} sends, without sending it. */
-export const encodeSetPublisher: Encode<SetPublisherParameters> = encoderOf(queryMarketAbi, "setPublisher");
+export const encodeSetPublisher: Encode<SetPublisherParameters> = createEncoder(queryMarketAbi, "setPublisher");
 
 /** Changes the key that may publish and revoke a dataset's roots. The sender must be the dataset's provider. */
 export const setPublisher: Write<SetPublisherParameters> = writeAction(encodeSetPublisher);

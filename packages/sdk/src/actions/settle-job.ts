@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link settleJob}. */
@@ -18,7 +18,7 @@ export type SettleJobReturnType = WriteResult;
 export type SettleJobErrorType = WriteError;
 
 /** Encodes the call that {@link settleJob} sends, without sending it. */
-export const encodeSettleJob: Encode<SettleJobParameters> = encoderOf(jobMarketAbi, "settle");
+export const encodeSettleJob: Encode<SettleJobParameters> = createEncoder(jobMarketAbi, "settle");
 
 /** Settles a job after its reveal window has ended. Anyone can call it, and the sender earns the settlement fee. */
 export const settleJob: Write<SettleJobParameters> = writeAction(encodeSettleJob);

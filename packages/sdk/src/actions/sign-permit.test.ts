@@ -22,7 +22,7 @@ const place = { chainId: 137, verifyingContract: token };
 const salt = numberToHex(137, { size: 32 });
 
 /** A chain with one token, which implements the given functions and reverts on all others. */
-function clientOf(domain: TypedDataDomain, views: Readonly<Record<string, unknown>>): MarketClient {
+function createClient(domain: TypedDataDomain, views: Readonly<Record<string, unknown>>): MarketClient {
   const answers: Readonly<Record<string, unknown>> = {
     nonces: 4n,
     DOMAIN_SEPARATOR: domainSeparator({ domain }),
@@ -63,7 +63,7 @@ test("signs a permit for each form of token domain", async () => {
     ["EIP-5267 with a salt", { name: "Dollar", ...place, salt }, byFields("0x1d")],
   ];
   for (const [name, domain, views] of cases) {
-    const { deadline, nonce, r, s, v } = await signPermit(clientOf(domain, views), { token, value: 5n });
+    const { deadline, nonce, r, s, v } = await signPermit(createClient(domain, views), { token, value: 5n });
     const signer = await recoverTypedDataAddress({
       domain,
       types: permitTypes,
@@ -77,5 +77,5 @@ test("signs a permit for each form of token domain", async () => {
 
 test("rejects a token whose domain can't be determined", async () => {
   const domain = { name: "Dollar", version: "9", ...place };
-  await assertCode(signPermit(clientOf(domain, { name: "Dollar" }), { token, value: 5n }), "PERMIT_UNSUPPORTED");
+  await assertCode(signPermit(createClient(domain, { name: "Dollar" }), { token, value: 5n }), "PERMIT_UNSUPPORTED");
 });

@@ -11,7 +11,7 @@ import {
 } from "viem";
 import type { MarketClient } from "../client.ts";
 import { permitUnsupported, readPermitNonce } from "../internal/permits.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import { isContractAccount } from "../is-contract-account.ts";
 
 /** A signed ERC-2612 permit. */
@@ -47,7 +47,7 @@ const permitAbi = parseAbi([
   "function eip712Domain() view returns (bytes1 fields, string name, string version, uint256 chainId, address verifyingContract, bytes32 salt, uint256[] extensions)",
 ]);
 
-const HOUR_S = 3600n;
+const DEFAULT_VALIDITY_S = 3600n;
 
 /** The type hash of ERC-2612's `Permit`. */
 const PERMIT_TYPEHASH = "0x6e71edae12b1b97f4d1f60370fef10105fa2faae0126114a169c64845d6126c9";
@@ -63,7 +63,7 @@ export async function signPermit(
   client: MarketClient,
   parameters: SignPermitParameters,
 ): Promise<SignPermitReturnType> {
-  const account = accountOf(client);
+  const account = requireAccount(client);
   const { token, value } = parameters;
   const node = client.public;
   const unsupported = (cause?: unknown): Error => permitUnsupported(token, account.address, cause);
@@ -83,10 +83,10 @@ export async function signPermit(
     .readContract({ address: token, abi: permitAbi, functionName: "PERMIT_TYPEHASH" })
     .catch(() => PERMIT_TYPEHASH);
   if (kind !== PERMIT_TYPEHASH) throw unsupported();
-  const candidates = await domainsOfToken(client, token);
+  const candidates = await listTokenDomains(client, token);
   const domain = candidates.find((candidate) => domainSeparator({ domain: candidate }) === separator);
   if (domain === undefined) throw unsupported();
-  const deadline = parameters.deadline ?? (await node.getBlock()).timestamp + HOUR_S;
+  const deadline = parameters.deadline ?? (await node.getBlock()).timestamp + DEFAULT_VALIDITY_S;
   const signature = await (client.wallet as WalletClient).signTypedData({
     account,
     domain,
@@ -107,10 +107,10 @@ export async function signPermit(
 }
 
 /** Domain fields, in the order of their bits in EIP-5267's `fields`. */
-const MEMBERS = ["name", "version", "chainId", "verifyingContract", "salt"] as const;
+const DOMAIN_FIELDS = ["name", "version", "chainId", "verifyingContract", "salt"] as const;
 
 /** Candidates for the token's domain. Its domain separator identifies the right one. */
-async function domainsOfToken(client: MarketClient, token: Address): Promise<readonly TypedDataDomain[]> {
+async function listTokenDomains(client: MarketClient, token: Address): Promise<readonly TypedDataDomain[]> {
   const { public: node, chainId } = client;
   const place = { chainId, verifyingContract: token };
   try {
@@ -120,7 +120,7 @@ async function domainsOfToken(client: MarketClient, token: Address): Promise<rea
       functionName: "eip712Domain",
     });
     const domain = { name, version, ...place, salt };
-    const named = MEMBERS.filter((_, bit) => (Number(fields) >> bit) % 2 === 1);
+    const named = DOMAIN_FIELDS.filter((_, bit) => (Number(fields) >> bit) % 2 === 1);
     return [Object.fromEntries(named.map((member) => [member, domain[member]]))];
   } catch {
     const name = await node.readContract({ address: token, abi: erc20Abi, functionName: "name" });

@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import { type Encode, encoderOf, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link withdraw}. */
@@ -19,7 +19,7 @@ export type WithdrawReturnType = WriteResult;
 export type WithdrawErrorType = WriteError;
 
 /** Encodes the call that {@link withdraw} sends, without sending it. */
-export const encodeWithdraw: Encode<WithdrawParameters> = encoderOf(jobMarketAbi, "withdraw");
+export const encodeWithdraw: Encode<WithdrawParameters> = createEncoder(jobMarketAbi, "withdraw");
 
 /** Withdraws from the available balance in the market. */
 export const withdraw: Write<WithdrawParameters> = writeAction(encodeWithdraw, ({ token, amount }) => ({

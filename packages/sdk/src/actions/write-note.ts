@@ -1,6 +1,6 @@
 import { stringToHex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link writeNote}. */
@@ -25,5 +25,5 @@ export function writeNote(
   client: MarketClient,
   { text, ...options }: WriteNoteParameters,
 ): Promise<WriteNoteReturnType> {
-  return sendCall(client, { to: accountOf(client).address, data: stringToHex(text), value: 0n }, options);
+  return sendCall(client, { to: requireAccount(client).address, data: stringToHex(text), value: 0n }, options);
 }

@@ -2,7 +2,7 @@ import { FatalError, type MarketDomain, type Package, type Request } from "@quor
 import { findProgram } from "@quorate/programs";
 import { type Address, isAddress } from "viem";
 import type { IdentifiedProgram } from "./identify-program.ts";
-import { agreeingProviders, type CertificateProvider } from "./read-settlement.ts";
+import { type CertificateProvider, getAgreeingProviders } from "./read-settlement.ts";
 
 /** What a reader requires of a certificate. A requirement that can't be checked is never met. */
 export type CertificateAccepts = MarketDomain & {
@@ -27,7 +27,7 @@ const MISSPELLINGS = { programs: "program", requesters: "requester", provider: "
  *
  * @throws FatalError `ACCEPTS_INVALID`.
  */
-export function requireSettings(options: {
+export function validateOptions(options: {
   readonly accepts: CertificateAccepts;
   readonly rpc?: readonly string[] | undefined;
   readonly knownProviders?: readonly Address[] | undefined;
@@ -103,7 +103,7 @@ export function findUnmetProviders(
   quorum: number,
 ): string | undefined {
   const listed = new Set(required.map((address) => address.toLowerCase()));
-  const { length } = agreeingProviders(providers).filter(({ provider }) => listed.has(provider.toLowerCase()));
+  const { length } = getAgreeingProviders(providers).filter(({ provider }) => listed.has(provider.toLowerCase()));
   if (length >= quorum) return undefined;
   return `${length} of the providers that you require gave this result, and the job's quorum is ${quorum}.`;
 }

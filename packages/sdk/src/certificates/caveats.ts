@@ -3,7 +3,7 @@ import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import type { CertificateShows } from "./certificate.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";
-import { agreeingProviders, type Settlement } from "./read-settlement.ts";
+import { getAgreeingProviders, type Settlement } from "./read-settlement.ts";
 import type { CaveatWords, CertificateWording } from "./wording.ts";
 
 /** Something that a check couldn't establish, and that a reader has to know before relying on the result. */
@@ -24,14 +24,14 @@ export type Findings = {
 /** Lists the caveats, most serious first. */
 export function listCaveats(findings: Findings, wording: CertificateWording): readonly CertificateCaveat[] {
   return [
-    ...programCaveats(findings, wording),
-    ...drawCaveats(findings, wording),
-    ...providerCaveats(findings, wording),
+    ...listProgramCaveats(findings, wording),
+    ...listDrawCaveats(findings, wording),
+    ...listProviderCaveats(findings, wording),
     ...(findings.isNotRunAgain ? [{ id: "notRunAgain", ...wording.caveats.notRunAgain } as const] : []),
   ];
 }
 
-function* programCaveats(
+function* listProgramCaveats(
   { accepts, shows, pkg, program }: Findings,
   { caveats, alterations }: CertificateWording,
 ): Generator<CertificateCaveat> {
@@ -57,7 +57,7 @@ function* programCaveats(
   }
 }
 
-function* drawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWording): Generator<CertificateCaveat> {
+function* listDrawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWording): Generator<CertificateCaveat> {
   if (draw?.caveat !== undefined) {
     const label = draw.seed === "typed" ? "typed seed" : "draw not proven fair";
     yield { id: "draw", label, clause: draw.caveat, words: draw.words };
@@ -66,14 +66,14 @@ function* drawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWordi
   if (draw?.name !== undefined && accepts.draw === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
 }
 
-function* providerCaveats(
+function* listProviderCaveats(
   { accepts, settlement }: Findings,
   { caveats }: CertificateWording,
 ): Generator<CertificateCaveat> {
   if (settlement === undefined) return;
   const { providers, agreeing } = settlement;
   if (providers === undefined) return yield { id: "panelUnknown", ...caveats.panelUnknown };
-  const known = agreeingProviders(providers).filter(({ isKnown }) => isKnown).length;
+  const known = getAgreeingProviders(providers).filter(({ isKnown }) => isKnown).length;
   if (accepts.providers === undefined && known < agreeing)
     yield { id: "providersUnknown", ...caveats.providersUnknown(known) };
   if (providers.some(({ isKnown, verdict }) => isKnown && (verdict === Verdict.Fault || verdict === Verdict.Dissent)))
@@ -84,7 +84,7 @@ function* providerCaveats(
  * The verdict sentence of an accepted certificate, with all caveats. It never includes the title or a file name,
  * because the owner could phrase those to look like a verdict.
  */
-export function acceptedSentence(
+export function formatAcceptedSentence(
   { agreeing, seats, settledAt }: Settlement,
   { accepts, program }: Pick<Findings, "accepts" | "program">,
   caveats: readonly CertificateCaveat[],

@@ -22,7 +22,7 @@ const digits = (count: number, salt: number): string =>
   `${keccak256(toHex(salt))}${keccak256(toHex(salt + 100)).slice(2)}`.slice(2, 2 + count);
 
 /** The web app draws a QR code for up to 1,850 characters. Without the list, a link needs the hashes of eight parts. */
-const LONGEST = { everything: 1_500, program: 1_850 };
+const MAX_LINK_LENGTH = { everything: 1_500, program: 1_850 };
 
 test("a draw of seven names fits in a link and a QR code, with or without its list", async () => {
   const title = "Two tickets for the spring concert";
@@ -48,7 +48,7 @@ test("a draw of seven names fits in a link and a QR code, with or without its li
       request: { ...mocked.request, requester, token, encryptionKey },
     } as Certificate;
     const part = certificateLinkPart(certificate);
-    assert.ok(part.length <= LONGEST[shows], `${shows}: ${part.length} characters`);
+    assert.ok(part.length <= MAX_LINK_LENGTH[shows], `${shows}: ${part.length} characters`);
     assert.equal(
       encodeCertificate(parseCertificate(`https://app.example/#/certificate/${part}`)),
       encodeCertificate(certificate),

@@ -142,7 +142,7 @@ function toJson(certificate: Certificate): unknown {
   const version = formatVersion(certificate);
   const encoded = z.safeEncode(certificateSchema, { type: "quorate-certificate", ...certificate, version });
   if (encoded.success) return encoded.data;
-  throw invalid(fieldsOf(encoded.error));
+  throw invalid(listInvalidFields(encoded.error));
 }
 
 /** Encodes a certificate as the last segment of a link, which the web app opens at `#/certificate/…`. */
@@ -170,7 +170,7 @@ export function parseCertificate(text: string): Certificate {
   if (type !== "quorate-certificate") throw invalid("it is something else");
   if (version !== 1 && version !== 2) throw invalid("this program doesn't know its version. Update, and try again");
   const parsed = certificateSchema.safeParse(json);
-  if (!parsed.success) throw invalid(fieldsOf(parsed.error));
+  if (!parsed.success) throw invalid(listInvalidFields(parsed.error));
   const { type: _type, ...fields } = parsed.data;
   const certificate: Certificate = { ...fields, version: 1 };
   if (version < formatVersion(certificate)) throw invalid("version 1 has neither a title nor a program by hash");
@@ -184,7 +184,7 @@ export function parseCertificate(text: string): Certificate {
 }
 
 /** Only lists known field names, because an attacker can put any text in an unknown one. */
-function fieldsOf({ issues }: z.core.$ZodError): string {
+function listInvalidFields({ issues }: z.core.$ZodError): string {
   const fields = issues.map(({ code, path }) =>
     code === "unrecognized_keys"
       ? "an unknown field"

@@ -1,7 +1,7 @@
 import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
 import { getAddress, type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "../requester/context.ts";
-import { gone, readBack } from "../requester/fetch-package.ts";
+import { fetchRecordPackage, packageGone } from "../requester/fetch-package.ts";
 import { fetchResult } from "../requester/fetch-result.ts";
 import { requireRecord } from "../requester/find-again.ts";
 import { findJobLog } from "../requester/job-logs.ts";
@@ -62,7 +62,7 @@ async function fetchShown(
   signal: AbortSignal | undefined,
 ): Promise<ShownPackage> {
   const { listShownShared, showPackage } = await loadShowPackage();
-  const { pkg } = await readBack({ relays }, record, signal);
+  const { pkg } = await fetchRecordPackage({ relays }, record, signal);
   const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
   const shown = showPackage(contentKey, pkg, shows);
   const small = listShownShared(pkg.manifest);
@@ -75,6 +75,6 @@ async function fetchShown(
   } catch (cause) {
     signal?.throwIfAborted();
     if (cause instanceof FatalError) throw cause;
-    throw gone(record.jobId, cause);
+    throw packageGone(record.jobId, cause);
   }
 }

@@ -44,14 +44,14 @@ const check = (
 type Call = { readonly method: string; readonly params: readonly Record<string, string>[] };
 
 /** The mock market's RPC endpoint, with some responses overridden. */
-const nodeWith = (answer: (call: Call) => unknown): PublicClient =>
+const createEndpoint = (answer: (call: Call) => unknown): PublicClient =>
   createPublicClient({
     transport: custom(
       { request: async (call: Call) => answer(call) ?? market.client.request(call as never) },
       { retryCount: 0 },
     ),
   }) as PublicClient;
-const forgetful = nodeWith(({ method }) => (method === "eth_getLogs" ? [] : undefined));
+const pruned = createEndpoint(({ method }) => (method === "eth_getLogs" ? [] : undefined));
 
 describe("the first sentence", () => {
   test("has no caveat for a ready program with its data and known providers", async () => {
@@ -83,7 +83,7 @@ describe("the first sentence", () => {
   });
 
   test("says when the providers can't be looked up", async () => {
-    const { sentence } = await check(certify(), {}, { client: forgetful });
+    const { sentence } = await check(certify(), {}, { client: pruned });
     assert.match(sentence, /^Accepted by 3 of 3 providers as .*, but the providers couldn't be looked up\.$/);
   });
 
@@ -164,16 +164,16 @@ test("doesn't mistake the root block of a large shared file for the file", async
 });
 
 describe("a reader can require", () => {
-  const verdictOf = async (...given: Parameters<typeof check>): Promise<string> => (await check(...given)).verdict;
+  const getVerdict = async (...given: Parameters<typeof check>): Promise<string> => (await check(...given)).verdict;
 
   test("a ready program, by name, version or hash", async () => {
     for (const program of ["totals", `totals@${totals.version}`, totals.sha256, `0x${totals.sha256.toUpperCase()}`]) {
-      assert.equal(await verdictOf(certify({ shows: "program" }), { program }), "accepted", program);
-      assert.equal(await verdictOf(certify({ shows: "result" }), { program }), "refused", program);
+      assert.equal(await getVerdict(certify({ shows: "program" }), { program }), "accepted", program);
+      assert.equal(await getVerdict(certify({ shows: "result" }), { program }), "refused", program);
     }
-    assert.equal(await verdictOf(certify(), { program: "draw" }), "refused");
+    assert.equal(await getVerdict(certify(), { program: "draw" }), "refused");
     const altered = makePackage({ ...example, manifest: { ...example.manifest, env: { A: "1" } } });
-    assert.equal(await verdictOf(certify({ prepared: altered }), { program: totals.sha256 }), "refused");
+    assert.equal(await getVerdict(certify({ prepared: altered }), { program: totals.sha256 }), "refused");
   });
 
   test("a script by its hash, unless something else could run in its place", async () => {
@@ -187,13 +187,13 @@ describe("a reader can require", () => {
       ["refused", plain, { prepared: script({ "main.js": "1", "other.js": plain }, { args: ["other.js"] }) }],
     ] as const;
     for (const [index, [expected, source, options]] of cases.entries())
-      assert.equal(await verdictOf(certify(options), { program: sha256(utf8(source)) }), expected, `case ${index}`);
+      assert.equal(await getVerdict(certify(options), { program: sha256(utf8(source)) }), expected, `case ${index}`);
     const { sentence } = await check(certify(cases[0][2]), { program: sha256(utf8(plain)) });
     assert.match(sentence, /the program that you require, run as JavaScript, but the data is hidden\.$/);
   });
 
   test("a requester", async () => {
-    assert.equal(await verdictOf(certify(), { requester: market.requester }), "accepted");
+    assert.equal(await getVerdict(certify(), { requester: market.requester }), "accepted");
     assert.match(
       (await check(certify(), { requester: STRANGER })).sentence,
       /^Not accepted\. The job was requested by/,
@@ -204,13 +204,13 @@ describe("a reader can require", () => {
     const [first, second] = market.providers as [Address, Address];
     const { verdict, caveats } = await check(certify(), { providers: [first, second] }, { knownProviders: [] });
     assert.deepEqual([verdict, caveats], ["accepted", []]);
-    assert.equal(await verdictOf(certify(), { providers: [first, first, STRANGER] }), "refused");
+    assert.equal(await getVerdict(certify(), { providers: [first, first, STRANGER] }), "refused");
   });
 
   test("nothing that can't be checked", async () => {
     const { providers } = market;
-    assert.equal(await verdictOf(certify(), { providers }, { client: forgetful }), "unknown");
-    assert.equal(await verdictOf(certify(), { providers }, { client: undefined }), "unanchored");
+    assert.equal(await getVerdict(certify(), { providers }, { client: pruned }), "unknown");
+    assert.equal(await getVerdict(certify(), { providers }, { client: undefined }), "unanchored");
   });
 
   test("nothing that is malformed or misspelled", async () => {

@@ -9,11 +9,11 @@ import {
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
-import { fixedDrawOf } from "../draws/fixed-draw-of.ts";
+import { toFixedDraw } from "../draws/fixed-draw-of.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import { type PackageRunner, previewPackage } from "../requester/preview-package.ts";
-import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, requireSettings } from "./accepts.ts";
-import { acceptedSentence, type CertificateCaveat, listCaveats } from "./caveats.ts";
+import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
+import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
 import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
 import { type CertificateFact, listFacts } from "./facts.ts";
 import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";
@@ -116,7 +116,7 @@ export async function checkCertificate(
   given: string | Certificate,
   options: CheckCertificateOptions,
 ): Promise<CheckedCertificate> {
-  requireSettings(options);
+  validateOptions(options);
   const { accepts, knownProviders = [], wording = certificateWording } = options;
   const steps: CertificateStep[] = [];
   let found: Pick<CheckedCertificate, "certificate" | "jobId" | "package" | "shows" | "settlement" | "draw"> = {};
@@ -191,7 +191,7 @@ export async function checkCertificate(
   if (accepts.draw !== undefined && !(draw?.name === accepts.draw && draw.seed === "beacon"))
     return stop("draw", "refused", "It doesn't prove a draw by a beacon under the name that you require.");
 
-  const again = options.again ? await runAgain(certificate, pkg, options, wording) : undefined;
+  const again = options.again ? await rerun(certificate, pkg, options, wording) : undefined;
   if (again?.state === "refused") return stop("again", "refused", again.words);
   if (again !== undefined) steps.push(again);
 
@@ -201,7 +201,7 @@ export async function checkCertificate(
     ...found,
     ...(settlement === undefined
       ? { verdict: "unanchored", sentence: "Not known: the chain was not asked whether this result was accepted." }
-      : { verdict: "accepted", sentence: acceptedSentence(settlement, { accepts, program }, caveats, wording) }),
+      : { verdict: "accepted", sentence: formatAcceptedSentence(settlement, { accepts, program }, caveats, wording) }),
     caveats,
     explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), wording.disclaimer],
     facts: listFacts(request, pkg, program, wording),
@@ -239,7 +239,7 @@ async function checkSeed(
   const program = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
   if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;
   const { chainId, request, result } = certificate;
-  const listHash = getShows(certificate) === "everything" ? fixedDrawOf(pkg, []).list : readListHash(result);
+  const listHash = getShows(certificate) === "everything" ? toFixedDraw(pkg, []).list : readListHash(result);
   // Most certificates aren't of a draw, so pages load this on demand.
   const { verifyDraw } = await import("../draws/verify-draw.ts");
   return await verifyDraw({
@@ -262,7 +262,7 @@ function readListHash(result: Uint8Array): string {
   }
 }
 
-async function runAgain(
+async function rerun(
   certificate: Certificate,
   pkg: Package | undefined,
   { again, signal }: CheckCertificateOptions,

@@ -22,7 +22,7 @@ import type { Certificate, ShownPackage } from "./certificate.ts";
  */
 export async function openShown({ request, package: given }: Certificate): Promise<Package | undefined> {
   if (given === undefined) return undefined;
-  const shown = await withReadyProgram(given);
+  const shown = await restoreReadyProgram(given);
   const pkg =
     "parts" in shown
       ? openParts(request.contentHash, shown)
@@ -41,7 +41,7 @@ export async function openShown({ request, package: given }: Certificate): Promi
 }
 
 /** Fills in the program that is named by its hash. The content hash then says whether the job had it. */
-async function withReadyProgram(shown: ShownPackage): Promise<ShownPackage> {
+async function restoreReadyProgram(shown: ShownPackage): Promise<ShownPackage> {
   if (shown.ready === undefined) return shown;
   const ready = programOfHash(shown.ready);
   if (ready === undefined) {

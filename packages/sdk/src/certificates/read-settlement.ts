@@ -118,6 +118,6 @@ async function readPanel(
 }
 
 /** The providers whose answers made the quorum. */
-export function agreeingProviders(providers: readonly CertificateProvider[]): readonly CertificateProvider[] {
+export function getAgreeingProviders(providers: readonly CertificateProvider[]): readonly CertificateProvider[] {
   return providers.filter(({ role, verdict }) => role !== "shadow" && verdict === Verdict.Aligned);
 }

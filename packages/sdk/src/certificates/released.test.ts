@@ -23,7 +23,7 @@ const released = JSON.parse(
 const draw = parseCertificate(JSON.stringify(released.draw));
 
 /** Their chain is gone. This endpoint replays its responses about the job and the draw's note, but has no events. */
-function nodeFor({ resultKey, result, request }: Certificate): PublicClient {
+function createEndpoint({ resultKey, result, request }: Certificate): PublicClient {
   const { components } = getAbiItem({ abi: jobMarketAbi, name: "jobState" }).outputs[0];
   const zeros = Object.fromEntries(components.map(({ name, type }) => [name, type === "bool" ? false : 0]));
   const resultHash = resultHashOf(hexToBytes(resultKey), result).slice(0, 2 + 2 * 27);
@@ -47,7 +47,7 @@ function nodeFor({ resultKey, result, request }: Certificate): PublicClient {
 function check(text: string, again: boolean) {
   const certificate = parseCertificate(text);
   const { chainId, market } = certificate;
-  return checkCertificate(text, { accepts: { chainId, market }, client: nodeFor(certificate), again });
+  return checkCertificate(text, { accepts: { chainId, market }, client: createEndpoint(certificate), again });
 }
 
 test("accepts a released draw from its file and its link, and warns of other tries", async () => {

@@ -44,13 +44,13 @@ export function showPackage(
     const kept = ready === undefined ? files : new Map(files).set(manifest.program, empty);
     return { contentKey: hex(contentKey), bytes: encodePackage({ manifest, files: kept }), ...named };
   }
-  const { hashes, parts } = showParts(contentKey, pkg, programFiles(pkg));
+  const { hashes, parts } = showParts(contentKey, pkg, getProgramFiles(pkg));
   const isNamed = (name: string): boolean => ready !== undefined && name === manifest.program;
   return { hashes, parts: parts.map((part) => (isNamed(part.name) ? { ...part, bytes: empty } : part)), ...named };
 }
 
 /** The program, and modules that it may import. */
-function programFiles(pkg: Package): string[] {
+function getProgramFiles(pkg: Package): string[] {
   const own = new Map([...pkg.files].filter(([name]) => !Object.hasOwn(pkg.manifest.shared ?? {}, name)));
   const main = programFileOf({ ...pkg, files: own });
   const [ending = main] = /\.\w+$/.exec(main) ?? [];

@@ -3,7 +3,7 @@ import type { BatchOutput } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { requireSuccess, runLocally } from "../jobs/local-run.ts";
 import type { MapTask } from "../tasks/package-of-tasks.ts";
-import { fitTasks, readTried, reasonIn, sampleOf, trialOf } from "../tasks/trial.ts";
+import { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "../tasks/trial.ts";
 
 /** A task's result. `text` is its standard output, decoded as UTF-8. */
 export type TaskOutput =
@@ -35,13 +35,13 @@ export async function previewTasks(
   work: Package & { readonly tasks: readonly MapTask[] },
   { warn, signal }: { readonly warn: (message: string) => void; readonly signal: AbortSignal | undefined },
 ): Promise<number> {
-  const numbers = sampleOf(work.tasks);
+  const numbers = sampleTasks(work.tasks);
   const sample = numbers.map((number) => work.tasks[number] as MapTask);
-  const result = await runLocally(client, trialOf(work, sample), signal);
+  const result = await runLocally(client, buildTrialPackage(work, sample), signal);
   requireSuccess(result);
   if (result.kind !== "ok") throw previewFailed(result.kind === "report" ? result.detail : "");
-  const failures = readTried(result, numbers).flatMap(({ number, result: task, said }) =>
-    task.kind === "failed" ? `tasks[${number}] fails on this machine: ${reasonIn(said) || task.cause}` : [],
+  const failures = readTrialResults(result, numbers).flatMap(({ number, result: task, said }) =>
+    task.kind === "failed" ? `tasks[${number}] fails on this machine: ${findErrorLine(said) || task.cause}` : [],
   );
   if (failures.length === numbers.length) throw previewFailed(failures.join("\n"));
   for (const failure of failures) warn(failure);

@@ -4,10 +4,10 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CertifyOptions } from "../certificates/certify-job.ts";
-import { domainOf } from "../client.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { getMarketDomain } from "../client.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import { createJobClient, type JobClient } from "../jobs/client.ts";
-import { previewApart, previewOwn } from "../load/preview.ts";
+import { previewIsolated, previewOwn } from "../load/preview.ts";
 import type { Network } from "../network.ts";
 import { fileQueryStore } from "../queries/file-query-store.ts";
 import type { QueryClient } from "../queries/types.ts";
@@ -51,7 +51,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
   const client = await openJobClient(context);
   return {
     network: context.network,
-    address: accountOf(context.client).address,
+    address: requireAccount(context.client).address,
     directory: context.directory,
     client,
     queries: openQueryClient(context),
@@ -71,7 +71,9 @@ async function openJobClient(context: ConnectionContext): Promise<JobClient> {
       ? rpc.map((url) => viemBlockSource(url, { limits }))
       : [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
   const jobs =
-    trustPolicy.accept === "history" ? await readJobs({ domain: domainOf(client), sources, fromBlock, logger }) : [];
+    trustPolicy.accept === "history"
+      ? await readJobs({ domain: getMarketDomain(client), sources, fromBlock, logger })
+      : [];
   return createJobClient({
     client,
     relays,
@@ -82,7 +84,7 @@ async function openJobClient(context: ConnectionContext): Promise<JobClient> {
     }),
     runStore,
     trustPolicy,
-    history: buildHistory(jobs, trustPolicy, accountOf(client).address),
+    history: buildHistory(jobs, trustPolicy, requireAccount(client).address),
     sources,
     fromBlock,
     confirmations,
@@ -109,7 +111,7 @@ function openQueryClient({ client, network, directory, encryption, runStore, log
  */
 const referenceRun: PackageRunner = async (pkg, { signal = new AbortController().signal } = {}) => {
   try {
-    return await previewApart(pkg, signal);
+    return await previewIsolated(pkg, signal);
   } catch (cause) {
     if (!isQuorateError(cause, "ISOLATION_UNAVAILABLE")) throw cause;
     throw new FatalError(

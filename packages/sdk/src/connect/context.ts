@@ -13,9 +13,9 @@ import {
 } from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import * as z from "zod";
-import { domainOf, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import { fileRunStore } from "../jobs/file-run-store.ts";
 import type { RunStore } from "../jobs/run-store.ts";
 import type { Network } from "../network.ts";
@@ -115,7 +115,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   return {
     network,
     client: { ...client, sending: toSendingStore(fileRunStore({ directory: join(directory, "sending") })) },
-    relays: createRelayClient({ urls: network.relays, domain: domainOf(client), logger }),
+    relays: createRelayClient({ urls: network.relays, domain: getMarketDomain(client), logger }),
     token,
     trustPolicy,
     directory,
@@ -136,7 +136,7 @@ async function makeDirectory(
   // A restarted local chain has the same ID and addresses, but none of the earlier jobs.
   if (isLocalChain(chainId))
     parts.push((await read(client.public.getBlock({ blockNumber: BigInt(fromBlock) }))).hash.slice(2, 10));
-  const directory = resolve(root, parts.join("-"), accountOf(client).address.toLowerCase());
+  const directory = resolve(root, parts.join("-"), requireAccount(client).address.toLowerCase());
   try {
     await mkdir(directory, { recursive: true, mode: 0o700 });
   } catch (cause) {

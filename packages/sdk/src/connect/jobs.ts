@@ -2,7 +2,7 @@ import { isLocalChain } from "@quorate/chain";
 import { FatalError, type Package, programHashOf } from "@quorate/core";
 import { numberFromElsewhere, programOfHash } from "@quorate/programs";
 import { drawSeed } from "../draws/draw-seed.ts";
-import { fixedDrawOf } from "../draws/fixed-draw-of.ts";
+import { toFixedDraw } from "../draws/fixed-draw-of.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
 import { runBatch } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
@@ -14,8 +14,8 @@ import { runJob } from "../jobs/run-job.ts";
 import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/run-series.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import { loadProgram } from "../load/load-program.ts";
-import { findCautions } from "../load/package-files.ts";
-import { laterSettingsOf, withNumber } from "../load/rehearsal.ts";
+import { findSandboxWarnings } from "../load/package-files.ts";
+import { getSeedSettings, withDrawnSeed } from "../load/rehearsal.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits, withFormattedAmounts } from "./amounts.ts";
@@ -160,7 +160,7 @@ async function load(
   const warnings = [
     ...(pkg.notes ?? []),
     ...findGarbledTexts(pkg),
-    ...(await findCautions(pkg)),
+    ...(await findSandboxWarnings(pkg)),
     ...(hasTasks ? [] : findUnsetValues(pkg)),
     ...(ready && numberFromElsewhere(ready, pkg.manifest.args) !== undefined
       ? [
@@ -196,7 +196,7 @@ async function withSeed(
   const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
   const { seed, source } = await drawSeed(
     { ...client.client, agreement },
-    { ...draw, draw: fixedDrawOf(pkg, laterSettingsOf(pkg)), label, beaconRelays, confirmations, signal },
+    { ...draw, draw: toFixedDraw(pkg, getSeedSettings(pkg)), label, beaconRelays, confirmations, signal },
   );
-  return withNumber(pkg, { number: seed, source });
+  return withDrawnSeed(pkg, { number: seed, source });
 }

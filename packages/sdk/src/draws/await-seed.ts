@@ -17,7 +17,7 @@ export type Seed = { readonly seed: string; readonly source: SeedSource };
  * @throws RetryableError `BEACON_UNREACHABLE` when the round is overdue.
  */
 export async function awaitRound(
-  { public: node }: MarketClient,
+  { public: publicClient }: MarketClient,
   { id, beacon, seedTime }: { readonly id: DrawId; readonly beacon: Beacon; readonly seedTime: number },
   options: DrawOptions & { readonly beaconRelays: readonly string[] },
 ): Promise<Seed> {
@@ -26,7 +26,7 @@ export async function awaitRound(
   let dueSince: number | undefined;
   for (;;) {
     // A quiet chain makes no blocks, so its time alone may never get there.
-    const now = Math.max(Number((await read(node.getBlock())).timestamp), Math.floor(Date.now() / 1_000));
+    const now = Math.max(Number((await read(publicClient.getBlock())).timestamp), Math.floor(Date.now() / 1_000));
     const secondsLeft = Math.max(0, getRoundTime(beacon, round) - now);
     if (secondsLeft === 0) {
       dueSince ??= Date.now();
@@ -42,30 +42,32 @@ export async function awaitRound(
       }
     }
     onProgress?.({ step: "waiting", source: beacon.name, secondsLeft });
-    await pause(node.pollingInterval, signal);
+    await pause(publicClient.pollingInterval, signal);
   }
 }
 
 /** Waits for the first block at or after a time, and for its confirmations. */
 export async function awaitBlock(
-  { public: node, agreement = 2 }: MarketClient,
+  { public: publicClient, agreement = 2 }: MarketClient,
   { id, seedTime }: { readonly id: DrawId; readonly seedTime: number },
   { confirmations = 1, signal, onProgress }: DrawOptions,
 ): Promise<Seed> {
   const isLate = async (blockNumber: bigint): Promise<boolean> =>
-    blockNumber > 0n && (await read(node.getBlock({ blockNumber }))).timestamp >= seedTime;
+    blockNumber > 0n && (await read(publicClient.getBlock({ blockNumber }))).timestamp >= seedTime;
   for (;;) {
-    const head = await read(node.getBlock());
+    const head = await read(publicClient.getBlock());
     let late = head.number + 1n - BigInt(confirmations);
     if (await isLate(late)) {
       // It's usually recent, and endpoints forget old blocks: search backward in growing steps, then bisect.
       let step = 1n;
       for (; await isLate(late - step); step *= 2n) late -= step;
       for (step /= 2n; step > 0n; step /= 2n) if (await isLate(late - step)) late -= step;
-      const { value } = await read(askNodes(node, (reader) => reader.getBlock({ blockNumber: late }), { agreement }));
+      const { value } = await read(
+        askNodes(publicClient, (reader) => reader.getBlock({ blockNumber: late }), { agreement }),
+      );
       return { seed: value.hash, source: { id, block: late } };
     }
     onProgress?.({ step: "waiting", source: "block", secondsLeft: Math.max(0, seedTime - Number(head.timestamp)) });
-    await pause(node.pollingInterval, signal);
+    await pause(publicClient.pollingInterval, signal);
   }
 }

@@ -42,15 +42,15 @@ export type CheckDrawParameters = {
 /**
  * Verifies on chain that a draw's list, program and settings were locked before anyone could know its seed.
  *
- * @param node With a `fallback` transport, its RPC endpoints must agree.
+ * @param publicClient With a `fallback` transport, its RPC endpoints must agree.
  * @throws FatalError `DRAW_REFUSED` if someone could have chosen the winners; RetryableError `NODE_UNREACHABLE`,
  *   `NODE_REFUSED`.
  */
 export async function checkDraw(
-  node: PublicClient,
+  publicClient: PublicClient,
   { drawn: { source, from }, draw, requester, chainId, seedName }: CheckDrawParameters,
 ): Promise<void> {
-  const { value } = await askNodes(node, async (reader) => {
+  const { value } = await askNodes(publicClient, async (reader) => {
     const [fixed, decides] = await Promise.all([
       reader.getTransaction({ hash: source.note }),
       reader.getBlock({ blockNumber: source.block }),

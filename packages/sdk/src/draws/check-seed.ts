@@ -3,7 +3,7 @@ import { programOfHash } from "@quorate/programs";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { checkDraw, drawnByBlock } from "./check-draw.ts";
-import { fixedDrawOf } from "./fixed-draw-of.ts";
+import { toFixedDraw } from "./fixed-draw-of.ts";
 import { verifyDraw } from "./verify-draw.ts";
 
 /**
@@ -16,16 +16,16 @@ import { verifyDraw } from "./verify-draw.ts";
  * @throws FatalError `DRAW_REFUSED`; RetryableError `NODE_REFUSED`, `NODE_UNREACHABLE`.
  */
 export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {
-  const { public: node, chainId } = client;
+  const { public: publicClient, chainId } = client;
   const { args } = pkg.manifest;
   const program = programOfHash(programHashOf(pkg));
   if (program?.options.some(({ comesLater }) => comesLater !== undefined) !== true) {
     const drawn = drawnByBlock(args);
-    if (drawn !== undefined) await checkDraw(node, { drawn, draw: fixedDrawOf(pkg, []), requester, chainId });
+    if (drawn !== undefined) await checkDraw(publicClient, { drawn, draw: toFixedDraw(pkg, []), requester, chainId });
     return;
   }
-  const listHash = fixedDrawOf(pkg, []).list;
-  const { state, words } = await verifyDraw({ program, args, listHash, requester, chainId, client: node });
+  const listHash = toFixedDraw(pkg, []).list;
+  const { state, words } = await verifyDraw({ program, args, listHash, requester, chainId, client: publicClient });
   if (state === "refused") throw new FatalError("DRAW_REFUSED", `${words} Nothing was paid.`);
   if (state === "unknown") throw new RetryableError("NODE_REFUSED", `${words} Nothing was paid.`);
 }

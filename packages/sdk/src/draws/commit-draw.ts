@@ -4,7 +4,7 @@ import { FatalError, RetryableError } from "@quorate/core";
 import type { DrawId, FixedDraw } from "@quorate/programs";
 import { encodeFunctionData } from "viem";
 import type { MarketClient } from "../client.ts";
-import { accountOf, sendCall } from "../internal/send-call.ts";
+import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { untilMined } from "../internal/until-mined.ts";
 import { type Beacon, getBeacons } from "./beacons.ts";
 import { deployDrawRegistry } from "./deploy-draw-registry.ts";
@@ -35,10 +35,10 @@ export async function commitDraw(
   const { signal, timeoutMs, onProgress } = options;
   const waiting = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
   const find = async (): Promise<Committed | undefined> => {
-    const found = await readCommitment(client.public, accountOf(client).address, id, client.agreement);
+    const found = await readCommitment(client.public, requireAccount(client).address, id, client.agreement);
     if (found === undefined) return undefined;
     const beacon = getBeacons(client.chainId).find(({ name }) => getDrawDigest(draw, name) === found.digest);
-    if (beacon === undefined && getDrawDigest(draw, "block") !== found.digest) throw lockedOtherwise(id, found);
+    if (beacon === undefined && getDrawDigest(draw, "block") !== found.digest) throw drawConflict(id, found);
     return { ...found, beacon, isNew: false };
   };
   // A pending transaction from a closed tab may be this same commitment.
@@ -93,7 +93,7 @@ async function chooseBeacon(
   );
 }
 
-function lockedOtherwise(id: DrawId, { committedAt }: Commitment): FatalError {
+function drawConflict(id: DrawId, { committedAt }: Commitment): FatalError {
   const time = `${new Date(committedAt * 1_000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return new FatalError(
     "DRAW_FIXED",

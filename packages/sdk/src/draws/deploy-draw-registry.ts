@@ -31,7 +31,7 @@ export async function deployDrawRegistry(client: MarketClient, options: WriteOpt
   const hasCode = async (address: Address): Promise<boolean> =>
     (await read(client.public.getCode({ address }))) !== undefined;
   if (await hasCode(DRAW_REGISTRY)) return false;
-  if (!(await hasCode(CREATE2_PROXY)) && !(isLocalChain(client.chainId) && (await placeProxy(client.public)))) {
+  if (!(await hasCode(CREATE2_PROXY)) && !(isLocalChain(client.chainId) && (await installProxy(client.public)))) {
     throw new FatalError(
       "DRAW_REGISTRY_MISSING",
       `Chain ${client.chainId} has no draw registry, and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. Ask the chain's operator to add the proxy.`,
@@ -49,7 +49,7 @@ export async function deployDrawRegistry(client: MarketClient, options: WriteOpt
 }
 
 /** Hardhat's chain starts without the proxy. */
-function placeProxy(client: PublicClient): Promise<boolean> {
+function installProxy(client: PublicClient): Promise<boolean> {
   return client.request({ method: "hardhat_setCode", params: [CREATE2_PROXY, PROXY_CODE] } as never).then(
     () => true,
     () => false,

@@ -5,13 +5,13 @@ import * as z from "zod";
 import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { findReceipt } from "../internal/find-receipt.ts";
-import { finishSent } from "../internal/finish-sent.ts";
-import { minedUnder } from "../internal/is-replaced.ts";
+import { resolvePending } from "../internal/finish-sent.ts";
+import { findMinedByNonce } from "../internal/is-replaced.ts";
 import { sendJournaled } from "../internal/pay-and-send.ts";
 import { read } from "../internal/read.ts";
-import { accountOf, NOTE_ADDRESS } from "../internal/send-call.ts";
+import { NOTE_ADDRESS, requireAccount } from "../internal/send-call.ts";
 import type { SendProgress } from "../internal/send-journal.ts";
-import { ledgerOf } from "../internal/turn.ts";
+import { locateJournal } from "../internal/turn.ts";
 import { untilMined } from "../internal/until-mined.ts";
 import type { SendingStore } from "../sending-store.ts";
 
@@ -74,7 +74,7 @@ const noteSchema = z.object({
 });
 
 /** How many of the account's later transactions to search for a note that the wallet never confirmed. */
-const MOST_LOOKED_THROUGH = 32;
+const MAX_SCANNED_TRANSACTIONS = 32;
 
 /**
  * Locks a draw on chain before anyone can know its seed, which {@link readDraw} then reads. A list gets exactly one
@@ -90,7 +90,7 @@ export async function fixDraw(
   client: MarketClient,
   { draw, name = "", signal, timeoutMs, nothingIsPending }: FixDrawParameters,
 ): Promise<FixDrawReturnType> {
-  const { address } = accountOf(client);
+  const { address } = requireAccount(client);
   const { store, memory } = await locate(client, draw.list, name);
   const text = drawNote(draw);
   const work = async (): Promise<FixDrawReturnType> => {
@@ -116,13 +116,13 @@ export async function fixDraw(
       // The wallet's response was lost, so any pending transaction of the account could be the note.
       if (known.progress.askedWalletAt !== undefined) await untilMined(client, sender);
       const note =
-        (await stillMined(client, known)) ??
+        (await isStillMined(client, known)) ??
         (await findNote(client, address, known)) ??
-        (await finishSent(sender, "note"))?.hash ??
+        (await resolvePending(sender, "note"))?.hash ??
         (await findNote(client, address, known));
       if (note !== undefined) {
         await keep({ ...known, mined: note });
-        if (known.text !== text) throw fixedOtherwise(known.text);
+        if (known.text !== text) throw drawConflict(known.text);
         return { note, isNew: false };
       }
     }
@@ -159,25 +159,25 @@ async function locate(
   list: string,
   name: string,
 ): Promise<{ readonly store: SendingStore; readonly memory: string }> {
-  const { store, account } = await ledgerOf(client, accountOf(client).address);
+  const { store, account } = await locateJournal(client, requireAccount(client).address);
   return { store, memory: `draw-${account}-${sha256(stringToHex(`${list} ${name}`)).slice(2, 34)}` };
 }
 
-async function stillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {
+async function isStillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {
   return mined === undefined ? undefined : (await findReceipt(client, mined))?.transactionHash;
 }
 
 /** Finds a mined note that the wallet never reported, or that it replaced with a higher fee. */
 async function findNote(client: MarketClient, from: Address, { text, since }: Note): Promise<Hex | undefined> {
   const next = await read(client.public.getTransactionCount({ address: from, blockTag: "latest" }));
-  for (let nonce = since; nonce < Math.min(next, since + MOST_LOOKED_THROUGH); nonce++) {
-    const mined = await minedUnder(client, from, nonce);
+  for (let nonce = since; nonce < Math.min(next, since + MAX_SCANNED_TRANSACTIONS); nonce++) {
+    const mined = await findMinedByNonce(client, from, nonce);
     if (mined?.input === stringToHex(text)) return mined.hash;
   }
   return undefined;
 }
 
-function fixedOtherwise(text: string): FatalError {
+function drawConflict(text: string): FatalError {
   const settings = text.split("\n").slice(3, -1).join(" ");
   return new FatalError(
     "DRAW_FIXED",

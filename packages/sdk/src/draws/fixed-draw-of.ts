@@ -8,7 +8,7 @@ import { sha256 } from "viem";
  * @param pkg The draw, with or without its seed.
  * @param later The names of the settings that are only known after the list is locked.
  */
-export function fixedDrawOf(pkg: Package, later: readonly string[]): FixedDraw {
+export function toFixedDraw(pkg: Package, later: readonly string[]): FixedDraw {
   const { manifest, files } = pkg;
   const program = programFileOf(pkg);
   const [list = new Uint8Array()] = [...files].flatMap(([name, bytes]) => (name === program ? [] : [bytes]));
@@ -18,3 +18,6 @@ export function fixedDrawOf(pkg: Package, later: readonly string[]): FixedDraw {
     settings: manifest.args.filter((arg) => !later.some((name) => arg.startsWith(`${name}=`))),
   };
 }
+
+/** @deprecated Use {@link toFixedDraw}. */
+export const fixedDrawOf: typeof toFixedDraw = toFixedDraw;

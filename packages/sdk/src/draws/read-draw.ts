@@ -43,17 +43,17 @@ export async function readDraw(
   client: MarketClient,
   { note, confirmations = 1, signal, onWait }: ReadDrawParameters,
 ): Promise<ReadDrawReturnType> {
-  const { public: node, chainId, agreement } = client;
+  const { public: publicClient, chainId, agreement } = client;
   for (;;) {
     signal?.throwIfAborted();
     // Look it up each time, because a reorg may have moved it.
     const fixedAt = (await findReceipt(client, note))?.blockNumber;
     const block = fixedAt === undefined ? undefined : fixedAt + DRAW_LATER;
-    const head = await read(node.getBlockNumber({ cacheTime: 0 }));
+    const head = await read(publicClient.getBlockNumber({ cacheTime: 0 }));
     if (block !== undefined && head + 1n >= block + BigInt(confirmations)) {
       const { value } = await read(
         askNodes(
-          node,
+          publicClient,
           (reader) => reader.getBlock({ blockNumber: block }),
           agreement === undefined ? {} : { agreement },
         ),
@@ -61,6 +61,6 @@ export async function readDraw(
       return { number: value.hash, source: drawSource({ chainId, block, note }), block };
     }
     onWait?.(block);
-    await pause(node.pollingInterval, signal);
+    await pause(publicClient.pollingInterval, signal);
   }
 }

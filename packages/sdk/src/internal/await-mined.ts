@@ -5,25 +5,25 @@ import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { outbid } from "./outbid.ts";
-import { revertOf } from "./revert-of.ts";
-import { findOutgoing, type Outgoing, settleOutgoing, type Turn, takeTurn } from "./turn.ts";
+import { bumpFee } from "./outbid.ts";
+import { findRevertReason } from "./revert-of.ts";
+import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./turn.ts";
 
 /** The default for `timeoutMs`. */
 export const RECEIPT_TIMEOUT_MS = 180_000;
 
 /** How old a signature has to be before its fees are compared with current ones. */
-const OUTBID_AFTER_MS = 30_000;
+const FEE_BUMP_AFTER_MS = 30_000;
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
-const LOOKS = 5;
+const MAX_POLLS = 5;
 
 /** Options of {@link awaitMined}. */
 export type AwaitMinedOptions = WriteOptions & {
   /** Used to find the revert reason. */
   readonly call?: CallOrCreation | undefined;
   /** The account's nonce lock, if the caller holds it. */
-  readonly turn?: Turn | undefined;
+  readonly lock?: NonceLock | undefined;
 };
 
 /**
@@ -36,52 +36,52 @@ export type AwaitMinedOptions = WriteOptions & {
 export async function awaitMined(
   client: MarketClient,
   account: LocalAccount,
-  outgoing: Outgoing,
+  outgoing: PendingTransaction,
   options: AwaitMinedOptions,
 ): Promise<WriteResult> {
-  const { signal, turn, confirmations = 1, timeoutMs = RECEIPT_TIMEOUT_MS } = options;
+  const { signal, lock, confirmations = 1, timeoutMs = RECEIPT_TIMEOUT_MS } = options;
   const { address } = account;
   const { nonce } = outgoing;
-  const patienceMs = client.outbidAfterMs ?? OUTBID_AFTER_MS;
+  const bumpAfterMs = client.outbidAfterMs ?? FEE_BUMP_AFTER_MS;
   const until = performance.now() + timeoutMs;
   const hashes = new Set(outgoing.versions.map((raw) => keccak256(raw)));
   // An old signature may be far too cheap, so don't wait before bumping it.
-  let pushAt = performance.now() + (isOlderThan(outgoing, patienceMs) ? 0 : patienceMs / 2);
+  let pushAt = performance.now() + (isOlderThan(outgoing, bumpAfterMs) ? 0 : bumpAfterMs / 2);
   let pushing: Promise<void> | undefined;
-  let tooDear = false;
+  let isTooExpensive = false;
   let used = 0;
   const done = new AbortController();
-  const push = async (own: Turn): Promise<void> => {
+  const push = async (own: NonceLock): Promise<void> => {
     // Don't use the lock's cached nonces: it may have been held for several blocks.
     const mined = await client.public.getTransactionCount({ address, blockTag: "latest" });
     for (const each of own.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce)) {
-      const isNext = each.nonce === mined && isOlderThan(each, patienceMs);
-      const end = isNext ? await outbid(client, account, own, each, each.nonce === nonce ? options : {}) : "enough";
-      if (each.nonce === nonce) tooDear = end === "too dear";
-      if (end !== "sent") await sendAgain(client, each);
+      const isNext = each.nonce === mined && isOlderThan(each, bumpAfterMs);
+      const end = isNext ? await bumpFee(client, account, own, each, each.nonce === nonce ? options : {}) : "enough";
+      if (each.nonce === nonce) isTooExpensive = end === "too expensive";
+      if (end !== "sent") await rebroadcast(client, each);
     }
   };
   try {
     for (;;) {
       signal?.throwIfAborted();
-      const found = await look(client, address, nonce, hashes);
-      if (found?.receipt !== undefined && (await isDeep(client, found.receipt, confirmations))) {
+      const found = await poll(client, address, nonce, hashes);
+      if (found?.receipt !== undefined && (await isConfirmed(client, found.receipt, confirmations))) {
         const { receipt } = found;
         // A full disk doesn't undo a mined transaction, and the chain will report it again next time.
-        const settling = (turn?.settle(nonce) ?? settleOutgoing(client, address, nonce)).catch(() => {});
-        if (turn !== undefined) await settling;
-        if (receipt.status === "reverted") throw await revertOf(client, receipt, options.call, address);
+        const settling = (lock?.settle(nonce) ?? removeMined(client, address, nonce)).catch(() => {});
+        if (lock !== undefined) await settling;
+        if (receipt.status === "reverted") throw await findRevertReason(client, receipt, options.call, address);
         return { hash: receipt.transactionHash, receipt };
       }
       used = found?.isUsed === true ? used + 1 : 0;
-      if (used > 0 && used % LOOKS === 0 && (await isReplaced(client, address, nonce, [...hashes])) === true) {
+      if (used > 0 && used % MAX_POLLS === 0 && (await isReplaced(client, address, nonce, [...hashes])) === true) {
         throw replaced(hashes, address, nonce);
       }
-      if (performance.now() > until) throw unseen(hashes, tooDear);
+      if (performance.now() > until) throw receiptTimeout(hashes, isTooExpensive);
       if (performance.now() >= pushAt && pushing === undefined) {
-        pushAt = performance.now() + patienceMs / 2;
+        pushAt = performance.now() + bumpAfterMs / 2;
         // In the background, because the lock's holder may be waiting for a block, and this receipt may arrive first.
-        pushing = (turn === undefined ? takeTurn(client, address, push, done.signal) : push(turn))
+        pushing = (lock === undefined ? withNonceLock(client, address, push, done.signal) : push(lock))
           .catch(() => {})
           .finally(() => {
             pushing = undefined;
@@ -96,7 +96,7 @@ export async function awaitMined(
   }
 }
 
-function isOlderThan({ signedAt }: Outgoing, ms: number): boolean {
+function isOlderThan({ signedAt }: PendingTransaction, ms: number): boolean {
   const age = Date.now() - signedAt;
   // If the clock was set back, don't stall until it catches up.
   return age >= ms || age < 0;
@@ -105,7 +105,7 @@ function isOlderThan({ signedAt }: Outgoing, ms: number): boolean {
 /**
  * Polls for any version's receipt, and for whether the nonce is used. Undefined if the RPC endpoint doesn't respond.
  */
-async function look(
+async function poll(
   client: MarketClient,
   address: Address,
   nonce: number,
@@ -113,7 +113,7 @@ async function look(
 ): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
   try {
     // A caller that waited for a later transaction of the account may have bumped this one's fee.
-    for (const raw of (await findOutgoing(client, address, nonce))?.versions ?? []) hashes.add(keccak256(raw));
+    for (const raw of (await findPending(client, address, nonce))?.versions ?? []) hashes.add(keccak256(raw));
     for (const hash of [...hashes].reverse()) {
       const receipt = await findReceipt(client, hash);
       if (receipt !== undefined) return { receipt, isUsed: true };
@@ -124,7 +124,7 @@ async function look(
   }
 }
 
-async function isDeep(
+async function isConfirmed(
   client: MarketClient,
   { blockNumber }: TransactionReceipt,
   confirmations: number,
@@ -137,7 +137,7 @@ async function isDeep(
   }
 }
 
-async function sendAgain(client: MarketClient, { versions }: Outgoing): Promise<void> {
+async function rebroadcast(client: MarketClient, { versions }: PendingTransaction): Promise<void> {
   const raw = versions.at(-1) as Hex;
   try {
     await broadcast(client, raw, keccak256(raw));
@@ -154,9 +154,9 @@ function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): Re
   );
 }
 
-function unseen(hashes: ReadonlySet<Hex>, tooDear: boolean): RetryableError {
+function receiptTimeout(hashes: ReadonlySet<Hex>, isTooExpensive: boolean): RetryableError {
   const hash = [...hashes].at(-1) as Hex;
-  const why = tooDear
+  const why = isTooExpensive
     ? "Gas costs more than your limit now. Wait until it's cheaper, or raise the limit (`maxFeePerGas`, quorate network add NAME --max-fee GWEI)."
     : "It may still be mined.";
   return new RetryableError(

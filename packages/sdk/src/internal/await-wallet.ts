@@ -5,10 +5,10 @@ import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { revertOf } from "./revert-of.ts";
+import { findRevertReason } from "./revert-of.ts";
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
-const LOOKS = 5;
+const MAX_POLLS = 5;
 
 /** A transaction that a wallet signed and sent in one step. */
 export type WalletTransaction = {
@@ -19,9 +19,9 @@ export type WalletTransaction = {
 };
 
 /** A callback for the nonce that a wallet chose. */
-export type NumberOptions = {
+export type NonceOptions = {
   /** Called with the nonce once an RPC endpoint has the transaction. */
-  readonly onNumbered?: ((nonce: number) => Promise<void>) | undefined;
+  readonly onNonce?: ((nonce: number) => Promise<void>) | undefined;
 };
 
 /**
@@ -33,11 +33,11 @@ export type NumberOptions = {
 export async function awaitWallet(
   client: MarketClient,
   sent: WalletTransaction,
-  options: WriteOptions & NumberOptions & { readonly call?: CallOrCreation } = {},
+  options: WriteOptions & NonceOptions & { readonly call?: CallOrCreation } = {},
 ): Promise<WriteResult> {
   const done = new AbortController();
   const signal = options.signal === undefined ? done.signal : AbortSignal.any([options.signal, done.signal]);
-  const watching = watch(client, sent, signal, options.onNumbered);
+  const watching = watch(client, sent, signal, options.onNonce);
   try {
     return await Promise.race([
       awaitReceipt(client, sent.hash, { ...options, signal, from: sent.from }),
@@ -58,18 +58,18 @@ async function watch(
   client: MarketClient,
   { hash, from, nonce: known }: WalletTransaction,
   signal: AbortSignal,
-  onNumbered: NumberOptions["onNumbered"],
+  onNonce: NonceOptions["onNonce"],
 ): Promise<RetryableError | undefined> {
   let nonce = known;
   for (let used = 0; ; ) {
     try {
       if (nonce === undefined) {
         ({ nonce } = await client.public.getTransaction({ hash }));
-        await onNumbered?.(nonce);
+        await onNonce?.(nonce);
       }
       const isUsed = (await client.public.getTransactionCount({ address: from, blockTag: "latest" })) > nonce;
       used = isUsed && (await findReceipt(client, hash)) === undefined ? used + 1 : 0;
-      if (used > 0 && used % LOOKS === 0 && (await isReplaced(client, from, nonce, [hash])) === true) break;
+      if (used > 0 && used % MAX_POLLS === 0 && (await isReplaced(client, from, nonce, [hash])) === true) break;
     } catch {
       // The RPC endpoint is down, or doesn't have the transaction yet.
       used = 0;
@@ -127,6 +127,6 @@ export async function awaitReceipt(
       { details: { hash, replacement: receipt.transactionHash } },
     );
   }
-  if (receipt.status === "reverted") throw await revertOf(client, receipt, options.call, options.from);
+  if (receipt.status === "reverted") throw await findRevertReason(client, receipt, options.call, options.from);
   return { hash: receipt.transactionHash, receipt };
 }

@@ -2,7 +2,7 @@ import { judgeBroadcast } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
 import type { MarketClient } from "../client.ts";
-import { gasMissing } from "../errors.ts";
+import { insufficientGas } from "../errors.ts";
 
 /**
  * Broadcasts a signed transaction. Safe to repeat. A missing response isn't an error, because the receipt decides.
@@ -16,29 +16,29 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
   } catch (cause) {
     const verdict = judgeBroadcast(cause);
     // An internal error isn't a rejection either: the endpoint may have forwarded the transaction.
-    if (!answeredByNode(cause) || verdict === "known" || (verdict === "unknown" && hasFailed(cause))) return;
+    if (!isRpcResponse(cause) || verdict === "known" || (verdict === "unknown" && isInternalError(cause))) return;
     // An endpoint that has just mined it also says "nonce too low", and the next server behind the same URL may not
     // know yet.
-    for (let look = verdict === "nonce-too-low" ? LOOKS : 1; look > 0; look--) {
+    for (let poll = verdict === "nonce-too-low" ? MAX_POLLS : 1; poll > 0; poll--) {
       if (await isKnown(client, hash)) return;
-      if (look > 1) await pause(Math.min(client.public.pollingInterval, LOOK_MS));
+      if (poll > 1) await pause(Math.min(client.public.pollingInterval, MAX_POLL_INTERVAL_MS));
     }
-    if (verdict === "insufficient-funds") throw gasMissing(cause);
+    if (verdict === "insufficient-funds") throw insufficientGas(cause);
     throw new RetryableError(
       "TRANSACTION_REJECTED",
-      `The node refused transaction ${hash}: ${shortMessageOf(cause)}. Nothing was sent. ${CURES[verdict] ?? "Try again, or use another node."}`,
+      `The node refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ${REMEDIES[verdict] ?? "Try again, or use another node."}`,
       { cause, details: { hash } },
     );
   }
 }
 
 /** How often to poll for a transaction whose nonce is used. */
-const LOOKS = 10;
+const MAX_POLLS = 10;
 
 /** The longest pause between those polls. */
-const LOOK_MS = 1_000;
+const MAX_POLL_INTERVAL_MS = 1_000;
 
-const CURES: Readonly<Record<string, string>> = {
+const REMEDIES: Readonly<Record<string, string>> = {
   "nonce-too-low": "Another transaction of this account was faster, perhaps from another computer. Try again.",
   underpriced:
     "Either gas costs more now, or another transaction of this account is waiting, perhaps from another computer. Try again in a minute.",
@@ -56,16 +56,16 @@ export async function isKnown(client: MarketClient, hash: Hex): Promise<boolean>
 }
 
 /** A JSON-RPC error with a code is a response. A timeout or a broken connection isn't. */
-function answeredByNode(error: unknown): boolean {
-  return rpcErrorIn(error) !== undefined;
+function isRpcResponse(error: unknown): boolean {
+  return findRpcError(error) !== undefined;
 }
 
 /** JSON-RPC's "internal error" says nothing about the transaction. */
-function hasFailed(error: unknown): boolean {
-  return rpcErrorIn(error)?.code === -32_603;
+function isInternalError(error: unknown): boolean {
+  return findRpcError(error)?.code === -32_603;
 }
 
-function rpcErrorIn(error: unknown): RpcRequestError | undefined {
+function findRpcError(error: unknown): RpcRequestError | undefined {
   const found =
     error instanceof BaseError
       ? error.walk((cause) => cause instanceof BaseError && cause.name === "RpcRequestError")
@@ -74,7 +74,7 @@ function rpcErrorIn(error: unknown): RpcRequestError | undefined {
 }
 
 /** A one-line summary of an error. */
-export function shortMessageOf(error: unknown): string {
+export function getShortMessage(error: unknown): string {
   const words =
     error instanceof BaseError ? error.details || error.shortMessage : String(Object(error).message ?? error);
   // Wallets forward their RPC endpoint's message, followed by the whole transaction.

@@ -4,17 +4,17 @@ import type { MarketClient } from "../client.ts";
 import { ContractRefused } from "../errors.ts";
 import { awaitMined } from "./await-mined.ts";
 import { read } from "./read.ts";
-import { accountOf } from "./send-call.ts";
-import { type Turn, takeTurn } from "./turn.ts";
+import { requireAccount } from "./send-call.ts";
+import { type NonceLock, withNonceLock } from "./turn.ts";
 
 /** How often to try a payment whose balances changed before it was sent. */
-const TRIES = 4;
+const MAX_ATTEMPTS = 4;
 
 /** How often to poll a wallet's account for pending transactions. */
-const LOOKS = 10;
+const MAX_POLLS = 10;
 
 /** Errors that mean a payment was based on stale balances. */
-const OUTDATED: ReadonlySet<string> = new Set(["INSUFFICIENT_FREE_BALANCE", "TOKEN_ALLOWANCE_TOO_LOW"]);
+const STALE_BALANCE_CODES: ReadonlySet<string> = new Set(["INSUFFICIENT_FREE_BALANCE", "TOKEN_ALLOWANCE_TOO_LOW"]);
 
 /**
  * Runs a payment under the account's nonce lock, so that no other payment spends the same balance. It retries with
@@ -23,20 +23,20 @@ const OUTDATED: ReadonlySet<string> = new Set(["INSUFFICIENT_FREE_BALANCE", "TOK
  * @param pay Reads balances, signs and sends. The function that it returns is awaited after the lock is released.
  * @throws Errors of `pay`; RetryableError `ACCOUNT_BUSY` if the balances keep changing.
  */
-export async function inCountingTurn<T>(
+export async function withBalanceLock<T>(
   client: MarketClient,
   options: Pick<WriteOptions, "signal">,
-  pay: (turn: Turn) => Promise<{ mined(): Promise<T> }>,
+  pay: (lock: NonceLock) => Promise<{ mined(): Promise<T> }>,
 ): Promise<T> {
-  const { address, type } = accountOf(client);
+  const { address, type } = requireAccount(client);
   for (let attempt = 1; ; attempt++) {
     try {
-      return await (await takeTurn(client, address, pay, options.signal)).mined();
+      return await (await withNonceLock(client, address, pay, options.signal)).mined();
     } catch (error) {
-      if (!(error instanceof ContractRefused) || !OUTDATED.has(error.code)) throw error;
+      if (!(error instanceof ContractRefused) || !STALE_BALANCE_CODES.has(error.code)) throw error;
       // A retry would prompt the wallet again, and a mined transaction has cost gas, so leave that decision to the
       // user.
-      if (type !== "local" || attempt === TRIES || error.details?.hash !== undefined) throw busy(address, error);
+      if (type !== "local" || attempt === MAX_ATTEMPTS || error.details?.hash !== undefined) throw busy(address, error);
       await pause(client.public.pollingInterval, options.signal);
     }
   }
@@ -57,22 +57,22 @@ function busy(address: string, cause: QuorateError): RetryableError {
  */
 export async function drain(
   client: MarketClient,
-  turn: Turn,
+  lock: NonceLock,
   options: Pick<WriteOptions, "signal" | "timeoutMs">,
 ): Promise<void> {
-  const account = accountOf(client);
+  const account = requireAccount(client);
   if (account.type !== "local") {
     // A wallet's pending transactions are its owner's business. After a few polls, go ahead and let the chain decide.
-    for (let look = 1; look < LOOKS && (await isWaiting(client)); look++) {
+    for (let poll = 1; poll < MAX_POLLS && (await hasPendingTransaction(client)); poll++) {
       await pause(client.public.pollingInterval, options.signal);
     }
     return;
   }
   const { signal, timeoutMs } = options;
-  for (const outgoing of turn.pending) {
+  for (const outgoing of lock.pending) {
     try {
       await awaitMined(client, account, outgoing, {
-        turn,
+        lock,
         ...(signal === undefined ? {} : { signal }),
         ...(timeoutMs === undefined ? {} : { timeoutMs }),
       });
@@ -84,8 +84,8 @@ export async function drain(
 }
 
 /** Whether the account has a pending transaction. */
-export async function isWaiting(client: MarketClient): Promise<boolean> {
-  const { address } = accountOf(client);
+export async function hasPendingTransaction(client: MarketClient): Promise<boolean> {
+  const { address } = requireAccount(client);
   const [mined, known] = await read(
     Promise.all([
       client.public.getTransactionCount({ address, blockTag: "latest" }),

@@ -1,6 +1,6 @@
 import type { FailureCause } from "@quorate/core";
 
-const WORDS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, string>> = {
+const DESCRIPTIONS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, string>> = {
   Trap: "it crashed",
   FuelExhausted: "it needs more time, or never ends",
   MemoryExceeded: "it needs more memory",
@@ -9,6 +9,6 @@ const WORDS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, 
 };
 
 /** Describes why a program failed. */
-export function failureWords(cause: keyof typeof FailureCause, exitCode: number): string {
-  return cause === "NonZeroExit" ? `exit code ${exitCode}` : WORDS[cause];
+export function describeFailure(cause: keyof typeof FailureCause, exitCode: number): string {
+  return cause === "NonZeroExit" ? `exit code ${exitCode}` : DESCRIPTIONS[cause];
 }

@@ -9,22 +9,22 @@ const MAX_FEE_PER_GAS = 200_000_000_000n;
 /**
  * On an unknown chain, a suggested tip up to this many wei is accepted. A higher one must be below the rest of the fee.
  */
-const MODEST_TIP = 2_000_000_000n;
+const REASONABLE_TIP = 2_000_000_000n;
 
 /** The maximum fee per gas that a client signs, in wei. */
-export function feeLimitOf({ maxFeePerGas, chainId }: Pick<MarketClient, "maxFeePerGas" | "chainId">): bigint {
+export function getFeeLimit({ maxFeePerGas, chainId }: Pick<MarketClient, "maxFeePerGas" | "chainId">): bigint {
   const chain = chainOf(chainId);
   return maxFeePerGas ?? (chain === undefined ? MAX_FEE_PER_GAS : parseGwei(String(chain.maxFeeGwei)));
 }
 
 /** The highest suggested tip that is accepted without question, in wei. Some chains have a minimum tip. */
-export function modestTipOf({ chainId }: Pick<MarketClient, "chainId">): bigint {
+export function getReasonableTip({ chainId }: Pick<MarketClient, "chainId">): bigint {
   const chain = chainOf(chainId);
-  return chain === undefined ? MODEST_TIP : parseGwei(String(chain.modestTipGwei));
+  return chain === undefined ? REASONABLE_TIP : parseGwei(String(chain.modestTipGwei));
 }
 
 /** The chain's minimum tip in wei, if it's known. */
-export function leastTipOf({ chainId }: Pick<MarketClient, "chainId">): bigint {
+export function getMinTip({ chainId }: Pick<MarketClient, "chainId">): bigint {
   return parseGwei(String(chainOf(chainId)?.leastTipGwei ?? 0));
 }
 
@@ -44,22 +44,22 @@ export type PlannedFees = {
  * @throws `FEE_ABOVE_LIMIT`, before anything is signed.
  */
 export function limitFees<Planned extends PlannedFees>(client: MarketClient, planned: Planned): Planned {
-  const limit = feeLimitOf(client);
-  const modest = modestTipOf(client);
+  const limit = getFeeLimit(client);
+  const modest = getReasonableTip(client);
   const { gas, maxFeePerGas, maxPriorityFeePerGas: suggested = 0n, gasPrice } = planned;
   const rest = (maxFeePerGas ?? 0n) - suggested;
   const ceiling = rest > modest ? rest : modest;
-  const least = leastTipOf(client);
+  const min = getMinTip(client);
   let tip = suggested > ceiling ? ceiling : suggested;
   // An endpoint may suggest less than its own minimum.
-  if (tip < least) tip = least;
-  const most = gasPrice ?? rest + tip;
-  if (most > limit) {
+  if (tip < min) tip = min;
+  const max = gasPrice ?? rest + tip;
+  if (max > limit) {
     throw new FatalError(
       "FEE_ABOVE_LIMIT",
-      `The node asks for ${formatGwei(most)} gwei per unit of gas, up to ${formatGasMoney(client.chainId, most * gas)} for this transaction. Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another node. If gas really costs that much, wait, or raise \`maxFeePerGas\` of the client (quorate network add NAME --max-fee GWEI).`,
-      { details: { maxFeePerGas: most.toString(), limit: limit.toString(), gas: gas.toString() } },
+      `The node asks for ${formatGwei(max)} gwei per unit of gas, up to ${formatGasMoney(client.chainId, max * gas)} for this transaction. Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another node. If gas really costs that much, wait, or raise \`maxFeePerGas\` of the client (quorate network add NAME --max-fee GWEI).`,
+      { details: { maxFeePerGas: max.toString(), limit: limit.toString(), gas: gas.toString() } },
     );
   }
-  return gasPrice === undefined ? { ...planned, maxFeePerGas: most, maxPriorityFeePerGas: tip } : planned;
+  return gasPrice === undefined ? { ...planned, maxFeePerGas: max, maxPriorityFeePerGas: tip } : planned;
 }

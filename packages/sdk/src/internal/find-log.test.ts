@@ -7,7 +7,7 @@ import { createPublicClient, custom, encodeFunctionResult, fallback, numberToHex
 import { listAgents } from "../actions/list-agents.ts";
 import type { MarketClient } from "../client.ts";
 import { findOpening } from "../requester/job-logs.ts";
-import { findLog, findLogs, type Search } from "./find-log.ts";
+import { findLog, findLogs, type SearchOptions } from "./find-log.ts";
 
 /** A year of Base. */
 const HEAD = 15_800_000;
@@ -20,7 +20,7 @@ type Node = {
   readonly call?: (block: number) => string;
 };
 
-function nodeOf({ logsAt = [], refuses, call }: Node) {
+function createEndpoint({ logsAt = [], refuses, call }: Node) {
   const ranges: [from: number, to: number][] = [];
   const answer = (method: string, params: readonly unknown[]): unknown => {
     if (method === "eth_getBlockByNumber") return { number: numberToHex(HEAD), timestamp: "0x1" };
@@ -37,21 +37,21 @@ function nodeOf({ logsAt = [], refuses, call }: Node) {
   return { client, ranges, answer };
 }
 
-async function search(client: MarketClient, fromBlock: number, how: Search = {}, found: number[] = []) {
+async function search(client: MarketClient, fromBlock: number, how: SearchOptions = {}, found: number[] = []) {
   for await (const { blockNumber } of findLogs(client, [], fromBlock, how)) found.push(blockNumber);
   return found;
 }
 
 test("respects the endpoint's range limit, and visits each block once in either direction", async () => {
   const logsAt = [HEAD - 95, HEAD - 86, HEAD - 85, HEAD];
-  const { client, ranges } = nodeOf({ logsAt, refuses: (length) => length > 10 && tenBlocks });
+  const { client, ranges } = createEndpoint({ logsAt, refuses: (length) => length > 10 && tenBlocks });
   assert.deepEqual(await search(client, HEAD - 95), logsAt.toReversed());
   assert.equal(ranges.length, 11);
   assert.deepEqual(await search(client, HEAD - 95, { isOldestFirst: true }), logsAt);
 });
 
 test("stops a hopeless search early, and reports the skipped blocks", async () => {
-  const { client, ranges } = nodeOf({ logsAt: [7, HEAD - 3], refuses: (length) => length > 10 && tenBlocks });
+  const { client, ranges } = createEndpoint({ logsAt: [7, HEAD - 3], refuses: (length) => length > 10 && tenBlocks });
   const found: number[] = [];
   await assert.rejects(search(client, 1, {}, found), {
     code: "SEARCH_INCOMPLETE",
@@ -62,30 +62,30 @@ test("stops a hopeless search early, and reports the skipped blocks", async () =
 });
 
 test("finishes a long search that is feasible", async () => {
-  const { client } = nodeOf({ logsAt: [HEAD - 5_999], refuses: (length) => length > 10 && tenBlocks });
+  const { client } = createEndpoint({ logsAt: [HEAD - 5_999], refuses: (length) => length > 10 && tenBlocks });
   assert.deepEqual(await search(client, HEAD - 5_999), [HEAD - 5_999]);
 });
 
 test("doesn't mistake a rate limit for a range limit, and grows a reduced range again", async () => {
-  const busy = nodeOf({ refuses: () => ({ code: -32_005, message: "Too many requests" }) });
+  const busy = createEndpoint({ refuses: () => ({ code: -32_005, message: "Too many requests" }) });
   await assert.rejects(search(busy.client, 1), /Too many|limit/);
   assert.equal(busy.ranges.length, 1);
   let failures = 20;
-  const { client, ranges } = nodeOf({ refuses: () => failures-- > 0 && { code: -32_000, message: "oops" } });
+  const { client, ranges } = createEndpoint({ refuses: () => failures-- > 0 && { code: -32_000, message: "oops" } });
   await search(client, 1);
   assert.ok(ranges.length < 200, `${ranges.length} requests`);
 });
 
 test("searches all that a pruned endpoint has, from either end", async () => {
   const pruned = { code: 4444, message: "pruned history unavailable" };
-  const { client } = nodeOf({ logsAt: [HEAD - 600], refuses: (_, from) => from < HEAD - 600 && pruned });
+  const { client } = createEndpoint({ logsAt: [HEAD - 600], refuses: (_, from) => from < HEAD - 600 && pruned });
   await assert.rejects(search(client, 1), { message: /left out blocks 1 to 15799399. Your node doesn't keep them/ });
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, HEAD - 600);
 });
 
 test("uses the configured range limit, or else that of a known RPC provider", async () => {
   const lengthsAt = async (url: string, limits = {}): Promise<number[]> => {
-    const { client, ranges, answer } = nodeOf({
+    const { client, ranges, answer } = createEndpoint({
       refuses: (length) => length > 100 && { code: -32_000, message: "no" },
     });
     const fetchFn = async (_: unknown, init?: RequestInit): Promise<Response> => {
@@ -98,7 +98,7 @@ test("uses the configured range limit, or else that of a known RPC provider", as
     };
     const transport = fallback([nodeTransport(url, { limits, fetchFn })], { retryCount: 0 });
     const known = { ...client, public: createPublicClient({ transport }) as PublicClient };
-    await assertCode(search(known, 1, { mostRequests: 2 }), "SEARCH_INCOMPLETE");
+    await assertCode(search(known, 1, { maxRequests: 2 }), "SEARCH_INCOMPLETE");
     return ranges.map(([from, to]) => to - from + 1);
   };
   assert.deepEqual(await lengthsAt("http://127.0.0.1:9", { logRange: 70 }), [70, 70]);
@@ -106,16 +106,16 @@ test("uses the configured range limit, or else that of a known RPC provider", as
 });
 
 test("skips the search for an unopened job, and finds an old one by bisecting contract state", async () => {
-  const stateOf = (phase: number): string => {
+  const makeState = (phase: number): string => {
     const counts = { seats: 0, quorum: 0, agreeing: 0, committed: 0, declined: 0, opened: 0, used: 0, classes: 0 };
     const times = { openedAt: 0, lastCommitAt: 0, lastDeclineAt: 0, bySet: false, callbackPending: false };
     const result = { phase, outcome: 0, resultHash: pad("0x", { size: 27 }), ...counts, ...times };
     return encodeFunctionResult({ abi: jobMarketAbi, functionName: "jobState", result });
   };
-  const never = nodeOf({ call: () => stateOf(0) });
+  const never = createEndpoint({ call: () => makeState(0) });
   assert.deepEqual([await findOpening({ ...never, fromBlock: 1 }, testHash(1)), never.ranges], [undefined, []]);
-  const old = nodeOf({
-    call: (block) => stateOf(block < 1_234_567 ? 0 : 2),
+  const old = createEndpoint({
+    call: (block) => makeState(block < 1_234_567 ? 0 : 2),
     refuses: (length) => length > 10 && tenBlocks,
   });
   // This endpoint has no log for it, so the full search follows.
@@ -125,7 +125,7 @@ test("skips the search for an unopened job, and finds an old one by bisecting co
 
 test("reports known agents even if the search doesn't finish", async () => {
   const call = () => encodeFunctionResult({ abi: jobMarketAbi, functionName: "authorizationOf", result: [5n, 0, 99] });
-  const { client, ranges } = nodeOf({ call, refuses: (length) => length > 10 && tenBlocks });
+  const { client, ranges } = createEndpoint({ call, refuses: (length) => length > 10 && tenBlocks });
   const told: unknown[] = [];
   const listing = listAgents(client, {
     provider: testAddress(2),

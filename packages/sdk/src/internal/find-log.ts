@@ -15,23 +15,23 @@ export type FoundLog = {
 };
 
 /** Options of a log search. */
-export type Search = {
+export type SearchOptions = {
   /**
    * Starts at the first block, for a log that is expected soon after it. The default is newest first, since most
    * searches are for recent logs.
    */
   readonly isOldestFirst?: boolean;
   /** Ends the search after this many requests. */
-  readonly mostRequests?: number;
+  readonly maxRequests?: number;
   /** Called after each range but the last, with the fraction searched (0 to 1). */
   readonly onProgress?: ((share: number) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
 /** Request budgets: for a search that can finish (about ten minutes on a free plan), and for one that can't. */
-const REQUESTS = { whole: 5_000, hopeless: 500 } as const;
+const MAX_REQUESTS = { whole: 5_000, hopeless: 500 } as const;
 /** After this many consecutive successes, try twice the range, unless the endpoint stated its limit. */
-const PER_STEP = 8;
+const SUCCESSES_BEFORE_GROWTH = 8;
 
 /**
  * Finds the first of the market's logs with these topics, in search order. It's for one-off lookups: use a follower to
@@ -44,7 +44,7 @@ export async function findLog(
   client: MarketClient,
   topics: readonly Hex[],
   fromBlock: number,
-  search: Search = {},
+  search: SearchOptions = {},
 ): Promise<FoundLog | undefined> {
   for await (const log of findLogs(client, topics, fromBlock, search)) return log;
   return undefined;
@@ -60,7 +60,7 @@ export async function* findLogs(
   client: MarketClient,
   topics: readonly (Hex | null)[],
   fromBlock: number,
-  { isOldestFirst = false, mostRequests = REQUESTS.whole, onProgress, signal }: Search = {},
+  { isOldestFirst = false, maxRequests = MAX_REQUESTS.whole, onProgress, signal }: SearchOptions = {},
 ): AsyncGenerator<FoundLog> {
   const head = (await getBlockHead(client)).number;
   const all = head - fromBlock + 1;
@@ -76,8 +76,8 @@ export async function* findLogs(
     );
   for (let requests = 0; first <= last; requests += 1) {
     signal?.throwIfAborted();
-    const isHopeless = requests >= REQUESTS.hopeless && requests + (last - first) / range > REQUESTS.whole;
-    if (isHopeless || requests >= mostRequests)
+    const isInfeasible = requests >= MAX_REQUESTS.hopeless && requests + (last - first) / range > MAX_REQUESTS.whole;
+    if (isInfeasible || requests >= maxRequests)
       throw incomplete(`Your node searches ${range} at a time, so the rest would take too long.`);
     const length = Math.min(range, last - first + 1);
     const from = isForward ? first : last - length + 1;
@@ -87,13 +87,13 @@ export async function* findLogs(
       const filter = { address: client.market, topics: [...topics], ...blocks };
       logs = await client.public.request({ method: "eth_getLogs", params: [filter] });
     } catch (error) {
-      const { kind, most } = refusalOf(error) ?? {};
+      const { kind, most: max } = refusalOf(error) ?? {};
       const isOfSize = error instanceof BaseError && kind !== "rate" && kind !== "plan" && kind !== "missing";
       answers = 0;
       if (kind === "pruned" && isForward) isForward = false;
       else if (kind === "pruned" && length === 1) throw incomplete("Your node doesn't keep them.", error);
       else if (!isOfSize || length === 1) throw toContractError(error);
-      else if (kind === "range" && most !== undefined && most < length) [range, ceiling] = [most, most];
+      else if (kind === "range" && max !== undefined && max < length) [range, ceiling] = [max, max];
       // Also shrink after an unrecognized message or a timeout, since every endpoint reports this differently.
       else range = kind !== "pruned" && usual < length ? usual : Math.ceil(length / 2);
       continue;
@@ -109,7 +109,7 @@ export async function* findLogs(
     if (isForward) first += length;
     else last -= length;
     answers += 1;
-    if (answers % PER_STEP === 0) range = Math.min(ceiling, 2 * range);
+    if (answers % SUCCESSES_BEFORE_GROWTH === 0) range = Math.min(ceiling, 2 * range);
     if (first <= last) onProgress?.(1 - (last - first + 1) / all);
   }
 }

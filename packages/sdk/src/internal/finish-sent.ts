@@ -7,19 +7,19 @@ import { awaitReceipt, awaitWallet } from "./await-wallet.ts";
 import { broadcast, isKnown } from "./broadcast.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { outbidInWallet } from "./outbid.ts";
+import { bumpFeeInWallet } from "./outbid.ts";
 import { read } from "./read.ts";
 import { awaitBatch } from "./send-batch.ts";
-import { accountOf } from "./send-call.ts";
+import { requireAccount } from "./send-call.ts";
 import {
   type AskedBatch,
-  append,
+  appendTransaction,
+  createNonceOptions,
+  getWriteOptions,
   type JournaledSender,
-  numbers,
   type SentTransaction,
-  writeOptions,
 } from "./send-journal.ts";
-import { type Turn, takeTurn } from "./turn.ts";
+import { type NonceLock, withNonceLock } from "./turn.ts";
 
 /** No RPC endpoint takes this long to index a receipt. */
 const RECEIPT_LAG_MS = 600_000;
@@ -31,20 +31,20 @@ const RECEIPT_LAG_MS = 600_000;
  * @returns That transaction, if it was mined. Undefined if nothing is pending, so that a new attempt is safe.
  * @throws RetryableError `TRANSACTION_UNKNOWN` if no receipt arrives, or a wallet never reported whether it sent.
  */
-export async function finishSent<Purpose extends string>(
+export async function resolvePending<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   goal: Purpose,
 ): Promise<SentTransaction<Purpose> | undefined> {
   const { client, logger, about } = sender;
   const { transactions, askedWalletAt, askedBatch } = await sender.load();
-  for (const attempt of attemptsOf(transactions)) {
+  for (const attempt of groupAttempts(transactions)) {
     const [sent] = attempt;
-    const fate = await fateOf(sender, attempt);
+    const fate = await findOutcome(sender, attempt);
     if (fate === "dead") continue;
     if (fate !== "possible") {
       if (sent.purpose !== goal || fate.status !== "success") continue;
       // Mined after the caller looked at the chain.
-      return { ...sent, hash: (await awaitReceipt(client, fate.transactionHash, writeOptions(sender))).hash };
+      return { ...sent, hash: (await awaitReceipt(client, fate.transactionHash, getWriteOptions(sender))).hash };
     }
     logger.info("send.resume", { ...about, hash: sent.hash, purpose: sent.purpose });
     let result: WriteResult;
@@ -61,12 +61,12 @@ export async function finishSent<Purpose extends string>(
     if (sent.purpose === goal) return { ...sent, hash: result.hash };
   }
   if (askedBatch !== undefined) {
-    const end = await finishBatch(sender, askedBatch);
+    const end = await resolveBatch(sender, askedBatch);
     if (end === "failed") return undefined;
     if (end !== "unknown") return askedBatch.purpose === goal ? end.sent : undefined;
   }
   if (askedWalletAt !== undefined && sender.nothingIsPending !== true) {
-    throw walletSilent(about);
+    throw walletUnresponsive(about);
   }
   return undefined;
 }
@@ -77,9 +77,9 @@ export async function finishSent<Purpose extends string>(
  * @returns Undefined if it had no effect and never will.
  * @throws RetryableError `TRANSACTION_UNKNOWN` if no receipt arrives.
  */
-export async function finishOne(sender: JournaledSender<string>): Promise<WriteResult | undefined> {
-  const [attempt] = attemptsOf((await sender.load()).transactions);
-  if (attempt === undefined || (await fateOf(sender, attempt)) === "dead") return undefined;
+export async function resolveTransaction(sender: JournaledSender<string>): Promise<WriteResult | undefined> {
+  const [attempt] = groupAttempts((await sender.load()).transactions);
+  if (attempt === undefined || (await findOutcome(sender, attempt)) === "dead") return undefined;
   try {
     return await resume(sender, attempt);
   } catch (error) {
@@ -97,7 +97,7 @@ function hadNoEffect(error: unknown): error is QuorateError {
 }
 
 /** The error for a wallet that never reported whether it sent a transaction. */
-export function walletSilent(details: Readonly<Record<string, string>>): RetryableError {
+export function walletUnresponsive(details: Readonly<Record<string, string>>): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
     "Your wallet didn't say if it sent the transaction. Check its history, and wait for anything pending. If nothing is, pass `nothingIsPending`.",
@@ -106,7 +106,7 @@ export function walletSilent(details: Readonly<Record<string, string>>): Retryab
 }
 
 /** Waits for a wallet's call batch, then records it like any other transaction. */
-export async function finishBatch<Purpose extends string>(
+export async function resolveBatch<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   { purpose, id }: AskedBatch<Purpose>,
 ): Promise<{ readonly sent: SentTransaction<Purpose>; readonly result: WriteResult } | "failed" | "unknown"> {
@@ -118,16 +118,16 @@ export async function finishBatch<Purpose extends string>(
     await sender.save({ transactions });
     return end;
   }
-  const sent = { purpose, hash: end.hash, from: accountOf(client).address, sentAt: clock.now() };
+  const sent = { purpose, hash: end.hash, from: requireAccount(client).address, sentAt: clock.now() };
   await sender.save({ transactions: [...transactions, sent] });
-  return { sent, result: await awaitReceipt(client, end.hash, writeOptions(sender)) };
+  return { sent, result: await awaitReceipt(client, end.hash, getWriteOptions(sender)) };
 }
 
 /** The versions of one transaction, newest first. They share a nonce. */
 type Attempt<Purpose extends string> = readonly [SentTransaction<Purpose>, ...SentTransaction<Purpose>[]];
 
 /** Newest first: an earlier one can no longer be mined once a later one is. */
-function attemptsOf<Purpose extends string>(transactions: readonly SentTransaction<Purpose>[]): Attempt<Purpose>[] {
+function groupAttempts<Purpose extends string>(transactions: readonly SentTransaction<Purpose>[]): Attempt<Purpose>[] {
   const attempts: [SentTransaction<Purpose>, ...SentTransaction<Purpose>[]][] = [];
   for (const transaction of [...transactions].reverse()) {
     const { from, nonce } = transaction;
@@ -139,18 +139,18 @@ function attemptsOf<Purpose extends string>(transactions: readonly SentTransacti
 }
 
 /** Returns a transaction's receipt, or `dead` if it can never be mined because another one used its nonce. */
-async function fateOf(
+async function findOutcome(
   { client, clock, nothingIsPending }: JournaledSender<string>,
   attempt: Attempt<string>,
 ): Promise<TransactionReceipt | "dead" | "possible"> {
-  const receiptOf = async (): Promise<TransactionReceipt | undefined> => {
+  const makeReceipt = async (): Promise<TransactionReceipt | undefined> => {
     for (const { hash } of attempt) {
       const receipt = await findReceipt(client, hash);
       if (receipt !== undefined) return receipt;
     }
     return undefined;
   };
-  const receipt = await receiptOf();
+  const receipt = await makeReceipt();
   if (receipt !== undefined) return receipt;
   const [{ nonce, from, hash, raw, sentAt }] = attempt;
   // Only the wallet could resend it, and the user has confirmed that nothing is pending there.
@@ -162,7 +162,7 @@ async function fateOf(
   // Endpoints prune old account state, but by then the receipt would be available.
   const isGone = (await isReplaced(client, from, nonce, hashes)) ?? Math.abs(clock.now() - sentAt) > RECEIPT_LAG_MS;
   // It may have been mined between the two reads.
-  return (await receiptOf()) ?? (isGone ? "dead" : "possible");
+  return (await makeReceipt()) ?? (isGone ? "dead" : "possible");
 }
 
 /**
@@ -176,49 +176,52 @@ async function resume<Purpose extends string>(
   const { client } = sender;
   const [sent] = attempt;
   const { purpose, hash, raw, nonce, from } = sent;
-  const account = accountOf(client);
+  const account = requireAccount(client);
   if (raw === undefined || nonce === undefined) {
-    const newest = sender.raiseFee === true ? await raiseInWallet(sender, sent) : sent;
-    return await awaitWallet(client, newest, { ...writeOptions(sender), onNumbered: numbers(sender, newest.hash) });
+    const newest = sender.raiseFee === true ? await speedUpInWallet(sender, sent) : sent;
+    return await awaitWallet(client, newest, {
+      ...getWriteOptions(sender),
+      onNonce: createNonceOptions(sender, newest.hash),
+    });
   }
   if (account.type !== "local" || account.address.toLowerCase() !== from.toLowerCase()) {
     // It was already broadcast, so a rejection means nothing. Only the receipt matters.
     await broadcast(client, raw, hash).catch(() => {});
-    return await awaitWallet(client, sent, writeOptions(sender));
+    return await awaitWallet(client, sent, getWriteOptions(sender));
   }
   const versions = attempt.flatMap((version) => version.raw ?? []).reverse();
   const outgoing = { nonce, versions, signedAt: sent.sentAt };
-  const take = async (turn: Turn): Promise<void> => {
-    const other = turn.pending.find((each) => each.nonce === nonce);
+  const take = async (lock: NonceLock): Promise<void> => {
+    const other = lock.pending.find((each) => each.nonce === nonce);
     // Rebroadcasting could replace another payment that now has its nonce.
     if (other !== undefined && !other.versions.some((version) => versions.includes(version))) return;
     try {
       await broadcast(client, raw, hash);
-      if (other === undefined) await turn.keep(outgoing);
+      if (other === undefined) await lock.keep(outgoing);
     } catch (error) {
       // An underpriced transaction isn't lost: its fee is bumped right away.
       if (!isQuorateError(error, "TRANSACTION_REJECTED")) throw error;
-      await turn.keep({ ...(other ?? outgoing), signedAt: 0 });
+      await lock.keep({ ...(other ?? outgoing), signedAt: 0 });
     }
   };
-  await takeTurn(client, account.address, take, sender.signal);
+  await withNonceLock(client, account.address, take, sender.signal);
   return await awaitMined(client, account, outgoing, {
-    ...writeOptions(sender),
-    onSigned: (version) => append(sender, { ...version, purpose, sentAt: sender.clock.now() }),
+    ...getWriteOptions(sender),
+    onSigned: (version) => appendTransaction(sender, { ...version, purpose, sentAt: sender.clock.now() }),
   });
 }
 
 /** Asks the wallet to resend the transaction with the same nonce and a higher fee. */
-async function raiseInWallet<Purpose extends string>(
+async function speedUpInWallet<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   sent: SentTransaction<Purpose>,
 ): Promise<SentTransaction<Purpose>> {
   const { client, clock } = sender;
   // A wallet may pick its own nonce. Then both are mined, but only a deposit would take effect twice.
   if (sent.purpose === "deposit") return sent;
-  const raised = await outbidInWallet(client, sent.hash);
+  const raised = await bumpFeeInWallet(client, sent.hash);
   if (raised === undefined) return sent;
   const newest = { ...sent, hash: raised, nonce: undefined, sentAt: clock.now() };
-  await append(sender, newest);
+  await appendTransaction(sender, newest);
   return newest;
 }

@@ -14,18 +14,18 @@ export async function isReplaced(
   nonce: number,
   hashes: readonly Hex[],
 ): Promise<boolean | undefined> {
-  const mined = await minedUnder(client, from, nonce);
+  const mined = await findMinedByNonce(client, from, nonce);
   return mined === undefined ? undefined : !hashes.includes(mined.hash);
 }
 
 /** Finds the account's mined transaction with this nonce. Undefined if there's none, or the RPC endpoint can't tell. */
-export async function minedUnder(
+export async function findMinedByNonce(
   client: MarketClient,
   from: Address,
   nonce: number,
 ): Promise<{ readonly hash: Hex; readonly input: Hex } | undefined> {
   try {
-    const blockNumber = await blockWithNumber(client, from, nonce);
+    const blockNumber = await findBlockByNonce(client, from, nonce);
     if (blockNumber === undefined) return undefined;
     const { transactions } = await client.public.getBlock({ blockNumber, includeTransactions: true });
     return transactions.find((each) => each.nonce === nonce && isAddressEqual(each.from, from));
@@ -35,7 +35,7 @@ export async function minedUnder(
 }
 
 /** Finds the block that used a nonce, by searching backward in growing steps and then bisecting. */
-async function blockWithNumber(client: MarketClient, address: Address, nonce: number): Promise<bigint | undefined> {
+async function findBlockByNonce(client: MarketClient, address: Address, nonce: number): Promise<bigint | undefined> {
   const isUsedAt = async (blockNumber: bigint): Promise<boolean> =>
     (await client.public.getTransactionCount({ address, blockNumber })) > nonce;
   let used = await client.public.getBlockNumber({ cacheTime: 0 });

@@ -18,11 +18,11 @@ import {
 import { getAccount } from "../actions/get-account.ts";
 import { getAgentReserve } from "../actions/get-agent-reserve.ts";
 import { getAuthorization } from "../actions/get-authorization.ts";
-import { domainOf, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 import { findLog } from "./find-log.ts";
 import { read } from "./read.ts";
-import { readSurely } from "./read-surely.ts";
+import { quorumRead } from "./read-surely.ts";
 
 /** A provider's signature, to be verified by the market's rules. */
 export type ProviderSignature = {
@@ -63,21 +63,22 @@ const ERC1271_MAGIC = "0x1626ba7e";
  * authorization, or a contract account's ERC-1271 approval, is trusted if enough RPC endpoints agree. With only one
  * endpoint, it takes the provider's own signature: on its profile, or on the transaction that authorized the agent.
  *
- * @param word Whether the market accepts the signature, if the caller has already asked.
+ * @param marketVerdict Whether the market accepts the signature, if the caller has already asked.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
-export async function judgeSigner(
+export async function verifySigner(
   client: MarketClient,
   given: ProviderSignature,
-  word?: SureReading<boolean>,
+  marketVerdict?: SureReading<boolean>,
 ): Promise<ProviderSigner> {
   const { provider, digest, signature } = given;
   const address = await recoverSigner(digest, signature);
   if (address !== undefined && isAddressEqual(address, provider)) return { address, standing: "own" };
-  const { value: accepted, sure } = word ?? (await readSurely(client, (reader) => isAccepted(reader, given, address)));
+  const { value: accepted, sure } =
+    marketVerdict ?? (await quorumRead(client, (reader) => isAccepted(reader, given, address)));
   if (!accepted) return { address, standing: "none" };
   if (sure) return { address, standing: "proven" };
-  const isProven = address !== undefined && (await isNamedByProvider(client, given, address));
+  const isProven = address !== undefined && (await isAuthorizedByProvider(client, given, address));
   return { address, standing: isProven ? "proven" : "unproven" };
 }
 
@@ -134,25 +135,30 @@ async function isAboveReserve(
 }
 
 /** Per client: agents that a provider's own signature is known to authorize, with their expiry in Unix seconds. */
-const named = new WeakMap<object, Map<string, number>>();
+const provenAgents = new WeakMap<object, Map<string, number>>();
 
 /**
  * Whether the provider's own signature authorizes an agent. An RPC endpoint can't forge that, though it could hide a
  * revocation.
  */
-async function isNamedByProvider(client: MarketClient, given: ProviderSignature, agent: Address): Promise<boolean> {
+async function isAuthorizedByProvider(
+  client: MarketClient,
+  given: ProviderSignature,
+  agent: Address,
+): Promise<boolean> {
   const { provider, now } = given;
-  const known = named.get(client.public) ?? new Map<string, number>();
-  named.set(client.public, known);
+  const known = provenAgents.get(client.public) ?? new Map<string, number>();
+  provenAgents.set(client.public, known);
   const key = [client.market, provider, agent, ...given.tokens].join().toLowerCase();
   if ((known.get(key) ?? 0) > now) return true;
-  const until = (await profileUntil(client, given, agent)) ?? (await authorizedUntil(client, given, agent)) ?? 0;
+  const until =
+    (await getProfileExpiry(client, given, agent)) ?? (await findAuthorizationExpiry(client, given, agent)) ?? 0;
   if (until <= now) return false;
   known.set(key, until);
   return true;
 }
 
-async function profileUntil(
+async function getProfileExpiry(
   client: MarketClient,
   { provider, profile }: ProviderSignature,
   agent: Address,
@@ -160,15 +166,15 @@ async function profileUntil(
   // Unreachable relays prove nothing, and there's other evidence to try.
   const found = await profile?.().catch(() => undefined);
   if (found === undefined || !isAddressEqual(found.provider, provider)) return undefined;
-  if (!found.body.agents.some((named) => isAddressEqual(named, agent))) return undefined;
-  return (await verifyProfile(found, domainOf(client))) ? found.expiry : undefined;
+  if (!found.body.agents.some((provenAgents) => isAddressEqual(provenAgents, agent))) return undefined;
+  return (await verifyProfile(found, getMarketDomain(client))) ? found.expiry : undefined;
 }
 
 /** The request budget for finding one authorization. Endpoints limit log ranges, and a chain can be long. */
-const MOST_REQUESTS = 64;
+const MAX_REQUESTS = 64;
 
 /** When an agent's authorization expires, according to a transaction that the provider signed itself. */
-async function authorizedUntil(
+async function findAuthorizationExpiry(
   client: MarketClient,
   { provider, tokens, fromBlock }: ProviderSignature,
   agent: Address,
@@ -177,9 +183,9 @@ async function authorizedUntil(
   for (const token of new Set(tokens)) {
     try {
       const topics = [selector, pad(provider), pad(agent), pad(token)];
-      const log = await findLog(client, topics, fromBlock, { mostRequests: MOST_REQUESTS });
+      const log = await findLog(client, topics, fromBlock, { maxRequests: MAX_REQUESTS });
       if (log === undefined) continue;
-      const calls = await callsOf(client, log.transactionHash, provider);
+      const calls = await readSignedAuthorizations(client, log.transactionHash, provider);
       const until = calls.flatMap((call) =>
         isAddressEqual(call.agent, agent) && isAddressEqual(call.token, token) ? [call.validUntil] : [],
       );
@@ -194,19 +200,23 @@ async function authorizedUntil(
 type AuthorizeCall = { readonly agent: Address; readonly token: Address; readonly validUntil: number };
 
 /** The authorizations in a transaction, if the provider's key signed it for this market. */
-async function callsOf(client: MarketClient, hash: Hex, provider: Address): Promise<readonly AuthorizeCall[]> {
+async function readSignedAuthorizations(
+  client: MarketClient,
+  hash: Hex,
+  provider: Address,
+): Promise<readonly AuthorizeCall[]> {
   const { to, input, r, s, v, yParity, ...rest } = await client.public.getTransaction({ hash });
   if (to === null || !isAddressEqual(to, client.market)) return [];
   const unsigned = serializeTransaction({ ...rest, to, data: input, chainId: client.chainId } as never);
   // In legacy transactions v is 27 or 28, or 35 and up with a chain ID. Odd values mean parity 0.
   const parity = yParity ?? (Number(v) % 2 === 0 ? 1 : 0);
   const signer = await recoverAddress({ hash: keccak256(unsigned), signature: { r, s, yParity: parity } });
-  return isAddressEqual(signer, provider) ? authorizationsIn(input) : [];
+  return isAddressEqual(signer, provider) ? decodeAuthorizations(input) : [];
 }
 
-function authorizationsIn(data: Hex): readonly AuthorizeCall[] {
+function decodeAuthorizations(data: Hex): readonly AuthorizeCall[] {
   const { functionName, args } = decodeFunctionData({ abi: jobMarketAbi, data });
-  if (functionName === "multicall") return args[0].flatMap(authorizationsIn);
+  if (functionName === "multicall") return args[0].flatMap(decodeAuthorizations);
   if (functionName !== "authorize") return [];
   const [agent, token, , , validUntil] = args;
   return [{ agent, token, validUntil }];

@@ -11,9 +11,9 @@ import {
 import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
-import { feeLimitOf, leastTipOf, modestTipOf } from "./fee-limit.ts";
-import type { Outgoing, Turn } from "./turn.ts";
-import { declined, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
+import { getFeeLimit, getMinTip, getReasonableTip } from "./fee-limit.ts";
+import type { NonceLock, PendingTransaction } from "./turn.ts";
+import { isCausedBy, requireWalletChain, walletDeclined, walletNoResponse } from "./wallet-errors.ts";
 
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const smaller = (a: bigint, b: bigint): bigint => (a < b ? a : b);
@@ -26,16 +26,16 @@ const smaller = (a: bigint, b: bigint): bigint => (a < b ? a : b);
  *   limit.
  * @throws If the RPC endpoint doesn't respond.
  */
-export async function outbid(
+export async function bumpFee(
   client: MarketClient,
   account: LocalAccount,
-  turn: Turn,
-  outgoing: Outgoing,
+  lock: NonceLock,
+  outgoing: PendingTransaction,
   hooks: Pick<WriteOptions, "onSigned">,
-): Promise<"sent" | "enough" | "too dear"> {
+): Promise<"sent" | "enough" | "too expensive"> {
   const { nonce, versions } = outgoing;
   const before = parseTransaction(versions.at(-1) as Hex) as TransactionSerializableEIP1559;
-  const fees = await feesOfToday(client, before, feeLimitOf(client));
+  const fees = await getReplacementFees(client, before, getFeeLimit(client));
   if (typeof fees === "string") return fees;
   const raw = await account.signTransaction({
     type: "eip1559",
@@ -50,28 +50,29 @@ export async function outbid(
   });
   const hash = keccak256(raw);
   await hooks.onSigned?.({ hash, raw, nonce, from: account.address });
-  await turn.keep({ ...outgoing, versions: [...versions, raw], signedAt: Date.now() });
+  await lock.keep({ ...outgoing, versions: [...versions, raw], signedAt: Date.now() });
   // Even if this is rejected, an earlier version is pending, so only the receipt matters.
   await broadcast(client, raw, hash).catch(() => {});
   return "sent";
 }
 
 /** The fees for a replacement. Undefined if the transaction already pays the current rate. */
-async function feesOfToday(
+async function getReplacementFees(
   client: MarketClient,
   before: { readonly maxFeePerGas?: bigint | undefined; readonly maxPriorityFeePerGas?: bigint | undefined },
   cap: bigint,
-): Promise<Fees | "enough" | "too dear"> {
+): Promise<Fees | "enough" | "too expensive"> {
   const { baseFeePerGas: baseFee } = await client.public.getBlock();
   // Without a base fee, it can't have become underpriced.
   if (before.maxFeePerGas === undefined || baseFee === null) return "enough";
   const previous = { maxFee: before.maxFeePerGas, priorityFee: before.maxPriorityFeePerGas ?? 0n };
   const suggested = await client.public.estimateMaxPriorityFeePerGas();
-  const maxPriorityFee = larger(baseFee, modestTipOf(client));
+  const maxPriorityFee = larger(baseFee, getReasonableTip(client));
   const asked = baseFee + smaller(suggested, maxPriorityFee);
   if (previous.maxFee >= asked && baseFee + previous.priorityFee >= asked) return "enough";
   return (
-    planFees({ baseFee, suggested, previous, cap, maxPriorityFee, leastPriorityFee: leastTipOf(client) }) ?? "too dear"
+    planFees({ baseFee, suggested, previous, cap, maxPriorityFee, leastPriorityFee: getMinTip(client) }) ??
+    "too expensive"
   );
 }
 
@@ -82,12 +83,12 @@ async function feesOfToday(
  * @returns The new version's hash. Undefined if the old one pays enough, or no RPC endpoint has it.
  * @throws `WALLET_REFUSED`, `WRONG_CHAIN`; `TRANSACTION_UNKNOWN` if the wallet didn't respond.
  */
-export async function outbidInWallet(client: MarketClient, hash: Hex): Promise<Hex | undefined> {
+export async function bumpFeeInWallet(client: MarketClient, hash: Hex): Promise<Hex | undefined> {
   const { account, chain } = client.wallet as WalletClient;
   const before = await client.public.getTransaction({ hash }).catch(() => undefined);
   if (before === undefined || before.blockHash !== null || account === undefined) return undefined;
   const { to, input: data, value, nonce, gas } = before;
-  const fees = await feesOfToday(client, before, 2n ** 128n);
+  const fees = await getReplacementFees(client, before, 2n ** 128n);
   if (typeof fees === "string") return undefined;
   await requireWalletChain(client);
   try {
@@ -103,6 +104,8 @@ export async function outbidInWallet(client: MarketClient, hash: Hex): Promise<H
       maxPriorityFeePerGas: fees.priorityFee,
     });
   } catch (cause) {
-    throw isOneOf(cause, [UserRejectedRequestError]) ? declined(cause) : unanswered("transaction", cause);
+    throw isCausedBy(cause, [UserRejectedRequestError])
+      ? walletDeclined(cause)
+      : walletNoResponse("transaction", cause);
   }
 }

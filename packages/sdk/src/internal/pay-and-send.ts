@@ -6,15 +6,15 @@ import { encodeDepositWithPermit } from "../actions/deposit-with-permit.ts";
 import { getAccount } from "../actions/get-account.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { drain, inCountingTurn } from "./counting-turn.ts";
+import { drain, withBalanceLock } from "./counting-turn.ts";
 import { encodeMulticall } from "./encode-multicall.ts";
-import { finishBatch, walletSilent } from "./finish-sent.ts";
+import { resolveBatch, walletUnresponsive } from "./finish-sent.ts";
 import { read } from "./read.ts";
 import { batchFailed, canBatchCalls, newBatchId, sendBatch } from "./send-batch.ts";
-import { accountOf, type LaunchedCall, launchCall, type SendOptions, simulateCall } from "./send-call.ts";
-import { append, type JournaledSender, numbers, writeOptions } from "./send-journal.ts";
+import { type LaunchedCall, launchCall, requireAccount, type SendOptions, simulateCall } from "./send-call.ts";
+import { appendTransaction, createNonceOptions, getWriteOptions, type JournaledSender } from "./send-journal.ts";
 import { withPermit } from "./send-with-permit.ts";
-import type { Turn } from "./turn.ts";
+import type { NonceLock } from "./turn.ts";
 
 /** How a shortfall is deposited. */
 export type Funding = "auto" | "permit" | "deposit" | "none";
@@ -40,23 +40,23 @@ async function launchJournaled<Purpose extends string>(
   options: Pick<SendOptions, "turn" | "spends"> = {},
 ): Promise<LaunchedCall> {
   const { client, clock } = sender;
-  const account = accountOf(client);
-  let hashOfWallet: Hex | undefined;
+  const account = requireAccount(client);
+  let walletHash: Hex | undefined;
   if (account.type !== "local") {
     const { transactions } = await sender.load();
     await sender.save({ transactions, askedWalletAt: clock.now() });
   }
   try {
     return await launchCall(client, call, {
-      ...writeOptions(sender),
+      ...getWriteOptions(sender),
       ...options,
-      onSigned: (signed) => append(sender, { purpose, ...signed, sentAt: clock.now() }),
+      onSigned: (signed) => appendTransaction(sender, { purpose, ...signed, sentAt: clock.now() }),
       onSent: async (hash) => {
         if (account.type === "local") return;
-        hashOfWallet = hash;
-        await append(sender, { purpose, hash, from: account.address, sentAt: clock.now() });
+        walletHash = hash;
+        await appendTransaction(sender, { purpose, hash, from: account.address, sentAt: clock.now() });
       },
-      onNumbered: (nonce) => numbers(sender, hashOfWallet as Hex)(nonce),
+      onNonce: (nonce) => createNonceOptions(sender, walletHash as Hex)(nonce),
     });
   } catch (error) {
     if (account.type !== "local" && !isQuorateError(error, "TRANSACTION_UNKNOWN")) {
@@ -68,7 +68,7 @@ async function launchJournaled<Purpose extends string>(
 }
 
 /** The funds that a call needs. */
-export type PayIn = {
+export type Payment = {
   readonly token: Address;
   /** The available balance that the sender needs when the call runs, in base units. */
   readonly needed: bigint;
@@ -88,35 +88,35 @@ export type PayIn = {
 export async function payAndSend<Purpose extends string>(
   sender: JournaledSender<Purpose | "approve" | "deposit">,
   purpose: Purpose,
-  { token, needed, funding = "auto", call }: PayIn,
+  { token, needed, funding = "auto", call }: Payment,
 ): Promise<WriteResult> {
-  return await inCountingTurn(sender.client, writeOptions(sender), (turn) =>
-    payInTurn(sender, turn, purpose, { token, needed, funding, call }),
+  return await withBalanceLock(sender.client, getWriteOptions(sender), (lock) =>
+    payUnderLock(sender, lock, purpose, { token, needed, funding, call }),
   );
 }
 
-async function payInTurn<Purpose extends string>(
+async function payUnderLock<Purpose extends string>(
   sender: JournaledSender<Purpose | "approve" | "deposit">,
-  turn: Turn,
+  lock: NonceLock,
   purpose: Purpose,
-  { token, needed, funding = "auto", call }: PayIn,
+  { token, needed, funding = "auto", call }: Payment,
 ): Promise<{ mined(): Promise<WriteResult> }> {
   const { client } = sender;
   const { market } = client;
-  const { address: account, type } = accountOf(client);
-  const options = writeOptions(sender);
+  const { address: account, type } = requireAccount(client);
+  const options = getWriteOptions(sender);
   const ended = (result: WriteResult): { mined(): Promise<WriteResult> } => ({ mined: async () => result });
-  if (type !== "local") await drain(client, turn, options);
-  let free = await freeOf(client, turn, token, account);
+  if (type !== "local") await drain(client, lock, options);
+  let free = await getSpendable(client, lock, token, account);
   if (needed <= free) {
-    const sent = await launchJournaled(sender, purpose, call, { turn, spends: { token, amount: needed } });
+    const sent = await launchJournaled(sender, purpose, call, { lock, spends: { token, amount: needed } });
     // A wallet's transactions aren't accounted for until they're mined.
     return type === "local" ? sent : ended(await sent.mined());
   }
-  await drain(client, turn, options);
-  free = await freeOf(client, turn, token, account);
+  await drain(client, lock, options);
+  free = await getSpendable(client, lock, token, account);
   const amount = needed > free ? needed - free : 0n;
-  if (amount === 0n) return ended(await (await launchJournaled(sender, purpose, call, { turn })).mined(turn));
+  if (amount === 0n) return ended(await (await launchJournaled(sender, purpose, call, { lock })).mined(lock));
   if (funding === "none") {
     throw new RetryableError(
       "FUNDS_MISSING",
@@ -127,13 +127,13 @@ async function payInTurn<Purpose extends string>(
   await requireTokens(client, { token, payer: account, amount });
   const deposit = encodeDeposit({ market, token, account, amount });
   if (funding === "auto" && (await canBatchCalls(client))) {
-    const approve = await approvalFor(client, token, amount);
+    const approve = await getApprovalCalls(client, token, amount);
     const sent = await sendBatchJournaled(sender, purpose, [...approve, deposit, call]);
     if (sent !== undefined) return ended(sent);
   }
   const spends = { token, amount: free < needed ? free : needed };
   const send = async (what: Purpose | "approve" | "deposit", one: EncodedCall): Promise<WriteResult> =>
-    await (await launchJournaled(sender, what, one, { turn, spends })).mined(turn);
+    await (await launchJournaled(sender, what, one, { lock, spends })).mined(lock);
   if (funding !== "deposit") {
     try {
       return ended(
@@ -148,17 +148,17 @@ async function payInTurn<Purpose extends string>(
       if (funding !== "auto" || !isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
     }
   }
-  for (const approve of await approvalFor(client, token, amount)) await send("approve", approve);
+  for (const approve of await getApprovalCalls(client, token, amount)) await send("approve", approve);
   // The balance shows whether the deposit is still needed, so a lost response never leads to a second one.
   await send("deposit", deposit);
   return ended(await send(purpose, call));
 }
 
 /** The available balance, minus what pending transactions will spend. */
-async function freeOf(client: MarketClient, turn: Turn, token: Address, account: Address): Promise<bigint> {
+async function getSpendable(client: MarketClient, lock: NonceLock, token: Address, account: Address): Promise<bigint> {
   const { free } = await getAccount(client, { token, account });
   const market = client.market.toLowerCase();
-  const spent = turn.pending.reduce(
+  const spent = lock.pending.reduce(
     (sum, { spends }) =>
       spends?.market.toLowerCase() === market && spends.token.toLowerCase() === token.toLowerCase()
         ? sum + spends.amount
@@ -169,13 +169,13 @@ async function freeOf(client: MarketClient, turn: Turn, token: Address, account:
 }
 
 /** The calls that approve the market for an amount, if its allowance is too low. */
-export async function approvalFor(
+export async function getApprovalCalls(
   client: MarketClient,
   token: Address,
   amount: bigint,
 ): Promise<readonly EncodedCall[]> {
   const { market } = client;
-  const args = [accountOf(client).address, market] as const;
+  const args = [requireAccount(client).address, market] as const;
   const allowance = await read(
     client.public.readContract({ address: token, abi: erc20Abi, functionName: "allowance", args }),
   );
@@ -216,8 +216,8 @@ async function sendBatchJournaled<Purpose extends string>(
   const batch = { purpose, id };
   // A wallet may assign its own ID.
   if (id !== asked.askedBatch.id) await sender.save({ ...asked, askedBatch: batch });
-  const end = await finishBatch(sender, batch);
+  const end = await resolveBatch(sender, batch);
   if (end === "failed") throw batchFailed();
-  if (end === "unknown") throw walletSilent(sender.about);
+  if (end === "unknown") throw walletUnresponsive(sender.about);
   return end.result;
 }

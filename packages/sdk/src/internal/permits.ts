@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { type Address, encodeFunctionData, type Hex, parseAbi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { accountOf } from "./send-call.ts";
+import { requireAccount } from "./send-call.ts";
 
 const abi = parseAbi([
   "function nonces(address owner) view returns (uint256)",
@@ -26,12 +26,12 @@ export function readPermitNonce(client: MarketClient, token: Address, owner: Add
  * Whether a token would accept a permit. The market doesn't report that: it ignores a failed permit and tries the
  * transfer.
  */
-export function takesPermit(
+export function acceptsPermit(
   client: MarketClient,
   { token, value }: { readonly token: Address; readonly value: bigint },
   { deadline, v, r, s }: { readonly deadline: bigint; readonly v: number; readonly r: Hex; readonly s: Hex },
 ): Promise<boolean> {
-  const args = [accountOf(client).address, client.market, value, deadline, v, r, s] as const;
+  const args = [requireAccount(client).address, client.market, value, deadline, v, r, s] as const;
   return client.public.call({ to: token, data: encodeFunctionData({ abi, functionName: "permit", args }) }).then(
     () => true,
     () => false,

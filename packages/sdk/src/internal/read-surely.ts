@@ -7,7 +7,7 @@ import type { MarketClient } from "../client.ts";
  * @param reading Receives a client that requires agreement, or else the plain one.
  * @throws RetryableError `NODES_DISAGREE`; the errors of `reading`.
  */
-export function readSurely<T>(
+export function quorumRead<T>(
   client: MarketClient,
   reading: (client: MarketClient) => Promise<T>,
 ): Promise<SureReading<T>> {

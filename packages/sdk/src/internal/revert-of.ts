@@ -2,10 +2,10 @@ import { FatalError, type QuorateError } from "@quorate/core";
 import type { Address, TransactionReceipt } from "viem";
 import type { CallOrCreation } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { revertDataOf, toContractError } from "../errors.ts";
+import { getRevertData, toContractError } from "../errors.ts";
 
 /** Finds out why a mined transaction reverted, by replaying the call on the state before its block. */
-export async function revertOf(
+export async function findRevertReason(
   client: MarketClient,
   receipt: TransactionReceipt,
   call: CallOrCreation | undefined,
@@ -17,7 +17,7 @@ export async function revertOf(
       try {
         await client.public.call({ account: from, ...call, blockNumber });
       } catch (cause) {
-        if (revertDataOf(cause) !== undefined) return toContractError(cause, { hash });
+        if (getRevertData(cause) !== undefined) return toContractError(cause, { hash });
       }
     }
   }

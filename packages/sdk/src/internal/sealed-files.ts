@@ -7,7 +7,7 @@ import type { Hex } from "viem";
 import * as z from "zod";
 
 /** The unencrypted part of an encrypted file. It's authenticated as associated data. */
-export type OpenPart = Readonly<Record<string, string | number | boolean | undefined>>;
+export type PlainHeader = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** Options of {@link sealedFiles}. */
 export type SealedFilesOptions = {
@@ -21,7 +21,7 @@ export type SealedFilesOptions = {
    * Returns a 32-byte key to encrypt with instead, and is called on demand. Records that were encrypted with the
    * passphrase stay readable, as do plain files in a store that never had one.
    */
-  readonly key?: ((open: OpenPart) => Promise<Uint8Array>) | undefined;
+  readonly key?: ((open: PlainHeader) => Promise<Uint8Array>) | undefined;
   /** The kind of record, for error messages. */
   readonly what: "job" | "query" | "subject";
 };
@@ -29,10 +29,10 @@ export type SealedFilesOptions = {
 /** A string store in a folder. A value is durable once `put` resolves. */
 export type SealedFiles = {
   /** The unencrypted part is only stored for records that are encrypted with `key`. */
-  put(id: Hex, text: string, open?: OpenPart): Promise<void>;
+  put(id: Hex, text: string, open?: PlainHeader): Promise<void>;
   get(id: Hex): Promise<string | undefined>;
   /** Reads what needs no secret: the unencrypted part, or all of a plain file. Undefined if there's nothing. */
-  peek(id: Hex): Promise<{ readonly open: OpenPart } | { readonly text: string } | undefined>;
+  peek(id: Hex): Promise<{ readonly open: PlainHeader } | { readonly text: string } | undefined>;
   ids(): Promise<readonly Hex[]>;
   delete(id: Hex): Promise<void>;
 };
@@ -78,7 +78,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
   const keys = new Map<string, Promise<Buffer>>();
   let lastSalt: string | undefined;
 
-  const fileOf = (id: Hex): string => {
+  const getFile = (id: Hex): string => {
     const name = `${id.toLowerCase()}.json`;
     // The ID becomes part of a path, so it must be exactly 32 bytes of hex.
     if (!FILE.test(name)) {
@@ -89,16 +89,16 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     return name;
   };
 
-  const textOf = async (id: Hex): Promise<string | undefined> => {
+  const toText = async (id: Hex): Promise<string | undefined> => {
     try {
-      return await readFile(join(directory, fileOf(id)), "utf8");
+      return await readFile(join(directory, getFile(id)), "utf8");
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
       throw error;
     }
   };
 
-  const idsOf = async (): Promise<Hex[]> => {
+  const listIds = async (): Promise<Hex[]> => {
     let names: string[];
     try {
       names = await readdir(directory);
@@ -121,9 +121,9 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
   };
 
   /** Deriving a key takes half a second, so all files in a folder share one salt, across processes. */
-  const saltOfFolder = async (): Promise<string> => {
-    for (const id of lastSalt === undefined ? await idsOf() : []) {
-      const file = parse((await textOf(id)) ?? "{}");
+  const getFolderSalt = async (): Promise<string> => {
+    for (const id of lastSalt === undefined ? await listIds() : []) {
+      const file = parse((await toText(id)) ?? "{}");
       if (file?.kdf === "scrypt" && file.version === 2 && file.n === SCRYPT_N) return file.salt;
     }
     return lastSalt ?? randomBytes(16).toString("base64");
@@ -141,7 +141,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     );
   };
 
-  const lock = async (open: OpenPart): Promise<[head: object, key: Uint8Array] | undefined> => {
+  const lock = async (open: PlainHeader): Promise<[head: object, key: Uint8Array] | undefined> => {
     if (options.key !== undefined) return [{ version: 2, kdf: "key", open }, await options.key(open)];
     if (passphrase === undefined) return undefined;
     if (passphrase === "") {
@@ -150,21 +150,21 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
         "An empty passphrase protects nothing, so nothing was stored. Give another one, or none to keep plain files.",
       );
     }
-    const salt = await saltOfFolder();
+    const salt = await getFolderSalt();
     return [{ version: 2, kdf: "scrypt", n: SCRYPT_N, salt }, await stretch(passphrase, SCRYPT_N, salt)];
   };
 
   return {
     async put(id, text, open = {}) {
-      const name = fileOf(id);
-      const locked = await lock(JSON.parse(JSON.stringify(open)) as OpenPart);
+      const name = getFile(id);
+      const locked = await lock(JSON.parse(JSON.stringify(open)) as PlainHeader);
       await mkdir(directory, { recursive: true, mode: 0o700 });
       await writeFileAtomic(join(directory, name), locked === undefined ? text : sealText(text, id, ...locked));
       // A permissive umask can't widen 0600, but an unusual file system can.
       await chmod(join(directory, name), 0o600);
     },
     async get(id) {
-      const text = await textOf(id);
+      const text = await toText(id);
       if (text === undefined) return undefined;
       const file = parse(text);
       if (file !== undefined) return unseal(file, id, what, await keyOf(file, id));
@@ -175,15 +175,15 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       );
     },
     async peek(id) {
-      const text = await textOf(id);
+      const text = await toText(id);
       if (text === undefined) return undefined;
       const file = parse(text);
       if (file === undefined) return { text };
       return { open: file.kdf === "key" ? file.open : {} };
     },
-    ids: idsOf,
+    ids: listIds,
     async delete(id) {
-      await rm(join(directory, fileOf(id)), { force: true });
+      await rm(join(directory, getFile(id)), { force: true });
       await syncDirectory(directory).catch(() => undefined);
     },
   };
@@ -198,13 +198,13 @@ function deriveKey(passphrase: string, N: number, salt: Buffer): Promise<Buffer>
 }
 
 /** The associated data, which stops anyone from moving a file to another ID or editing its unencrypted part. */
-function aadOf(id: Hex, head: { readonly open?: OpenPart }): Buffer {
+function buildAad(id: Hex, head: { readonly open?: PlainHeader }): Buffer {
   return Buffer.from(id.toLowerCase() + (head.open === undefined ? "" : JSON.stringify(head.open)));
 }
 
 function sealText(text: string, id: Hex, head: object, key: Uint8Array): string {
   const nonce = randomBytes(12);
-  const cipher = createCipheriv("aes-256-gcm", key, nonce).setAAD(aadOf(id, head));
+  const cipher = createCipheriv("aes-256-gcm", key, nonce).setAAD(buildAad(id, head));
   const ciphertext = Buffer.concat([cipher.update(text, "utf8"), cipher.final()]);
   return JSON.stringify({
     ...head,
@@ -227,7 +227,7 @@ function parse(text: string): Sealed | undefined {
 function unseal(file: Sealed, id: Hex, what: string, key: Uint8Array): string {
   try {
     const decipher = createDecipheriv("aes-256-gcm", key, Buffer.from(file.nonce, "base64"), { authTagLength: 16 })
-      .setAAD(aadOf(id, file.kdf === "key" ? file : {}))
+      .setAAD(buildAad(id, file.kdf === "key" ? file : {}))
       .setAuthTag(Buffer.from(file.tag, "base64"));
     return Buffer.concat([decipher.update(Buffer.from(file.ciphertext, "base64")), decipher.final()]).toString("utf8");
   } catch (cause) {

@@ -16,8 +16,8 @@ import {
 } from "viem";
 import type { EncodedCall } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { accountOf } from "./send-call.ts";
-import { declined, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
+import { requireAccount } from "./send-call.ts";
+import { isCausedBy, requireWalletChain, walletDeclined, walletNoResponse } from "./wallet-errors.ts";
 
 /**
  * Whether the client's wallet can send several calls atomically, with one prompt and no account upgrade (EIP-5792's
@@ -53,7 +53,7 @@ export async function sendBatch(
   calls: readonly EncodedCall[],
   id: Hex,
 ): Promise<string | undefined> {
-  const account = accountOf(client);
+  const account = requireAccount(client);
   await requireWalletChain(client);
   const wallet = client.wallet as WalletClient;
   try {
@@ -66,15 +66,15 @@ export async function sendBatch(
     });
     return sent.id;
   } catch (cause) {
-    if (isOneOf(cause, REFUSALS)) throw declined(cause);
-    if (isOneOf(cause, INCAPABLE)) return undefined;
-    throw unanswered("calls", cause);
+    if (isCausedBy(cause, REFUSALS)) throw walletDeclined(cause);
+    if (isCausedBy(cause, UNSUPPORTED_CODES)) return undefined;
+    throw walletNoResponse("calls", cause);
   }
 }
 
 /** Wallet errors which mean that nothing was sent. */
 const REFUSALS = [UserRejectedRequestError, AtomicReadyWalletRejectedUpgradeError] as const;
-const INCAPABLE = [
+const UNSUPPORTED_CODES = [
   AtomicityNotSupportedError,
   InvalidParamsRpcError,
   MethodNotFoundRpcError,
@@ -83,7 +83,7 @@ const INCAPABLE = [
 ] as const;
 
 /** The outcome of a call batch. */
-export type BatchEnd = { readonly hash: Hex } | "failed" | "unknown";
+export type BatchOutcome = { readonly hash: Hex } | "failed" | "unknown";
 
 /**
  * Waits until the wallet reports the outcome of a call batch.
@@ -96,7 +96,7 @@ export async function awaitBatch(
   client: MarketClient,
   id: string,
   options: { readonly signal?: AbortSignal | undefined; readonly timeoutMs: number },
-): Promise<BatchEnd> {
+): Promise<BatchOutcome> {
   const { signal, timeoutMs } = options;
   const until = performance.now() + timeoutMs;
   for (let failures = 0; ; ) {
@@ -106,7 +106,7 @@ export async function awaitBatch(
       found = await (client.wallet as WalletClient).getCallsStatus({ id });
     } catch (cause) {
       failures += 1;
-      if (failures === TRIES || isOneOf(cause, [UnknownBundleIdError])) return "unknown";
+      if (failures === MAX_ATTEMPTS || isCausedBy(cause, [UnknownBundleIdError])) return "unknown";
       await pause(POLL_MS, signal);
       continue;
     }
@@ -126,7 +126,7 @@ export async function awaitBatch(
 
 const POLL_MS = 1_000;
 /** After this many consecutive failures, the wallet counts as unresponsive. */
-const TRIES = 5;
+const MAX_ATTEMPTS = 5;
 
 /** The error for a call batch that reverted or was dropped. */
 export function batchFailed(): QuorateError {

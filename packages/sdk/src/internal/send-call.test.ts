@@ -34,7 +34,7 @@ const block = {
 type Handler = (params: readonly unknown[]) => unknown;
 
 /** A fake RPC endpoint with handlers by method, and plausible defaults for the rest. */
-function fakeNode(handlers: Record<string, Handler> = {}): {
+function fakeEndpoint(handlers: Record<string, Handler> = {}): {
   client: MarketClient;
   calls: { method: string; params: readonly unknown[] }[];
 } {
@@ -75,7 +75,7 @@ function fakeNode(handlers: Record<string, Handler> = {}): {
   };
 }
 
-const receiptOf = (hash: Hex, status = "0x1"): Record<string, unknown> => ({
+const makeReceipt = (hash: Hex, status = "0x1"): Record<string, unknown> => ({
   transactionHash: hash,
   blockHash: testHash(16),
   blockNumber: "0x10",
@@ -100,12 +100,12 @@ const sends = (calls: readonly { method: string }[]): number =>
 
 test("waits for the receipt when the broadcast's response is lost, and sends nothing twice", async () => {
   let sent: Hex | undefined;
-  const { client, calls } = fakeNode({
+  const { client, calls } = fakeEndpoint({
     eth_sendRawTransaction: ([raw]) => {
       sent = keccak256(raw as Hex);
       throw new TypeError("socket hang up");
     },
-    eth_getTransactionReceipt: () => (sent === undefined ? null : receiptOf(sent)),
+    eth_getTransactionReceipt: () => (sent === undefined ? null : makeReceipt(sent)),
   });
   const { hash, receipt } = await settleJob(client, { ...job, timeoutMs: 5_000 });
   assert.equal(hash, sent);
@@ -115,7 +115,7 @@ test("waits for the receipt when the broadcast's response is lost, and sends not
 
 test("reports an unknown outcome with the hash if neither response nor receipt arrives", async () => {
   const stored: Hex[] = [];
-  const { client, calls } = fakeNode({
+  const { client, calls } = fakeEndpoint({
     eth_sendRawTransaction: () => {
       throw new TypeError("socket hang up");
     },
@@ -129,7 +129,7 @@ test("reports an unknown outcome with the hash if neither response nor receipt a
 });
 
 test("reports a rejection if the endpoint refuses the transaction and doesn't have it", async () => {
-  const { client } = fakeNode({
+  const { client } = fakeEndpoint({
     eth_sendRawTransaction: () => {
       throw rpcError("nonce too low");
     },
@@ -139,7 +139,7 @@ test("reports a rejection if the endpoint refuses the transaction and doesn't ha
 
 test("keeps waiting if the endpoint refuses a transaction that it already has", async () => {
   let sent: Hex | undefined;
-  const { client } = fakeNode({
+  const { client } = fakeEndpoint({
     eth_sendRawTransaction: ([raw]) => {
       sent = keccak256(raw as Hex);
       throw rpcError("already known");
@@ -151,29 +151,29 @@ test("keeps waiting if the endpoint refuses a transaction that it already has", 
       type: "0x2",
       chainId: "0x7a69",
     }),
-    eth_getTransactionReceipt: () => (sent === undefined ? null : receiptOf(sent)),
+    eth_getTransactionReceipt: () => (sent === undefined ? null : makeReceipt(sent)),
   });
   assert.equal((await settleJob(client, { ...job, timeoutMs: 5_000 })).hash, sent);
 });
 
 test("doesn't treat an internal error after the broadcast as a rejection", async () => {
   let sent: Hex | undefined;
-  const { client, calls } = fakeNode({
+  const { client, calls } = fakeEndpoint({
     eth_sendRawTransaction: ([raw]) => {
       sent = keccak256(raw as Hex);
       throw rpcError("Internal error", -32603);
     },
-    eth_getTransactionReceipt: () => (sent === undefined ? null : receiptOf(sent)),
+    eth_getTransactionReceipt: () => (sent === undefined ? null : makeReceipt(sent)),
   });
   assert.equal((await settleJob(client, { ...job, timeoutMs: 5_000 })).hash, sent);
   assert.equal(sends(calls), 1);
 });
 
 /** An endpoint that mined the account's nonce 3 in block 12, and serves the block before the receipt. */
-function nodeWithLateReceipt(mined: (sent: Hex) => Hex, looks: number): ReturnType<typeof fakeNode> {
+function endpointWithLateReceipt(mined: (sent: Hex) => Hex, polls: number): ReturnType<typeof fakeEndpoint> {
   let sent: Hex | undefined;
   let asked = 0;
-  return fakeNode({
+  return fakeEndpoint({
     eth_sendRawTransaction: ([raw]) => {
       sent = keccak256(raw as Hex);
       return sent;
@@ -190,31 +190,31 @@ function nodeWithLateReceipt(mined: (sent: Hex) => Hex, looks: number): ReturnTy
     }),
     eth_getTransactionReceipt: ([hash]) => {
       asked += 1;
-      return asked > looks && hash === sent && mined(sent as Hex) === sent ? receiptOf(hash as Hex) : null;
+      return asked > polls && hash === sent && mined(sent as Hex) === sent ? makeReceipt(hash as Hex) : null;
     },
   });
 }
 
 test("waits for a receipt that lags behind its block, rather than reporting a replacement", async () => {
-  const { client, calls } = nodeWithLateReceipt((sent) => sent, 30);
+  const { client, calls } = endpointWithLateReceipt((sent) => sent, 30);
   assert.equal((await settleJob(client, { ...job, timeoutMs: 20_000 })).receipt.status, "success");
   assert.equal(sends(calls), 1);
 });
 
 test("reports a replacement if another transaction used the nonce", async () => {
-  const { client } = nodeWithLateReceipt(() => testHash(99), 0);
+  const { client } = endpointWithLateReceipt(() => testHash(99), 0);
   await assertCode(settleJob(client, { ...job, timeoutMs: 20_000 }), "TRANSACTION_REPLACED");
 });
 
 test("nothing is signed for another chain", async () => {
-  const { client, calls } = fakeNode({ eth_chainId: () => "0x1" });
+  const { client, calls } = fakeEndpoint({ eth_chainId: () => "0x1" });
   const error = await assertCode(settleJob(client, job), "WRONG_CHAIN");
   assert.deepEqual(error.details, { found: 1, required: 31337 });
   assert.equal(sends(calls), 0);
 });
 
 test("nothing is signed for an address without a contract, where every call succeeds", async () => {
-  const { client, calls } = fakeNode({ eth_getCode: () => "0x" });
+  const { client, calls } = fakeEndpoint({ eth_getCode: () => "0x" });
   await assertCode(settleJob(client, job), "CONTRACT_MISSING");
   assert.equal(sends(calls), 0);
 });
@@ -224,7 +224,7 @@ test("a call that would revert is never signed", async () => {
   const onSigned = (): void => {
     signed = true;
   };
-  const { client, calls } = fakeNode({
+  const { client, calls } = fakeEndpoint({
     eth_call: () => {
       throw new RpcRequestError({
         body: {},
@@ -239,7 +239,7 @@ test("a call that would revert is never signed", async () => {
 });
 
 test("awaits onSigned before broadcasting, and doesn't broadcast if it fails", async () => {
-  const { client, calls } = fakeNode();
+  const { client, calls } = fakeEndpoint();
   await assert.rejects(
     settleJob(client, { ...job, onSigned: () => Promise.reject(new Error("disk full")) }),
     /disk full/,
@@ -248,7 +248,7 @@ test("awaits onSigned before broadcasting, and doesn't broadcast if it fails", a
 });
 
 test("an abort before the broadcast sends nothing", async () => {
-  const { client, calls } = fakeNode();
+  const { client, calls } = fakeEndpoint();
   const controller = new AbortController();
   await assert.rejects(
     settleJob(client, { ...job, signal: controller.signal, onSigned: () => controller.abort(new Error("stop")) }),
@@ -260,14 +260,14 @@ test("an abort before the broadcast sends nothing", async () => {
 test("concurrent writes get different nonces", async () => {
   let pending = 3;
   const sent: Hex[] = [];
-  const { client } = fakeNode({
+  const { client } = fakeEndpoint({
     eth_getTransactionCount: () => `0x${pending.toString(16)}`,
     eth_sendRawTransaction: ([raw]) => {
       pending += 1;
       sent.push(keccak256(raw as Hex));
       return sent.at(-1);
     },
-    eth_getTransactionReceipt: ([hash]) => (sent.includes(hash as Hex) ? receiptOf(hash as Hex) : null),
+    eth_getTransactionReceipt: ([hash]) => (sent.includes(hash as Hex) ? makeReceipt(hash as Hex) : null),
   });
   const nonces: number[] = [];
   const onSigned = ({ nonce }: { nonce: number }): void => void nonces.push(nonce);
@@ -281,7 +281,7 @@ test("concurrent writes get different nonces", async () => {
 test("a mined transaction that reverted throws the contract's reason", async () => {
   let sent: Hex | undefined;
   let calls = 0;
-  const { client } = fakeNode({
+  const { client } = fakeEndpoint({
     eth_call: () => {
       calls += 1;
       if (calls === 1) return "0x";
@@ -295,7 +295,7 @@ test("a mined transaction that reverted throws the contract's reason", async () 
       sent = keccak256(raw as Hex);
       return sent;
     },
-    eth_getTransactionReceipt: () => (sent === undefined ? null : receiptOf(sent, "0x0")),
+    eth_getTransactionReceipt: () => (sent === undefined ? null : makeReceipt(sent, "0x0")),
   });
   const error = await assertCode(settleJob(client, { ...job, timeoutMs: 5_000 }), "CONTRACT_ERROR_UNKNOWN");
   assert.equal(error.details?.hash, sent);
@@ -306,7 +306,7 @@ test("an unresponsive wallet leaves the outcome unknown, while a rejection sends
     [new TypeError("port closed"), "TRANSACTION_UNKNOWN"],
     [new UserRejectedRequestError(new Error("no")), "WALLET_REFUSED"],
   ] as const) {
-    const { client } = fakeNode({
+    const { client } = fakeEndpoint({
       eth_sendTransaction: () => {
         throw thrown;
       },
@@ -328,7 +328,7 @@ test("an unresponsive wallet leaves the outcome unknown, while a rejection sends
 });
 
 test("reports a missing wallet before anything else", async () => {
-  const { client, calls } = fakeNode();
+  const { client, calls } = fakeEndpoint();
   const { wallet: _wallet, ...readOnly } = client;
   await assertCode(settleJob(readOnly, job), "WALLET_MISSING");
   assert.equal(calls.length, 0);
@@ -336,20 +336,20 @@ test("reports a missing wallet before anything else", async () => {
 
 test("caps the endpoint's suggested fee at the client's limit", async () => {
   const gwei = (value: number): Hex => `0x${(BigInt(value) * 10n ** 9n).toString(16)}`;
-  const feesOf = async (
+  const getFees = async (
     baseFee: number,
     tip: number,
     limit?: bigint,
   ): Promise<{ most: bigint | undefined; tip: bigint | undefined }> => {
     let sent: Hex | undefined;
-    const { client } = fakeNode({
+    const { client } = fakeEndpoint({
       eth_getBlockByNumber: () => ({ ...block, baseFeePerGas: gwei(baseFee) }),
       eth_maxPriorityFeePerGas: () => gwei(tip),
       eth_sendRawTransaction: ([raw]) => {
         sent = raw as Hex;
         return keccak256(sent);
       },
-      eth_getTransactionReceipt: () => (sent === undefined ? null : receiptOf(keccak256(sent))),
+      eth_getTransactionReceipt: () => (sent === undefined ? null : makeReceipt(keccak256(sent))),
     });
     const limited = limit === undefined ? client : { ...client, maxFeePerGas: limit };
     await settleJob(limited, { ...job, timeoutMs: 5_000 });
@@ -357,12 +357,12 @@ test("caps the endpoint's suggested fee at the client's limit", async () => {
     return { most: maxFeePerGas, tip: maxPriorityFeePerGas };
   };
   // The base fee is signed as is, and an excessive tip is lowered.
-  assert.deepEqual(await feesOf(10, 1), { most: 13_000_000_000n, tip: 1_000_000_000n });
-  assert.deepEqual(await feesOf(30, 30), { most: 66_000_000_000n, tip: 30_000_000_000n });
-  assert.deepEqual(await feesOf(1, 10_000_000), { most: 3_200_000_000n, tip: 2_000_000_000n });
+  assert.deepEqual(await getFees(10, 1), { most: 13_000_000_000n, tip: 1_000_000_000n });
+  assert.deepEqual(await getFees(30, 30), { most: 66_000_000_000n, tip: 30_000_000_000n });
+  assert.deepEqual(await getFees(1, 10_000_000), { most: 3_200_000_000n, tip: 2_000_000_000n });
   // A base fee above the limit is left to the user, and nothing is signed.
-  const error = await assertCode(feesOf(1_000, 1), "FEE_ABOVE_LIMIT");
+  const error = await assertCode(getFees(1_000, 1), "FEE_ABOVE_LIMIT");
   assert.equal(error.details?.maxFeePerGas, "1201000000000");
-  assert.equal((await feesOf(1_000, 1, 10n ** 13n)).most, 1_201_000_000_000n);
-  await assertCode(feesOf(10, 1, 10n ** 9n), "FEE_ABOVE_LIMIT");
+  assert.equal((await getFees(1_000, 1, 10n ** 13n)).most, 1_201_000_000_000n);
+  await assertCode(getFees(10, 1, 10n ** 9n), "FEE_ABOVE_LIMIT");
 });

@@ -13,14 +13,20 @@ import {
 } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { revertDataOf, toContractError } from "../errors.ts";
+import { getRevertData, toContractError } from "../errors.ts";
 import { awaitMined } from "./await-mined.ts";
-import { awaitWallet, type NumberOptions } from "./await-wallet.ts";
+import { awaitWallet, type NonceOptions } from "./await-wallet.ts";
 import { broadcast } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
 import { read } from "./read.ts";
-import { type Outgoing, type Spending, type Turn, takeTurn } from "./turn.ts";
-import { declined, invalid, isOneOf, requireWalletChain, unanswered } from "./wallet-errors.ts";
+import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./turn.ts";
+import {
+  isCausedBy,
+  requireWalletChain,
+  walletDeclined,
+  walletNoResponse,
+  walletRejectedAsInvalid,
+} from "./wallet-errors.ts";
 
 /**
  * The recipient of notes. It has no code and no owner. MetaMask refuses to send data to one of the user's own accounts.
@@ -29,11 +35,11 @@ export const NOTE_ADDRESS: Address = "0x000000000000000000000000000000000000dEaD
 
 /** Internal additions to {@link WriteOptions}. */
 export type SendOptions = WriteOptions &
-  NumberOptions & {
+  NonceOptions & {
     /** What the call takes from the sender's available balance, so that later payments don't count on it. */
     readonly spends?: Omit<Spending, "market"> | undefined;
     /** The account's nonce lock, if the caller holds it. */
-    readonly turn?: Turn | undefined;
+    readonly lock?: NonceLock | undefined;
   };
 
 /**
@@ -41,7 +47,7 @@ export type SendOptions = WriteOptions &
  *
  * @throws `WALLET_MISSING` if it has none.
  */
-export function accountOf(client: MarketClient): Account {
+export function requireAccount(client: MarketClient): Account {
   const account = client.wallet?.account;
   if (account === undefined) {
     throw new FatalError(
@@ -87,7 +93,7 @@ export async function sendCall(
 /** A call that was broadcast. */
 export type LaunchedCall = {
   /** Waits for its receipt. Pass the nonce lock if you still hold it. */
-  mined(turn?: Turn): Promise<WriteResult>;
+  mined(lock?: NonceLock): Promise<WriteResult>;
 };
 
 /** The first half of {@link sendCall}, up to and including the broadcast. */
@@ -96,8 +102,8 @@ export async function launchCall(
   call: CallOrCreation,
   options: SendOptions = {},
 ): Promise<LaunchedCall> {
-  const account = accountOf(client);
-  const { signal, turn } = options;
+  const account = requireAccount(client);
+  const { signal, lock } = options;
   signal?.throwIfAborted();
   await requireChain(client);
   // Notes and plain ether transfers don't need a contract.
@@ -110,16 +116,16 @@ export async function launchCall(
     await requireContract(client, call.to);
   await simulateCall(client, call, account.address);
   signal?.throwIfAborted();
-  const { spends: _spends, turn: _turn, ...waiting } = options;
+  const { spends: _spends, lock: _lock, ...waiting } = options;
   const context = { ...waiting, call, from: account.address };
-  const inTurn = <T>(task: (own: Turn) => Promise<T>): Promise<T> =>
-    turn === undefined ? takeTurn(client, account.address, task, signal) : task(turn);
+  const underLock = <T>(task: (own: NonceLock) => Promise<T>): Promise<T> =>
+    lock === undefined ? withNonceLock(client, account.address, task, signal) : task(lock);
   if (account.type === "local") {
-    const { outgoing, hash } = await inTurn((own) => sendSigned(client, own, call, account, options));
+    const { outgoing, hash } = await underLock((own) => sendSigned(client, own, call, account, options));
     await options.onSent?.(hash);
-    return { mined: (own) => awaitMined(client, account, outgoing, { ...context, turn: own }) };
+    return { mined: (own) => awaitMined(client, account, outgoing, { ...context, lock: own }) };
   }
-  const hash = await inTurn(() => sendThroughWallet(client, call, account));
+  const hash = await underLock(() => sendThroughWallet(client, call, account));
   await options.onSent?.(hash);
   return { mined: () => awaitWallet(client, { hash, from: account.address }, context) };
 }
@@ -159,13 +165,13 @@ async function requireContract({ public: node, chainId }: MarketClient, address:
 
 async function sendSigned(
   client: MarketClient,
-  turn: Turn,
+  lock: NonceLock,
   call: CallOrCreation,
   account: LocalAccount,
   options: SendOptions,
-): Promise<{ readonly outgoing: Outgoing; readonly hash: Hex }> {
+): Promise<{ readonly outgoing: PendingTransaction; readonly hash: Hex }> {
   let raw: Hex;
-  const nonce = turn.next;
+  const nonce = lock.next;
   try {
     const estimate = await client.public.estimateGas({ account: account.address, ...call });
     const prepared = await client.public.prepareTransactionRequest({
@@ -192,13 +198,13 @@ async function sendSigned(
   await options.onSigned?.({ hash, raw, nonce, from: account.address });
   options.signal?.throwIfAborted();
   const spends = options.spends === undefined ? undefined : { market: client.market, ...options.spends };
-  const outgoing: Outgoing = { nonce, versions: [raw], signedAt: Date.now(), spends };
-  await turn.keep(outgoing);
+  const outgoing: PendingTransaction = { nonce, versions: [raw], signedAt: Date.now(), spends };
+  await lock.keep(outgoing);
   try {
     await broadcast(client, raw, hash);
   } catch (error) {
     // The endpoint explicitly rejected it, so its nonce is free again.
-    await turn.forget(nonce);
+    await lock.forget(nonce);
     throw error;
   }
   return { outgoing, hash };
@@ -210,9 +216,9 @@ async function sendThroughWallet(client: MarketClient, call: CallOrCreation, acc
   try {
     return await wallet.sendTransaction({ account, chain: wallet.chain ?? null, ...call });
   } catch (cause) {
-    if (isOneOf(cause, [UserRejectedRequestError])) throw declined(cause);
-    if (revertDataOf(cause) !== undefined) throw toContractError(cause);
-    if (isOneOf(cause, [InvalidParamsRpcError])) throw invalid(cause);
-    throw unanswered("transaction", cause);
+    if (isCausedBy(cause, [UserRejectedRequestError])) throw walletDeclined(cause);
+    if (getRevertData(cause) !== undefined) throw toContractError(cause);
+    if (isCausedBy(cause, [InvalidParamsRpcError])) throw walletRejectedAsInvalid(cause);
+    throw walletNoResponse("transaction", cause);
   }
 }

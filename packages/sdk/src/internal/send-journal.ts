@@ -64,7 +64,7 @@ export type JournaledSender<Purpose extends string> = {
 };
 
 /** Adds a transaction to the journal. */
-export async function append<Purpose extends string>(
+export async function appendTransaction<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   transaction: SentTransaction<Purpose>,
 ): Promise<void> {
@@ -73,7 +73,7 @@ export async function append<Purpose extends string>(
 }
 
 /** Journals the nonce of a wallet's transaction, so that a cancellation can be detected even days later. */
-export function numbers<Purpose extends string>(
+export function createNonceOptions<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   hash: Hex,
 ): (nonce: number) => Promise<void> {
@@ -88,7 +88,7 @@ export function numbers<Purpose extends string>(
 }
 
 /** The write options for a sender's actions. */
-export function writeOptions({ confirmations, signal, timeoutMs }: JournaledSender<string>): WriteOptions {
+export function getWriteOptions({ confirmations, signal, timeoutMs }: JournaledSender<string>): WriteOptions {
   return {
     confirmations,
     ...(signal === undefined ? {} : { signal }),

@@ -3,16 +3,16 @@ import type { Address } from "viem";
 import { type Permit, signPermit } from "../actions/sign-permit.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { drain, inCountingTurn } from "./counting-turn.ts";
-import { permitUnsupported, readPermitNonce, takesPermit } from "./permits.ts";
+import { drain, withBalanceLock } from "./counting-turn.ts";
+import { acceptsPermit, permitUnsupported, readPermitNonce } from "./permits.ts";
 import { read } from "./read.ts";
-import { accountOf, launchCall, type SendOptions, sendCall } from "./send-call.ts";
+import { launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";
 
 /** Errors of tokens that reject a transfer without mentioning the allowance. */
-const UNEXPLAINED: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
+const GENERIC_TOKEN_ERRORS: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
 
 /** The deposit that a permit covers. */
-export type Permitted = {
+export type PermitDeposit = {
   readonly token: Address;
   /** In base units. */
   readonly value: bigint;
@@ -27,15 +27,17 @@ export type Permitted = {
  */
 export async function sendWithPermit(
   client: MarketClient,
-  { permit, ...wanted }: Permitted,
-  callOf: (permit: Permit) => EncodedCall,
+  { permit, ...wanted }: PermitDeposit,
+  buildCall: (permit: Permit) => EncodedCall,
   options: SendOptions,
 ): Promise<WriteResult> {
-  if (permit !== undefined) return sendCall(client, callOf(permit), options);
-  return inCountingTurn(client, options, async (turn) => {
-    await drain(client, turn, options);
-    const launched = await withPermit(client, wanted, (own) => launchCall(client, callOf(own), { ...options, turn }));
-    const result = await launched.mined(turn);
+  if (permit !== undefined) return sendCall(client, buildCall(permit), options);
+  return withBalanceLock(client, options, async (lock) => {
+    await drain(client, lock, options);
+    const launched = await withPermit(client, wanted, (own) =>
+      launchCall(client, buildCall(own), { ...options, lock }),
+    );
+    const result = await launched.mined(lock);
     return { mined: async () => result };
   });
 }
@@ -48,7 +50,7 @@ export async function sendWithPermit(
  */
 export async function withPermit<T>(
   client: MarketClient,
-  wanted: Omit<Permitted, "permit">,
+  wanted: Omit<PermitDeposit, "permit">,
   send: (permit: Permit) => Promise<T>,
 ): Promise<T> {
   const { token } = wanted;
@@ -58,9 +60,10 @@ export async function withPermit<T>(
   } catch (error) {
     const isRefused =
       isQuorateError(error, "TOKEN_ALLOWANCE_TOO_LOW") ||
-      (UNEXPLAINED.some((code) => isQuorateError(error, code)) && !(await takesPermit(client, wanted, permit)));
+      (GENERIC_TOKEN_ERRORS.some((code) => isQuorateError(error, code)) &&
+        !(await acceptsPermit(client, wanted, permit)));
     if (!isRefused) throw error;
-    const { address } = accountOf(client);
+    const { address } = requireAccount(client);
     if ((await read(readPermitNonce(client, token, address))) !== permit.nonce) throw error;
     throw permitUnsupported(token, address, error);
   }

@@ -13,7 +13,7 @@ export type Spending = {
 };
 
 /** A local account's transaction that may be pending. */
-export type Outgoing = {
+export type PendingTransaction = {
   readonly nonce: number;
   /** The serialized versions, oldest first, each with a higher fee. At most one is ever mined. */
   readonly versions: readonly Hex[];
@@ -23,13 +23,13 @@ export type Outgoing = {
 };
 
 /** The exclusive right to sign transactions for an account. */
-export type Turn = {
+export type NonceLock = {
   /** The next nonce. */
   readonly next: number;
   /** Unmined transactions, lowest nonce first. */
-  readonly pending: readonly Outgoing[];
+  readonly pending: readonly PendingTransaction[];
   /** Stores a transaction durably, replacing any with the same nonce. */
-  keep(outgoing: Outgoing): Promise<void>;
+  keep(outgoing: PendingTransaction): Promise<void>;
   /** Removes a rejected transaction, which frees its nonce. */
   forget(nonce: number): Promise<void>;
   /** Removes a mined transaction. */
@@ -42,13 +42,13 @@ const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 const ABANDONED_MS = 600_000;
 
 /** How often to poll an RPC endpoint that is behind what this process has seen mined. */
-const LOOKS = 5;
+const MAX_POLLS = 5;
 
 /** The longest pause between those polls. */
-const LOOK_MS = 500;
+const MAX_POLL_INTERVAL_MS = 500;
 
 const hex = z.templateLiteral(["0x", z.string()]);
-const bookSchema = z.array(
+const journalSchema = z.array(
   z.object({
     nonce: z.int().min(0),
     versions: z.array(hex).min(1),
@@ -58,7 +58,7 @@ const bookSchema = z.array(
 );
 
 /** Where an account's pending transactions are stored. */
-type Ledger = {
+type JournalLocation = {
   readonly store: SendingStore;
   /** The store key for this chain and account. */
   readonly account: string;
@@ -70,35 +70,35 @@ type Ledger = {
  */
 const seen = new WeakMap<SendingStore, Map<string, number>>();
 
-function seenIn(store: SendingStore): Map<string, number> {
+function getSeenNonces(store: SendingStore): Map<string, number> {
   const numbers = seen.get(store) ?? new Map<string, number>();
   seen.set(store, numbers);
   return numbers;
 }
 
 /** Removes a mined transaction, for a caller that doesn't hold the lock. */
-export async function settleOutgoing(client: MarketClient, address: Address, nonce: number): Promise<void> {
-  const ledger = await ledgerOf(client, address);
-  noteMined(ledger, nonce);
-  await ledger.store.alone(ledger.account, async () => {
-    const book = await readBook(ledger);
-    const rest = book.filter((each) => each.nonce !== nonce);
-    if (rest.length < book.length) await writeBook(ledger, rest);
+export async function removeMined(client: MarketClient, address: Address, nonce: number): Promise<void> {
+  const location = await locateJournal(client, address);
+  recordMined(location, nonce);
+  await location.store.alone(location.account, async () => {
+    const journal = await readJournal(location);
+    const rest = journal.filter((each) => each.nonce !== nonce);
+    if (rest.length < journal.length) await writeJournal(location, rest);
   });
 }
 
-function noteMined({ store, account }: Ledger, nonce: number): void {
-  const numbers = seenIn(store);
+function recordMined({ store, account }: JournalLocation, nonce: number): void {
+  const numbers = getSeenNonces(store);
   numbers.set(account, Math.max(numbers.get(account) ?? 0, nonce + 1));
 }
 
 /** Reads a pending transaction without taking the lock. Another sender may have bumped its fee. */
-export async function findOutgoing(
+export async function findPending(
   client: MarketClient,
   address: Address,
   nonce: number,
-): Promise<Outgoing | undefined> {
-  return (await readBook(await ledgerOf(client, address))).find((each) => each.nonce === nonce);
+): Promise<PendingTransaction | undefined> {
+  return (await readJournal(await locateJournal(client, address))).find((each) => each.nonce === nonce);
 }
 
 /**
@@ -107,45 +107,45 @@ export async function findOutgoing(
  * @param signal Stops waiting for the lock.
  * @throws The task's errors; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; the signal's reason.
  */
-export async function takeTurn<T>(
+export async function withNonceLock<T>(
   client: MarketClient,
   address: Address,
-  task: (turn: Turn) => Promise<T>,
+  task: (lock: NonceLock) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const ledger = await ledgerOf(client, address);
-  return ledger.store.alone(
-    ledger.account,
+  const location = await locateJournal(client, address);
+  return location.store.alone(
+    location.account,
     async () => {
-      const { mined, known } = await countsOf(client, address, ledger);
-      let book = (await readBook(ledger)).filter(
+      const { mined, known } = await readNonces(client, address, location);
+      let journal = (await readJournal(location)).filter(
         ({ nonce, signedAt }) => nonce >= mined || Math.abs(Date.now() - signedAt) < ABANDONED_MS,
       );
-      const save = async (next: readonly Outgoing[]): Promise<void> => {
-        book = [...next].sort((a, b) => a.nonce - b.nonce);
-        await writeBook(ledger, book);
+      const save = async (next: readonly PendingTransaction[]): Promise<void> => {
+        journal = [...next].sort((a, b) => a.nonce - b.nonce);
+        await writeJournal(location, journal);
       };
-      const reached = (): number => Math.max(known, seenIn(ledger.store).get(ledger.account) ?? 0);
+      const reached = (): number => Math.max(known, getSeenNonces(location.store).get(location.account) ?? 0);
       return await task({
         get next() {
           let next = reached();
-          while (book.some(({ nonce }) => nonce === next)) next += 1;
+          while (journal.some(({ nonce }) => nonce === next)) next += 1;
           return next;
         },
         get pending() {
           // Transactions after a nonce gap can't be mined, so they reserve neither a nonce nor funds.
           let reach = reached();
-          return book.filter(({ nonce }) => {
+          return journal.filter(({ nonce }) => {
             if (nonce < mined || nonce > reach) return false;
             reach = Math.max(reach, nonce + 1);
             return true;
           });
         },
-        keep: (outgoing) => save([...book.filter(({ nonce }) => nonce !== outgoing.nonce), outgoing]),
-        forget: (nonce) => save(book.filter((each) => each.nonce !== nonce)),
+        keep: (outgoing) => save([...journal.filter(({ nonce }) => nonce !== outgoing.nonce), outgoing]),
+        forget: (nonce) => save(journal.filter((each) => each.nonce !== nonce)),
         settle(nonce) {
-          noteMined(ledger, nonce);
-          return save(book.filter((each) => each.nonce !== nonce));
+          recordMined(location, nonce);
+          return save(journal.filter((each) => each.nonce !== nonce));
         },
       });
     },
@@ -153,64 +153,67 @@ export async function takeTurn<T>(
   );
 }
 
-async function countsOf(
+async function readNonces(
   client: MarketClient,
   address: Address,
-  { store, account }: Ledger,
+  { store, account }: JournalLocation,
 ): Promise<{ readonly mined: number; readonly known: number }> {
-  const numbers = seenIn(store);
-  const least = numbers.get(account) ?? 0;
-  for (let look = 1; ; look++) {
+  const numbers = getSeenNonces(store);
+  const min = numbers.get(account) ?? 0;
+  for (let poll = 1; ; poll++) {
     const mined = await read(client.public.getTransactionCount({ address, blockTag: "latest" }));
-    if (mined >= least || look === LOOKS) {
-      if (mined < least) numbers.delete(account);
+    if (mined >= min || poll === MAX_POLLS) {
+      if (mined < min) numbers.delete(account);
       const known = await read(client.public.getTransactionCount({ address, blockTag: "pending" }));
       return { mined, known: Math.max(mined, known) };
     }
-    await new Promise((resolve) => setTimeout(resolve, Math.min(client.public.pollingInterval, LOOK_MS)));
+    await new Promise((resolve) => setTimeout(resolve, Math.min(client.public.pollingInterval, MAX_POLL_INTERVAL_MS)));
   }
 }
 
-async function readBook({ store, account }: Ledger): Promise<readonly Outgoing[]> {
+async function readJournal({ store, account }: JournalLocation): Promise<readonly PendingTransaction[]> {
   const text = await store.read(account);
   if (text === undefined) return [];
   try {
-    return bookSchema.parse(JSON.parse(text)) as readonly Outgoing[];
+    return journalSchema.parse(JSON.parse(text)) as readonly PendingTransaction[];
   } catch {
     // The journal is only an aid: nonces and balances come from the chain.
     return [];
   }
 }
 
-async function writeBook({ store, account }: Ledger, book: readonly Outgoing[]): Promise<void> {
-  const text = JSON.stringify(book, (_, value: unknown) => (typeof value === "bigint" ? value.toString() : value));
+async function writeJournal(
+  { store, account }: JournalLocation,
+  journal: readonly PendingTransaction[],
+): Promise<void> {
+  const text = JSON.stringify(journal, (_, value: unknown) => (typeof value === "bigint" ? value.toString() : value));
   await store.write(account, text);
 }
 
 /** Finds the store and key for an account's pending transactions. */
-export async function ledgerOf(client: MarketClient, address: Address): Promise<Ledger> {
-  const { sending: store = storeOf(client.public) } = client;
-  return { store, account: `${await nameOfChain(client)}-${address.toLowerCase()}` };
+export async function locateJournal(client: MarketClient, address: Address): Promise<JournalLocation> {
+  const { sending: store = getStore(client.public) } = client;
+  return { store, account: `${await getChainKey(client)}-${address.toLowerCase()}` };
 }
 
 /** In-memory stores for clients that don't have one. Clients with the same RPC URL share a store. */
-const byUrl = new Map<string, SendingStore>();
-const byClient = new WeakMap<object, SendingStore>();
+const storesByUrl = new Map<string, SendingStore>();
+const storesByClient = new WeakMap<object, SendingStore>();
 
-function storeOf(node: MarketClient["public"]): SendingStore {
+function getStore(node: MarketClient["public"]): SendingStore {
   const { url } = node.transport as { readonly url?: unknown };
-  const known = typeof url === "string" ? byUrl.get(url) : byClient.get(node);
+  const known = typeof url === "string" ? storesByUrl.get(url) : storesByClient.get(node);
   if (known !== undefined) return known;
   const store = memorySendingStore();
-  if (typeof url === "string") byUrl.set(url, store);
-  else byClient.set(node, store);
+  if (typeof url === "string") storesByUrl.set(url, store);
+  else storesByClient.set(node, store);
   return store;
 }
 
 const chains = new WeakMap<object, Promise<string>>();
 
 /** A restarted local chain has the same ID, so its genesis block tells them apart. */
-async function nameOfChain(client: MarketClient): Promise<string> {
+async function getChainKey(client: MarketClient): Promise<string> {
   const { chainId } = client;
   if (client.sending === undefined || !LOCAL_CHAINS.includes(chainId)) return String(chainId);
   let chain = chains.get(client.public);

@@ -1,7 +1,7 @@
 import { pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
-import { isWaiting } from "./counting-turn.ts";
+import { hasPendingTransaction } from "./counting-turn.ts";
 
 /** Waits until the account has no pending transaction, or until the receipt timeout. */
 export async function untilMined(
@@ -12,5 +12,6 @@ export async function untilMined(
   }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
 ): Promise<void> {
   const limit = Date.now() + timeoutMs;
-  while (Date.now() < limit && (await isWaiting(client))) await pause(client.public.pollingInterval, signal);
+  while (Date.now() < limit && (await hasPendingTransaction(client)))
+    await pause(client.public.pollingInterval, signal);
 }

@@ -1,22 +1,22 @@
 import { pause, RetryableError } from "@quorate/core";
 
 /** How long an RPC endpoint may lag behind what this client has seen. */
-const PATIENCE_MS = 60_000;
+const MAX_LAG_MS = 60_000;
 
 /**
  * What each client has seen on chain. Behind a load balancer, the next response may come from a server that hasn't seen
  * it yet.
  */
-const witnessed = new WeakMap<object, Set<string>>();
+const observed = new WeakMap<object, Set<string>>();
 
 /** Remembers that a client has seen a fact on chain. */
-export function witness(context: object, fact: string): void {
-  witnessed.set(context, (witnessed.get(context) ?? new Set()).add(fact));
+export function markObserved(context: object, fact: string): void {
+  observed.set(context, (observed.get(context) ?? new Set()).add(fact));
 }
 
 /** Whether {@link markObserved} was called for this client and fact. */
-export function hasWitnessed(context: object, fact: string): boolean {
-  return witnessed.get(context)?.has(fact) === true;
+export function hasObserved(context: object, fact: string): boolean {
+  return observed.get(context)?.has(fact) === true;
 }
 
 /**
@@ -25,14 +25,14 @@ export function hasWitnessed(context: object, fact: string): boolean {
  *
  * @param isShown Whether the state reflects the fact.
  */
-export async function readWitnessed<T>(
+export async function readAfterObserved<T>(
   context: object,
   fact: string,
   read: () => Promise<T>,
   isShown: (state: T) => boolean,
   options: { readonly pauseMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<T> {
-  const until = hasWitnessed(context, fact) ? performance.now() + PATIENCE_MS : 0;
+  const until = hasObserved(context, fact) ? performance.now() + MAX_LAG_MS : 0;
   for (;;) {
     try {
       const state = await read();

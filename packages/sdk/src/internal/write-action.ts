@@ -16,19 +16,19 @@ export type Encode<Parameters> = (parameters: Encodable<Parameters>) => EncodedC
  */
 export type Write<Parameters> = (client: MarketClient, parameters: Parameters) => Promise<WriteResult>;
 
-type FunctionOf<Contract extends Abi, Name extends string> = Extract<
+type AbiFunctionByName<Contract extends Abi, Name extends string> = Extract<
   Contract[number],
   { readonly type: "function"; readonly name: Name }
 >;
 
 /** Arguments, keyed by their names in the ABI. */
 type NamedArguments<Contract extends Abi, Name extends string> = {
-  readonly [Input in FunctionOf<Contract, Name>["inputs"][number] as Input["name"] &
+  readonly [Input in AbiFunctionByName<Contract, Name>["inputs"][number] as Input["name"] &
     string]: AbiParameterToPrimitiveType<Input, "inputs">;
 };
 
 /** Creates the encoder for one of the market's functions. Its parameters are named as in the ABI. */
-export function encoderOf<const Contract extends Abi, Name extends FunctionOf<Contract, string>["name"]>(
+export function createEncoder<const Contract extends Abi, Name extends AbiFunctionByName<Contract, string>["name"]>(
   abi: Contract,
   functionName: Name,
 ): (parameters: NamedArguments<Contract, Name> & { readonly market: Address }) => EncodedCall {

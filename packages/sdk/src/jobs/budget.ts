@@ -1,12 +1,12 @@
 import { leastQuorum } from "@quorate/core";
-import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
 
 /** Seats, spares and shadows that the contract takes for one job. */
 const MAX_PANEL = 16;
 
 /** The most that one job can cost, in base units. */
 export function getMaxJobCost(options: JobWishes): bigint {
-  return escrowBoundOf(completeWishes(options));
+  return getMaxEscrow(completeJobOptions(options));
 }
 
 /**
@@ -15,7 +15,7 @@ export function getMaxJobCost(options: JobWishes): bigint {
  * @param seats Default: the next odd number, which is the next size that outvotes one more faulty provider.
  */
 export function getSecondPanelOptions(first: JobWishes, seats?: number): JobWishes {
-  const terms = completeWishes(first);
+  const terms = completeJobOptions(first);
   const size = seats ?? Math.min(MAX_PANEL, terms.seats + 1 + (terms.seats % 2));
   return {
     ...first,

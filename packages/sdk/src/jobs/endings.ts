@@ -7,7 +7,7 @@ import {
   termsOf,
   ZERO_ADDRESS,
 } from "@quorate/core";
-import { completeWishes } from "../requester/build-request.ts";
+import { completeJobOptions } from "../requester/build-request.ts";
 import type { JobOptions } from "./options.ts";
 
 /** One way for a job to end, with every provider at the maximum price. Amounts are in base units. */
@@ -25,7 +25,7 @@ export type JobEnding = {
 /** Plays the typical endings of a job through the contract's rules. `one-differs` is left out if all have to agree. */
 export function listEndings(options: JobOptions): readonly JobEnding[] {
   // Settlement doesn't depend on who asks for what.
-  const request = completeWishes(options) as Request;
+  const request = completeJobOptions(options) as Request;
   const { seats, spares, shadows, quorum, priceCeiling: price } = request;
   const places = Array.from({ length: seats + spares + shadows }, () => ({ provider: ZERO_ADDRESS, price }));
   const terms = termsOf(request, spares, places);

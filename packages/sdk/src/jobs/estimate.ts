@@ -1,8 +1,8 @@
 import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
-import { filesOf } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/files-of.ts";
 import { compareTerms, type PlannedJob, type TermsComparison } from "../requester/compare-terms.ts";
-import { type KnownProvider, listProviders, trustedAmong } from "../requester/list-providers.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { JobClient } from "./client.ts";
 import { getDefaultWindows } from "./options.ts";
@@ -56,7 +56,7 @@ export async function estimateJob(
   const estimate = estimateWithProviders(providers, client.trustPolicy, {
     ...parameters,
     requirements: requirementsOf(manifest),
-    packageBytes: encryptedBytes({ manifest, files: filesOf(files) }),
+    packageBytes: encryptedBytes({ manifest, files: encodeFiles(files) }),
   });
   if (estimate !== undefined) return estimate;
   throw new RetryableError(
@@ -77,7 +77,7 @@ export function estimateWithProviders(
   parameters: Omit<EstimateParameters, "package"> & Omit<PlannedJob, "wishes">,
 ): JobEstimate | undefined {
   const { requirements, packageBytes, preferred = [] } = parameters;
-  const trusted = trustedAmong(providers, policy).filter(({ isOnline }) => isOnline);
+  const trusted = filterTrusted(providers, policy).filter(({ isOnline }) => isOnline);
   const compare = (wishes: PlannedJob["wishes"]): TermsComparison =>
     compareTerms(trusted, { wishes, requirements, packageBytes });
   const { commitWindow = getDefaultWindows(requirements.limits.wallTimeMs).commitWindow } = parameters.options;

@@ -2,7 +2,7 @@ import { FatalError, isQuorateError, RetryableError, readProgramResult, systemCl
 import type { Hex } from "viem";
 import { getFunds } from "../actions/get-funds.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
 import { makePackage, type PreparedPackage } from "../requester/make-package.ts";
 import type { JobClient } from "./client.ts";
 import { type GatheredOffers, getCandidates, hasAddress, uniqueAddresses } from "./gather-offers.ts";
@@ -180,7 +180,7 @@ export async function publishJob(
  */
 export async function requireFunds(client: JobClient, jobId: Hex): Promise<void> {
   const { request } = (await client.requester.resume(jobId)).record;
-  const needed = escrowBoundOf(request);
+  const needed = getMaxEscrow(request);
   const available = await getAvailable(client, request);
   if (available < needed) throw fundsMissing(jobId, needed, available);
 }
@@ -211,7 +211,7 @@ async function planRepair(client: JobClient, run: Run, candidates: Run["candidat
   const budget = run.maxTotal - getRunCost(run);
   const plan = planSecondPanel({ ...parameters, budget });
   if (plan.options === undefined) return plan;
-  const needed = escrowBoundOf(completeWishes(plan.options));
+  const needed = getMaxEscrow(completeJobOptions(plan.options));
   const available = await getAvailable(client, request);
   if (available >= needed) return plan;
   const affordable = planSecondPanel({ ...parameters, budget: available });
@@ -229,7 +229,7 @@ async function requestSecondPanel(
   const { signal, onEvent } = options;
   const { jobId, end } = run.attempts[0] as RunAttempt;
   const { record } = await client.requester.resume(jobId, signal && { signal });
-  onEvent?.({ type: "secondPanel", jobId, reason: (end as End).outcome, seats: completeWishes(wishes).seats });
+  onEvent?.({ type: "secondPanel", jobId, reason: (end as End).outcome, seats: completeJobOptions(wishes).seats });
   local.package ??= await fetchWholePackage(client, jobId, signal);
   // A result's hash depends on its job, and only the hash was saved.
   if (record.localVote !== undefined && (local.result === undefined || local.result.kind === "report")) {

@@ -10,7 +10,7 @@ import { type GatherOffersOptions, gatherOffers } from "./gather-offers.ts";
 
 const jobId = testHash(1);
 
-function offerOf(index: number, price: bigint): ReceivedOffer {
+function makeOffer(index: number, price: bigint): ReceivedOffer {
   const provider = testAddress(index);
   return {
     kind: "offer",
@@ -24,7 +24,9 @@ function offerOf(index: number, price: bigint): ReceivedOffer {
 }
 
 /** A requester whose offers arrive at these times. Collection ends when its signal aborts. */
-function requesterWith(arrivals: readonly { readonly afterMs: number; readonly offer: ReceivedOffer }[]): Requester {
+function createFakeRequester(
+  arrivals: readonly { readonly afterMs: number; readonly offer: ReceivedOffer }[],
+): Requester {
   return {
     async *collectOffers(_jobId: Hex, { signal }: { signal: AbortSignal }) {
       const ended = new Promise<"ended">((resolve) => signal.addEventListener("abort", () => resolve("ended")));
@@ -49,10 +51,10 @@ function requesterWith(arrivals: readonly { readonly afterMs: number; readonly o
 async function collectAll(
   t: TestContext,
   policy: Pick<TrustPolicy, "accept"> & Partial<TrustPolicy>,
-  arrivals: Parameters<typeof requesterWith>[0],
+  arrivals: Parameters<typeof createFakeRequester>[0],
   options: GatherOffersOptions = {},
 ): ReturnType<typeof gatherOffers> {
-  const client = { requester: requesterWith(arrivals), trustPolicy: parseTrustPolicy({ version: 1, ...policy }) };
+  const client = { requester: createFakeRequester(arrivals), trustPolicy: parseTrustPolicy({ version: 1, ...policy }) };
   t.mock.timers.enable({ apis: ["setTimeout"] });
   let isOver = false;
   const collecting = gatherOffers(client, jobId, options).finally(() => {
@@ -67,11 +69,11 @@ async function collectAll(
 
 test("keeps waiting for cheaper offers only while offers keep arriving", async (t) => {
   const result = await collectAll(t, { accept: "anyone" }, [
-    { afterMs: 0, offer: offerOf(1, 270n) },
-    { afterMs: 500, offer: offerOf(2, 100n) },
-    { afterMs: 500, offer: offerOf(3, 100n) },
-    { afterMs: 1_500, offer: offerOf(4, 50n) },
-    { afterMs: 5_000, offer: offerOf(5, 10n) },
+    { afterMs: 0, offer: makeOffer(1, 270n) },
+    { afterMs: 500, offer: makeOffer(2, 100n) },
+    { afterMs: 500, offer: makeOffer(3, 100n) },
+    { afterMs: 1_500, offer: makeOffer(4, 50n) },
+    { afterMs: 5_000, offer: makeOffer(5, 10n) },
   ]);
   assert.deepEqual(
     result.selection.chosen.map(({ offer }) => offer.price),
@@ -83,9 +85,9 @@ test("keeps waiting for cheaper offers only while offers keep arriving", async (
 test("stops waiting once everyone on the allow list has answered", async (t) => {
   const allow = [1, 2].map((index) => ({ provider: testAddress(index) }));
   const { received, selection } = await collectAll(t, { accept: "allow-list", allow }, [
-    { afterMs: 0, offer: offerOf(1, 270n) },
-    { afterMs: 9_000, offer: offerOf(2, 100n) },
-    { afterMs: 9_000, offer: offerOf(3, 100n) },
+    { afterMs: 0, offer: makeOffer(1, 270n) },
+    { afterMs: 9_000, offer: makeOffer(2, 100n) },
+    { afterMs: 9_000, offer: makeOffer(3, 100n) },
   ]);
   assert.equal(received.length, 2);
   assert.equal(selection.complete, false);
@@ -94,9 +96,9 @@ test("stops waiting once everyone on the allow list has answered", async (t) => 
 test("waitForUntrusted also reports an offer that arrives after the last trusted one", async (t) => {
   const policy = { accept: "allow-list", allow: [{ provider: testAddress(1) }] } as const;
   const arrivals = [
-    { afterMs: 0, offer: offerOf(1, 270n) },
-    { afterMs: 500, offer: offerOf(2, 100n) },
-    { afterMs: 9_000, offer: offerOf(3, 100n) },
+    { afterMs: 0, offer: makeOffer(1, 270n) },
+    { afterMs: 500, offer: makeOffer(2, 100n) },
+    { afterMs: 9_000, offer: makeOffer(3, 100n) },
   ];
   const { received } = await collectAll(t, policy, arrivals, { waitForUntrusted: true });
   assert.deepEqual(

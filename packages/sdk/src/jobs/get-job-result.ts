@@ -2,7 +2,7 @@ import { blocksOf, isQuorateError, RetryableError, sealAad, sealTo, systemClock,
 import { signEnvelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { domainOf } from "../client.ts";
+import { getMarketDomain } from "../client.ts";
 import { explain } from "../requester/context.ts";
 import type { JobResult } from "../requester/deliveries.ts";
 import type { JobView } from "../requester/job-view.ts";
@@ -94,7 +94,7 @@ async function deliverToSelf(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const call = signal ? { signal } : {};
-  const domain = domainOf(client);
+  const domain = getMarketDomain(client);
   const provider = request.requester;
   try {
     const aad = sealAad({ jobId, provider, ...domain });

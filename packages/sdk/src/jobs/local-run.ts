@@ -10,7 +10,7 @@ import {
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
-import { failureWords } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/failure-words.ts";
 import { previewPackage } from "../requester/preview-package.ts";
 import type { JobRecord } from "../requester/record.ts";
 import type { JobClient } from "./client.ts";
@@ -33,7 +33,7 @@ export function requireSuccess(result: RunResult): void {
   );
   throw new FatalError(
     "PREVIEW_FAILED",
-    `The program fails on this machine (${failureWords(cause ?? "Trap", exitCode)}), and would fail at every provider. You haven't paid. Fix it, or raise its limits.${diagnostics.trim() === "" ? "" : `\n${diagnostics.trimEnd()}`}`,
+    `The program fails on this machine (${describeFailure(cause ?? "Trap", exitCode)}), and would fail at every provider. You haven't paid. Fix it, or raise its limits.${diagnostics.trim() === "" ? "" : `\n${diagnostics.trimEnd()}`}`,
     { details: { cause: cause ?? "Trap", exitCode } },
   );
 }

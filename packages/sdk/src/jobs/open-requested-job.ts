@@ -1,6 +1,6 @@
 import { escrowOf, FatalError, isQuorateError, RetryableError, termsOf } from "@quorate/core";
 import type { Hex } from "viem";
-import { escrowBoundOf } from "../requester/build-request.ts";
+import { getMaxEscrow } from "../requester/build-request.ts";
 import type { OpenedJob } from "../requester/open-selected-job.ts";
 import type { JobRecord } from "../requester/record.ts";
 import type { Selection } from "../trust/select-offers.ts";
@@ -123,7 +123,7 @@ async function choosePanel(
     ),
   );
   const secondPanel = run?.secondPanel === true && firstEnd === undefined;
-  const maxTotal = run?.maxTotal ?? escrowBoundOf(request);
+  const maxTotal = run?.maxTotal ?? getMaxEscrow(request);
   if ((await confirm?.({ jobId, request, selection, escrow, secondPanel, maxTotal })) !== false) return selection;
   throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Flag } from "@quorate/core";
 import { testAddress } from "@quorate/testkit";
-import { completeWishes } from "../requester/build-request.ts";
+import { completeJobOptions } from "../requester/build-request.ts";
 import { type JobOptions, resolveJobOptions } from "./options.ts";
 
 const options = { token: testAddress(0x70ce), priceCeiling: 200n };
@@ -26,6 +26,6 @@ for (const [name, changes, expected] of cases) {
 }
 
 test("the low-level request has set votes only if its options say so", () => {
-  assert.equal(completeWishes(options).flags, 0);
-  assert.equal(completeWishes(resolveJobOptions(options)).flags, Flag.SetVotes);
+  assert.equal(completeJobOptions(options).flags, 0);
+  assert.equal(completeJobOptions(resolveJobOptions(options)).flags, Flag.SetVotes);
 });

@@ -1,6 +1,6 @@
 import { FatalError, utf8 } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
-import { filesOf } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/files-of.ts";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";
 import type { RunParameters } from "./types.ts";
@@ -23,7 +23,7 @@ export function packageScript({
   args = [],
   limits,
 }: PackageScriptParameters): RunParameters["package"] {
-  const data = filesOf(files);
+  const data = encodeFiles(files);
   if (data.has(PROGRAM))
     throw new FatalError("USAGE_FILE", `${PROGRAM} is the script's name. Give the file another one.`);
   return {

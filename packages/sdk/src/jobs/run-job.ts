@@ -1,8 +1,8 @@
 import { encodePackage, FatalError, type Package, RetryableError, systemClock, utf8 } from "@quorate/core";
 import { bytesToHex, type Hex, sha256 } from "viem";
-import { filesOf } from "../internal/files-of.ts";
-import { accountOf } from "../internal/send-call.ts";
-import { completeWishes, escrowBoundOf, type JobWishes } from "../requester/build-request.ts";
+import { encodeFiles } from "../internal/files-of.ts";
+import { requireAccount } from "../internal/send-call.ts";
+import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
 import { makePackage, type PreparedPackage } from "../requester/make-package.ts";
 import { getMaxJobCost } from "./budget.ts";
 import type { JobClient } from "./client.ts";
@@ -58,7 +58,7 @@ export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptio
     fingerprint: "",
     createdAt: record.createdAt,
     secondPanel: false,
-    maxTotal: escrowBoundOf(record.request),
+    maxTotal: getMaxEscrow(record.request),
     via: "relays",
     public: false,
     preferred: [],
@@ -84,7 +84,7 @@ async function withRun<T>(
   const { signal, onEvent } = options;
   signal?.throwIfAborted();
   const { options: terms, secondPanel, maxTotal } = resolveRun(parameters);
-  const source = { ...parameters.package, files: filesOf(parameters.package.files) };
+  const source = { ...parameters.package, files: encodeFiles(parameters.package.files) };
   const prepared: PreparedPackage = await (client.makePackage ?? makePackage)(source);
   const fingerprint = getFingerprint(client, prepared.package, terms, parameters);
   const { key, earlier, unlock } = await claimRun(client, fingerprint, parameters.id);
@@ -146,7 +146,7 @@ function resolveRun(parameters: RunParameters): ResolvedRunTerms {
  * Leaves out the budget and the way of voting: a call that differs only in those must not pay for the same job again.
  */
 function getFingerprint(client: JobClient, pkg: Package, terms: JobWishes, parameters: RunParameters): string {
-  const request = Object.values(completeWishes({ ...terms, setVotes: false })).map((value) =>
+  const request = Object.values(completeJobOptions({ ...terms, setVotes: false })).map((value) =>
     String(value).toLowerCase(),
   );
   return hashForAccount(client, [request, parameters.label, parameters.public === true, sha256(encodePackage(pkg))]);
@@ -154,7 +154,7 @@ function getFingerprint(client: JobClient, pkg: Package, terms: JobWishes, param
 
 /** A short hash of a value, for this account on this market. */
 export function hashForAccount({ client }: JobClient, value: unknown): string {
-  const scope = [client.chainId, client.market.toLowerCase(), accountOf(client).address.toLowerCase()];
+  const scope = [client.chainId, client.market.toLowerCase(), requireAccount(client).address.toLowerCase()];
   return sha256(utf8(JSON.stringify([scope, value]))).slice(2, 34);
 }
 

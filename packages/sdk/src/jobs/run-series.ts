@@ -2,7 +2,7 @@ import { FatalError, isQuorateError, type QuorateError, RetryableError, systemCl
 import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../certificates/check-certificate.ts";
-import { domainOf } from "../client.ts";
+import { getMarketDomain } from "../client.ts";
 import { getMaxJobCost } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { isUnpaid, requireFunds } from "./finish-run.ts";
@@ -104,7 +104,11 @@ export async function runSeries(
           async certify(jobId) {
             await getJobResult(client, jobId, call);
             const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
-            const check = { accepts: domainOf(client.client), client: client.client.public, ...(signal && { signal }) };
+            const check = {
+              accepts: getMarketDomain(client.client),
+              client: client.client.public,
+              ...(signal && { signal }),
+            };
             const checked = await checkCertificate(certificate, check);
             if (checked.verdict !== "accepted") throw new RetryableError("CERTIFICATE_REFUSED", checked.sentence);
             await onCertificate(period, certificate, checked);

@@ -1,8 +1,8 @@
 import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
-import { completeWishes, type JobWishes } from "../requester/build-request.ts";
-import { listProviders, trustedAmong } from "../requester/list-providers.ts";
+import { completeJobOptions, type JobWishes } from "../requester/build-request.ts";
+import { filterTrusted, listProviders } from "../requester/list-providers.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { hasAddress, type PanelPreferences, uniqueAddresses } from "./gather-offers.ts";
@@ -42,10 +42,10 @@ export function getSecondPanelPreferences({
 export function planSecondPanel({ options, end, candidates, budget }: SecondPanelParameters): SecondPanelPlan {
   const { exclude = [] } = getSecondPanelPreferences(end);
   const eligible = uniqueAddresses(candidates).filter((provider) => !hasAddress(exclude, provider));
-  const { quorum } = completeWishes(options);
+  const { quorum } = completeJobOptions(options);
   if (eligible.length < quorum || eligible.every((provider) => hasAddress(end.panel, provider)))
     return { obstacle: "providers" };
-  const largest = completeWishes(getSecondPanelOptions(options));
+  const largest = completeJobOptions(getSecondPanelOptions(options));
   for (let seats = Math.min(largest.seats, eligible.length); seats >= quorum; seats--) {
     for (let spares = Math.min(largest.spares, eligible.length - seats); spares >= 0; spares--) {
       const planned = { ...getSecondPanelOptions(options, seats), spares };
@@ -66,7 +66,7 @@ export async function findCandidates(
   const limit = AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(PROVIDER_LIST_TIMEOUT_MS)]);
   const listed = await listProviders(relays, { signal: limit }).catch(() => []);
   signal?.throwIfAborted();
-  const online = trustedAmong(listed, trustPolicy).flatMap(({ isOnline, profile }) =>
+  const online = filterTrusted(listed, trustPolicy).flatMap(({ isOnline, profile }) =>
     isOnline ? [profile.provider] : [],
   );
   const denied = trustPolicy.deny.map(({ provider }) => provider);

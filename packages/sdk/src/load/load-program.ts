@@ -3,10 +3,10 @@ import { basename } from "node:path";
 import { FatalError, isSafeFileName } from "@quorate/core";
 import { argumentsOf, findProgram, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
 import { withExtraFiles } from "./extra-files.ts";
-import { withAskedCopies } from "./own-tables.ts";
+import { withConvertedCopies } from "./own-tables.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
-import { STAND_INS } from "./rehearsal.ts";
+import { PLACEHOLDERS } from "./rehearsal.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
@@ -46,7 +46,7 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
       `There is no file ${program}, and you have no program of that name. See: quorate program list${advice}`,
     );
   }
-  return await withAskedCopies(await packageFiles(source, spelling), table, { ask, spelling });
+  return await withConvertedCopies(await packageFiles(source, spelling), table, { ask, spelling });
 }
 
 async function loadReady(
@@ -63,15 +63,15 @@ async function loadReady(
   const later = ready.options.filter(({ comesLater }) => comesLater !== undefined);
   const isRehearsal =
     rehearse === true && later.length > 0 && later.every(({ name }) => source.settings?.[name] === undefined);
-  const standIns = isRehearsal
-    ? later.map(({ name, comesLater = "number" }) => [name, STAND_INS[comesLater]] as const)
+  const placeholders = isRehearsal
+    ? later.map(({ name, comesLater = "number" }) => [name, PLACEHOLDERS[comesLater]] as const)
     : [];
   const inMemory = Object.keys(source.files ?? {});
   const { data, settings } = withExtraFiles(
     ready,
     {
       data: [source.data ?? []].flat(),
-      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(standIns) },
+      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(placeholders) },
     },
     inMemory,
   );
@@ -88,7 +88,7 @@ async function loadReady(
       files: { [program]: await ready.source(), ...source.files },
       // A ready program takes its table by any name, also one that a package can't have.
       data: data.map((path) => (path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`)),
-      args: argumentsOf(settings.from === STAND_INS.source ? settings : markTypedSeed(ready, settings)),
+      args: argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings)),
     },
     spelling,
   );

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, ownFiles, utf8 } from "@quorate/core";
 import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
-import { settleDoubts } from "./table-doubts.ts";
+import { resolveAmbiguities } from "./table-doubts.ts";
 import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
 import { TEXT, WORKBOOK } from "./warnings.ts";
 
@@ -10,7 +10,7 @@ import { TEXT, WORKBOOK } from "./warnings.ts";
  *
  * @throws FatalError `USAGE_FILE`, also for an option that no file needs; `TABLE_UNREADABLE`
  */
-export async function withAskedCopies(
+export async function withConvertedCopies(
   pkg: LoadedProgram,
   reading: Answers,
   { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
@@ -28,7 +28,7 @@ export async function withAskedCopies(
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
       const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
-      const { columns, rows, report } = await settleDoubts(settling, async (answers) => {
+      const { columns, rows, report } = await resolveAmbiguities(settling, async (answers) => {
         const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
         return { ...table, report };
       });
@@ -42,7 +42,7 @@ export async function withAskedCopies(
     } else if (reading.encoding !== undefined && TEXT.test(name)) {
       unused.delete("encoding");
       if (isUtf8(bytes) && !bytes.includes(0)) continue;
-      files.set(name, utf8(await textOf(name, bytes, reading.encoding)));
+      files.set(name, utf8(await toText(name, bytes, reading.encoding)));
       notes.push(`The program gets ${name} as a copy in UTF-8.`);
     }
   }
@@ -53,7 +53,7 @@ export async function withAskedCopies(
   return { manifest, files, notes, tables };
 }
 
-async function textOf(name: string, bytes: Uint8Array, encoding: string): Promise<string> {
+async function toText(name: string, bytes: Uint8Array, encoding: string): Promise<string> {
   try {
     let text = "";
     const opened = await openText(async function* () {

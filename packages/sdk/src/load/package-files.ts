@@ -24,7 +24,7 @@ async function importRuntimes(): Promise<Runtimes | undefined> {
 }
 
 /** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
-export async function findCautions(pkg: LoadedProgram): Promise<readonly string[]> {
+export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
   return (await importRuntimes())?.cautionsOf(pkg) ?? [];
 }
 
@@ -68,12 +68,12 @@ async function loadInterpreter(
       `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. Install the full quorate package instead of the slim one, or add @quorate/runtimes.`,
     );
   }
-  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
+  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf: getRuntime } = runtimes;
   const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
   // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its
   // extension.
-  const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
-  const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
+  const scripts = [...files].filter(([name]) => name === programName || getRuntime(name) !== undefined);
+  const found = getRuntime(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
   if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
   const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
   throw new FatalError(

@@ -15,7 +15,7 @@ const THREAD_START_MS = 5_000;
  * @returns What an honest provider would vote.
  * @throws FatalError `ISOLATION_UNAVAILABLE` on a machine that couldn't run a provider.
  */
-export async function previewApart(
+export async function previewIsolated(
   pkg: Package,
   signal: AbortSignal,
   isolated: typeof runIsolated = runIsolated,
@@ -39,7 +39,7 @@ export async function previewOwn(
   isolated: typeof runIsolated = runIsolated,
 ): Promise<RunResult> {
   try {
-    return await previewApart(pkg, signal, isolated);
+    return await previewIsolated(pkg, signal, isolated);
   } catch (error) {
     if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
     return await inThread(pkg, signal);
@@ -67,3 +67,6 @@ async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
     await thread.terminate();
   }
 }
+
+/** @deprecated Use {@link previewIsolated}. */
+export const previewApart: typeof previewIsolated = previewIsolated;

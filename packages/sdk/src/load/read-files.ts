@@ -10,7 +10,7 @@ import {
   shellWord,
 } from "@quorate/core";
 import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
-import { filesOf } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/files-of.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling, ProgramSource } from "./types.ts";
 
@@ -31,27 +31,27 @@ export type ProgramFiles = {
 export function readFiles(source: ProgramSource, spelling: OptionSpelling): ProgramFiles {
   const { program, stdin } = source;
   const paths = [source.data ?? []].flat();
-  const inMemory = filesOf(source.files ?? {});
+  const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
   const notes: string[] = [];
   let bytes = 0;
-  const data = paths.flatMap(dataFiles);
+  const data = paths.flatMap(expandData);
   const count = data.length + [...inMemory.keys()].filter((name) => name !== program).length;
   if (count >= MAX_FILES)
     throw new FatalError(
       "USAGE_FILE",
       `${spelling.option("data")} names ${count} files, and a job can have ${MAX_FILES} with its program. Put them in an archive, or run the program for each with ${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
     );
-  const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(namedFile);
+  const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(parseNamedFile);
   const add = (text: string, known?: Uint8Array): string => {
-    const { name: short, path } = known === undefined ? namedFile(text) : { name: text, path: text };
+    const { name: short, path } = known === undefined ? parseNamedFile(text) : { name: text, path: text };
     // `runs/*/out.csv` names many files: those keep their folders.
     const isShared = known === undefined && path === text && given.filter(({ name }) => name === short).length > 1;
     const content = known ?? readInput(path, MAX_PACKAGE_BYTES - bytes);
     const long = toPackageName(normalize(path));
-    const wished = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
-    const name = nameInPackage(wished);
-    if (name !== wished) notes.push(`The program finds "${wished}" under the name ${name}.`);
+    const requestedName = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
+    const name = nameInPackage(requestedName);
+    if (name !== requestedName) notes.push(`The program finds "${requestedName}" under the name ${name}.`);
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
@@ -85,10 +85,10 @@ export function nameInPackage(name: string): string {
 }
 
 /** Expands one entry of `data`. A folder's files stay in a folder of that name, which Python packages need. */
-function dataFiles(text: string): readonly string[] {
+function expandData(text: string): readonly string[] {
   const found = isPattern(text) ? matching(text) : [];
-  if (found.length > 0) return found.flatMap(dataFiles);
-  const { name, path } = namedFile(text);
+  if (found.length > 0) return found.flatMap(expandData);
+  const { name, path } = parseNamedFile(text);
   // A single dot shouldn't upload the whole working directory.
   if (!isFolder(path) || /^\.*$/.test(name)) return [text];
   const files = filesIn(path);
@@ -97,20 +97,20 @@ function dataFiles(text: string): readonly string[] {
 }
 
 /** `name=path` renames a file in the package. A path that exists as written is never split. */
-function namedFile(text: string): { name: string; path: string } {
+function parseNamedFile(text: string): { name: string; path: string } {
   const at = text.indexOf("=");
   if (at < 1 || existsSync(text)) return { name: basename(text), path: text };
   return { name: toPackageName(text.slice(0, at)), path: text.slice(at + 1) };
 }
 
-function readInput(path: string, mostBytes: number): Uint8Array {
+function readInput(path: string, maxBytes: number): Uint8Array {
   try {
     const found = statSync(path);
     if (found.isDirectory())
       throw new FatalError("USAGE_FILE", `${path} is a folder. Name the files in it, for example ${join(path, "*")}`);
     if (!found.isFile()) throw new FatalError("USAGE_FILE", `${path} is not a regular file. Name a file.`);
     // Check the size first, so that a disk image passed by mistake doesn't exhaust memory.
-    if (found.size > mostBytes) {
+    if (found.size > maxBytes) {
       throw new FatalError(
         "USAGE_FILE",
         `${path} has ${found.size} bytes, and a package holds at most ${MAX_PACKAGE_BYTES} in all. Make it smaller.`,

@@ -3,10 +3,10 @@ import { FatalError, type Package } from "@quorate/core";
 import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
 import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import { type Settling, settleDoubts } from "./table-doubts.ts";
+import { type AmbiguityOptions, resolveAmbiguities } from "./table-doubts.ts";
 import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
 
-const refuse: Settling["refuse"] = (message, options, doubt) =>
+const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
   doubt?.option === "column"
     ? new FatalError("USAGE_PROGRAM", message, options)
     : new FatalError("USAGE_FILE", message, options);
@@ -47,7 +47,7 @@ export async function withPreparedTables(
     const advice = isExtra
       ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with the heading ${headings}, plain numbers and no other lines.`
       : undefined;
-    const { input } = await settleDoubts(
+    const { input } = await resolveAmbiguities(
       { file, answers: isExtra ? {} : typed, ask, spelling, refuse, advice },
       async (answers) => {
         const cells = await readCells(bytes, { ...answers, name: file, expected: expectTable(program, settings) });

@@ -3,14 +3,14 @@ import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quora
 import type { AskAboutTable, OptionSpelling } from "./types.ts";
 
 /** Phrases an ambiguity in a table as a question, with the text that caused it. */
-export function describeDoubt({ question, text, line }: AnyDoubt): string {
+export function describeAmbiguity({ question, text, line }: AnyDoubt): string {
   return text === undefined
     ? question
     : `${question} ${line === undefined ? "The file" : `Line ${line}`} has "${text}".`;
 }
 
 /** How {@link resolveAmbiguities} asks its questions and reports errors. */
-export type Settling = {
+export type AmbiguityOptions = {
   readonly file: string;
   readonly answers: Answers;
   readonly ask: AskAboutTable | undefined;
@@ -30,8 +30,8 @@ export type Settling = {
  * @param read Reads it with the answers so far.
  * @throws The error from `refuse`, if the table is unreadable, or ambiguous with nobody to ask.
  */
-export async function settleDoubts<T extends { readonly doubts: readonly TableDoubt[] }>(
-  { file, answers: given, ask, spelling, refuse, advice }: Settling,
+export async function resolveAmbiguities<T extends { readonly doubts: readonly TableDoubt[] }>(
+  { file, answers: given, ask, spelling, refuse, advice }: AmbiguityOptions,
   read: (answers: Answers) => Promise<T>,
 ): Promise<T> {
   for (let answers = given; ; ) {
@@ -46,9 +46,18 @@ export async function settleDoubts<T extends { readonly doubts: readonly TableDo
       const ways = (one: TableDoubt): string =>
         advice ??
         `Add one of these:${one.readings.map(({ value, meaning }) => `\n  ${spelling.answer(one, value)}  ${meaning}`).join("")}`;
-      const message = doubts.map((one) => `${file}: ${describeDoubt(one)} ${ways(one)}`).join("\n");
+      const message = doubts.map((one) => `${file}: ${describeAmbiguity(one)} ${ways(one)}`).join("\n");
       throw refuse(message, { details: { file, doubt: doubt.option } }, doubt);
     }
     answers = withAnswer(answers, doubt, await ask(file, doubt));
   }
 }
+
+/** @deprecated Use {@link resolveAmbiguities}. */
+export const settleDoubts: typeof resolveAmbiguities = resolveAmbiguities;
+
+/** @deprecated Use {@link describeAmbiguity}. */
+export const describeDoubt: typeof describeAmbiguity = describeAmbiguity;
+
+/** @deprecated Use {@link AmbiguityOptions}. */
+export type Settling = AmbiguityOptions;

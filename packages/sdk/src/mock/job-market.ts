@@ -80,7 +80,7 @@ const BLOCKS = { opened: 1, settled: 2 };
 const WORD = numberToHex(1, { size: 32 });
 
 /** The market's logs for opening and settling the job. */
-function logsOf({
+function makeLogs({
   jobId,
   request,
   resultHash,
@@ -164,7 +164,7 @@ export function mockJobMarket(): MockJobMarket {
         const job = jobs.find(({ jobId }) => jobId === topics[1]);
         return job === undefined
           ? []
-          : logsOf(job).filter((log) => log.topics[0] === topics[0] && isInRange(log.blockNumber));
+          : makeLogs(job).filter((log) => log.topics[0] === topics[0] && isInRange(log.blockNumber));
       }
       case "eth_getBlockByNumber":
         return {

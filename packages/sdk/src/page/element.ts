@@ -68,7 +68,7 @@ export function defineResultElement(registry: CustomElementRegistry | undefined 
 }
 
 /** Longer results aren't shown inline. */
-const MOST_SHOWN = 10_000;
+const MAX_INLINE_LENGTH = 10_000;
 
 /** The verdict first, then the result, then who and how. */
 function show(checked: CheckedCertificate): readonly Node[] {
@@ -89,12 +89,12 @@ function show(checked: CheckedCertificate): readonly Node[] {
     ),
   );
   const titles = title === undefined ? [] : [element("p", { textContent: `${title.label}: “${title.text}”` })];
-  return [box, ...titles, resultOf(certificate.result), details];
+  return [box, ...titles, renderResult(certificate.result), details];
 }
 
-function resultOf(result: Uint8Array): HTMLElement {
+function renderResult(result: Uint8Array): HTMLElement {
   const { output, files } = readProgramResult(result);
   const text = [new TextDecoder().decode(output), ...files.keys()].join("\n").trimStart();
-  const isShown = text.length <= MOST_SHOWN && !text.includes("\ufffd");
+  const isShown = text.length <= MAX_INLINE_LENGTH && !text.includes("\ufffd");
   return element(isShown ? "pre" : "p", { textContent: isShown ? text : `The result has ${result.length} bytes.` });
 }

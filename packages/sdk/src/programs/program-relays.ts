@@ -5,7 +5,7 @@ import { type PublishedProgram, readProgram } from "./published-program.ts";
 
 type Options = { readonly signal?: AbortSignal; readonly clock?: Clock };
 
-function topicOf(name: string): Hex {
+function getTopic(name: string): Hex {
   return keccak256(stringToBytes(`quorate/program/v1/${name}`));
 }
 
@@ -28,7 +28,7 @@ export async function publishProgram(
   const body = { packed: toDenseLinkPart(JSON.parse(program.file)) };
   const times = { createdAt, expiry: createdAt + MAX_MESSAGE_LIFETIME_S };
   const envelope = await signEnvelope(
-    { kind: "program", topic: topicOf(program.name), body, ...times },
+    { kind: "program", topic: getTopic(program.name), body, ...times },
     signer,
     relays.domain,
   );
@@ -48,7 +48,7 @@ export async function findPrograms(
   { signal }: Options = {},
 ): Promise<readonly PublishedProgram[]> {
   const found = new Map<string, PublishedProgram>();
-  for (const envelope of await relays.list(topicOf(name), signal === undefined ? {} : { signal })) {
+  for (const envelope of await relays.list(getTopic(name), signal === undefined ? {} : { signal })) {
     if (envelope.kind !== "program") continue;
     const program = await readPacked(envelope.body.packed);
     // If an author signs two programs with one version number, both are listed.

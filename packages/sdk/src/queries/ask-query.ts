@@ -3,7 +3,7 @@ import type { Hex } from "viem";
 import { encodeAsk } from "../actions/ask.ts";
 import { encodeExpire } from "../actions/expire.ts";
 import { readQuestion } from "../actions/read-question.ts";
-import { finishSent } from "../internal/finish-sent.ts";
+import { resolvePending } from "../internal/finish-sent.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { type Funding, payAndSend, sendJournaled } from "../internal/pay-and-send.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
@@ -66,7 +66,7 @@ export async function askQuery(
 ): Promise<AskedQuery> {
   const { client } = context;
   const record = await requireQuery(context, queryId);
-  const { quote, signature } = quoteOf(record);
+  const { quote, signature } = requireQuote(record);
   const asked = (hash: Hex | undefined, resumed: boolean): AskedQuery => ({
     queryId,
     questionId: quoteDigest(quote, context.domain),
@@ -77,8 +77,8 @@ export async function askQuery(
   const isAsked = async (): Promise<boolean> => (await readQuestion(client, quote)).status !== QuestionStatus.None;
   const earlier = record.transactions.findLast(({ purpose }) => purpose === "ask");
   if (await isAsked()) return asked(earlier?.hash, true);
-  const sender = senderOf(context, queryId, options);
-  const finished = await finishSent(sender, "ask");
+  const sender = createSender(context, queryId, options);
+  const finished = await resolvePending(sender, "ask");
   if (finished !== undefined) return asked(finished.hash, true);
   if (quote.expiry <= (await getBlockHead(client)).timestamp) throw quoteExpired();
   options.signal?.throwIfAborted();
@@ -116,7 +116,7 @@ export async function refundQuery(
 ): Promise<RefundedQuery> {
   const { client } = context;
   const record = await requireQuery(context, queryId);
-  const { quote } = quoteOf(record);
+  const { quote } = requireQuote(record);
   const amount = quote.price;
   const { status } = await readQuestion(client, quote);
   if (status === QuestionStatus.None) throw notAsked(queryId);
@@ -127,8 +127,8 @@ export async function refundQuery(
     );
   }
   if (status === QuestionStatus.Expired) return { queryId, amount };
-  const sender = senderOf(context, queryId, options);
-  const finished = await finishSent(sender, "expire");
+  const sender = createSender(context, queryId, options);
+  const finished = await resolvePending(sender, "expire");
   if (finished !== undefined) return { queryId, hash: finished.hash, amount };
   const { hash } = await sendJournaled(sender, "expire", encodeExpire({ market: client.market, quote }));
   return { queryId, hash, amount };
@@ -139,7 +139,7 @@ export async function refundQuery(
  *
  * @throws FatalError `QUOTE_MISSING`
  */
-export function quoteOf(record: QueryRecord): NonNullable<QueryRecord["quote"]> {
+export function requireQuote(record: QueryRecord): NonNullable<QueryRecord["quote"]> {
   if (record.quote !== undefined) return record.quote;
   throw new FatalError(
     "QUOTE_MISSING",
@@ -158,17 +158,17 @@ export function notAsked(queryId: Hex): FatalError {
  *
  * @throws FatalError `QUERY_NOT_ASKED` when it had no effect; RetryableError `TRANSACTION_UNKNOWN`
  */
-export async function finishAsking(context: AskerContext, queryId: Hex, signal?: AbortSignal): Promise<void> {
+export async function awaitAskTransaction(context: AskerContext, queryId: Hex, signal?: AbortSignal): Promise<void> {
   const { client } = context;
-  const { quote } = quoteOf(await requireQuery(context, queryId));
+  const { quote } = requireQuote(await requireQuery(context, queryId));
   const isAsked = async (): Promise<boolean> => (await readQuestion(client, quote)).status !== QuestionStatus.None;
   if ((await isAsked()) || client.wallet?.account === undefined) return;
-  const finished = await finishSent(senderOf(context, queryId, signal === undefined ? {} : { signal }), "ask");
+  const finished = await resolvePending(createSender(context, queryId, signal === undefined ? {} : { signal }), "ask");
   if (finished === undefined && !(await isAsked())) throw notAsked(queryId);
 }
 
 /** A sender that journals to the query's record. */
-function senderOf(context: AskerContext, queryId: Hex, options: SendQueryOptions): JournaledSender<QueryPurpose> {
+function createSender(context: AskerContext, queryId: Hex, options: SendQueryOptions): JournaledSender<QueryPurpose> {
   return {
     ...context,
     ...options,

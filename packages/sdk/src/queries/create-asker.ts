@@ -9,14 +9,14 @@ import {
 } from "@quorate/proofs";
 import { createDomainClient, type SignedQuote } from "@quorate/wire";
 import type { Hex } from "viem";
-import { domainOf, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
 import {
   type AskedQuery,
   type AskQueryOptions,
   askQuery,
-  quoteOf,
   type RefundedQuery,
   refundQuery,
+  requireQuote,
   type SendQueryOptions,
 } from "./ask-query.ts";
 import { type AskerContext, exclusively, requireQuery } from "./context.ts";
@@ -24,7 +24,7 @@ import { findAnswer } from "./find-answer.ts";
 import { type QueryView, viewQuery, type WaitForQueryOptions, waitForQuery } from "./follow-query.ts";
 import type { ConsentFile } from "./handover.ts";
 import { type OpenAnswerOptions, type OpenedAnswer, openAnswer } from "./open-answer.ts";
-import { consentRequestOf, type PreparedQuery, type PrepareQueryParameters, prepareQuery } from "./prepare-query.ts";
+import { buildConsentRequest, type PreparedQuery, type PrepareQueryParameters, prepareQuery } from "./prepare-query.ts";
 import { quoteQuery } from "./quote-query.ts";
 import type { QueryRecord } from "./record.ts";
 import { makeShortLink, receiveConsent, type ShortLinkParameters } from "./short-link.ts";
@@ -87,7 +87,7 @@ export type Asker = {
 export function createAsker(options: AskerOptions): Asker {
   const context: AskerContext = {
     client: options.client,
-    domain: domainOf(options.client),
+    domain: getMarketDomain(options.client),
     store: options.store,
     verifiers: options.verifiers,
     verificationKeys: options.verificationKeys,
@@ -99,10 +99,10 @@ export function createAsker(options: AskerOptions): Asker {
   };
   return {
     prepare: (parameters) => prepareQuery(context, parameters),
-    consentRequest: async (queryId) => consentRequestOf(await requireQuery(context, queryId)),
+    consentRequest: async (queryId) => buildConsentRequest(await requireQuery(context, queryId)),
     async shortLink(queryId, parameters) {
       const record = await requireQuery(context, queryId);
-      return makeShortLink(record, await consentRequestOf(record), parameters);
+      return makeShortLink(record, await buildConsentRequest(record), parameters);
     },
     consent: async (queryId, parameters) => receiveConsent(await requireQuery(context, queryId), parameters),
     quote: (queryId, consent, call = {}) =>
@@ -129,7 +129,7 @@ export function createAsker(options: AskerOptions): Asker {
           statement: parseStatement(record.statement),
           k,
         },
-        quote: quoteOf(record).quote,
+        quote: requireQuote(record).quote,
         cipher,
         nullifier,
         proof,

@@ -24,25 +24,25 @@ import { type JsonObject, type SubjectReply, sealConsent } from "@quorate/wire";
 import { type Address, type Hex, isAddressEqual, keccak256 } from "viem";
 import { readDataset } from "../actions/read-dataset.ts";
 import { readRoot } from "../actions/read-root.ts";
-import { domainOf, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
 import { isSamePerson } from "./is-same-person.ts";
 import {
-  earlierOf,
   type FetchedRecord,
-  keptRecords,
+  findRecordForStatement,
+  findSeenRecord,
+  fromSeenRecord,
+  getAcceptedRecords,
   type OwnRecordView,
-  personIn,
-  recordFor,
-  recordOf,
-  recordOfSeen,
   requirePath,
-  seenBefore,
-  seenOf,
+  requirePerson,
+  resolveRecord,
+  toEarlierConsent,
+  toSeenRecord,
 } from "./own-records.ts";
 import { createSubjectChannel } from "./subject-channel.ts";
 import type { SubjectClient } from "./subject-client.ts";
-import { type KeyedSubject, withFurtherKeys } from "./subject-keys.ts";
+import { combineKeyedSubjects, type KeyedSubject } from "./subject-keys.ts";
 import { type GivenConsent, type SubjectState, type SubjectStore, subjectStateId } from "./subject-store.ts";
 
 /** Options of {@link createSubject}. */
@@ -68,13 +68,13 @@ export type SubjectOptions = {
 
 /** Creates a subject's client. It only signs values that it has computed itself. */
 export function createSubject(options: SubjectOptions): SubjectClient {
-  return withFurtherKeys(options.secret, (secret, others) => subjectOfKey({ ...options, secret }, others));
+  return combineKeyedSubjects(options.secret, (secret, others) => createKeyedSubject({ ...options, secret }, others));
 }
 
 /** The client for one key. `others` are the consents given under the subject's other keys. */
-function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly GivenConsent[]>): KeyedSubject {
+function createKeyedSubject(options: SubjectOptions, others: () => Promise<readonly GivenConsent[]>): KeyedSubject {
   const { client, store, verifiers, clock = systemClock } = options;
-  const domain = domainOf(client);
+  const domain = getMarketDomain(client);
   const subject = subjectFromSecret(options.secret, options.provider);
   const { provider, publicKey } = subject;
   const channel = createSubjectChannel({ ...options, domain, subject, clock });
@@ -102,34 +102,34 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
     state: SubjectState;
     root: bigint;
     records: readonly FetchedRecord[];
-    papers: NewPapers | undefined;
+    papers: IdentityChange | undefined;
   }> => {
     const { dataset, definition } = await channel.dataset();
-    const reply = await channel.send("records").catch(keyNotKnown);
+    const reply = await channel.send("records").catch(unknownKey);
     if (reply.kind !== "records") throw unexpected(reply);
     const state = await loadState();
     return {
       state,
-      papers: newPapers(reply, personIn(state, dataset), state.papers?.[dataset]),
+      papers: findIdentityChange(reply, requirePerson(state, dataset), state.papers?.[dataset]),
       root: reply.root ?? 0n,
-      records: reply.records.map((shown) => ({ shown, record: recordOf(shown, definition) })),
+      records: reply.records.map((shown) => ({ shown, record: resolveRecord(shown, definition) })),
     };
   };
 
   const viewRecords = async (): Promise<{
     readonly views: readonly OwnRecordView[];
-    readonly papers: NewPapers | undefined;
+    readonly papers: IdentityChange | undefined;
   }> => {
     const { dataset, definition } = await channel.dataset();
     const { state, root, records, papers } = await fetchRecords();
-    const person = papers?.person ?? personIn(state, dataset);
+    const person = papers?.person ?? requirePerson(state, dataset);
     const isPublished = root !== 0n && (await readRoot(client, { dataset, root })).publishedAt > 0;
     const owner = { subjectId: subjectIdOf(publicKey, person), nk: subject.nk };
     const views = records.map(({ shown, record }): OwnRecordView => {
       const leaf = leafOf(record, owner);
       const inTree = shown.path !== undefined && pathRoot(leaf, shown.path) === root && isPublished;
-      const seen = seenBefore(state, dataset, record);
-      const before = seen === undefined ? undefined : recordOfSeen(seen, definition);
+      const seen = findSeenRecord(state, dataset, record);
+      const before = seen === undefined ? undefined : fromSeenRecord(seen, definition);
       const changes = [...(papers?.changes ?? []), ...(before === undefined ? [] : recordChanges(before, record))];
       return {
         name: shown.name,
@@ -161,7 +161,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
       const reply = await channel
         .send("enrol", { code, nk: subject.nk, ...(papers === undefined ? {} : { papers }) })
         .catch((cause: unknown) => {
-          throw isQuorateError(cause, "CANNOT_ANSWER") ? codeNotTaken(cause) : cause;
+          throw isQuorateError(cause, "CANNOT_ANSWER") ? codeRejected(cause) : cause;
         });
       if (reply.kind !== "enrolled") throw unexpected(reply);
       const { person, subjectId } = reply;
@@ -186,9 +186,9 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
       const { views } = await viewRecords();
       await changeState((now) => {
         const fresh = views.filter(
-          (view) => view.state !== "foreign" && seenBefore(now, dataset, view.record) === undefined,
+          (view) => view.state !== "foreign" && findSeenRecord(now, dataset, view.record) === undefined,
         );
-        return { ...now, seen: [...now.seen, ...fresh.map((view) => seenOf(dataset, view.record))] };
+        return { ...now, seen: [...now.seen, ...fresh.map((view) => toSeenRecord(dataset, view.record))] };
       });
       return views;
     },
@@ -197,7 +197,7 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
       const { views, papers } = await viewRecords();
       const changed = views.find((view) => view.leaf === leaf && view.state === "changed");
       if (changed === undefined) return false;
-      const accepted = { ...seenOf(dataset, changed.record), acceptedAt: clock.now() };
+      const accepted = { ...toSeenRecord(dataset, changed.record), acceptedAt: clock.now() };
       await changeState((now) => ({
         ...(papers === undefined ? now : withPerson(now, dataset, papers.person, papers.papers)),
         seen: [...now.seen, accepted],
@@ -215,12 +215,12 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
           `Do not consent yet: ${papers.changes.join(", ")}, says your provider. If that's right, accept the change. If not, ask the provider.`,
           { docsPath: "protocol/queries.md#what-the-subjects-client-checks" },
         );
-      const { shown, record } = recordFor(records, request.statement);
+      const { shown, record } = findRecordForStatement(records, request.statement);
       const [asked, now, code, doubt] = await Promise.all([
         readRoot(client, { dataset: request.dataset, root: request.root }),
         readRoot(client, { dataset: request.dataset, root: shownRoot }),
         read(client.public.getCode({ address: request.verifier })),
-        channel.doubtAboutKey(request.questionKey),
+        channel.findKeyProblem(request.questionKey),
       ]);
       const onChain = await readDataset(client, { dataset: request.dataset });
       // The provider's Merkle proofs are for its latest data. Consent applies to a record, whichever root the question
@@ -234,12 +234,14 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
         subject,
         record: {
           record,
-          person: personIn(state, dataset),
+          person: requirePerson(state, dataset),
           path: requirePath(shown),
-          stored: keptRecords(state, dataset, definition),
+          stored: getAcceptedRecords(state, dataset, definition),
         },
         // Repeating a consent because its file was lost doesn't count as an earlier answer.
-        earlier: consents.filter((given) => given.query !== query).map((given) => earlierOf(given, state, definition)),
+        earlier: consents
+          .filter((given) => given.query !== query)
+          .map((given) => toEarlierConsent(given, state, definition)),
         chainFacts: {
           root: isAddressEqual(onChain.provider, provider) ? root : { ...root, publishedAt: 0, askable: false },
           verifierCodeHash: keccak256(code ?? "0x"),
@@ -249,13 +251,13 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
         domain,
         now: unixSeconds(clock),
       });
-      reviewed.set(review, { record, request: textOf(request) });
+      reviewed.set(review, { record, request: toText(request) });
       return review;
     },
     async consent(request, review, { notAfter } = {}) {
       const known = reviewed.get(review);
       // Compare the whole request, because the one-time key that the consent is encrypted to isn't part of the query.
-      if (known === undefined || known.request !== textOf(request)) {
+      if (known === undefined || known.request !== toText(request)) {
         throw new FatalError("CONSENT_NOT_REVIEWED", "Review this request before you sign it.");
       }
       const { record } = known;
@@ -276,13 +278,16 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
       // Store it before returning it, so that there's always a record of what an asker may know.
       await changeState((state) => ({
         ...state,
-        seen: seenBefore(state, dataset, record) === undefined ? [...state.seen, seenOf(dataset, record)] : state.seen,
+        seen:
+          findSeenRecord(state, dataset, record) === undefined
+            ? [...state.seen, toSeenRecord(dataset, record)]
+            : state.seen,
         consents: [...state.consents.filter(({ query }) => query !== given.query), given],
       }));
       return { query: review.query, sealed, notAfter: until };
     },
     async audit() {
-      const reply = await channel.send("audit").catch(keyNotKnown);
+      const reply = await channel.send("audit").catch(unknownKey);
       if (reply.kind !== "audit") throw unexpected(reply);
       return reply.entries;
     },
@@ -290,17 +295,17 @@ function subjectOfKey(options: SubjectOptions, others: () => Promise<readonly Gi
 }
 
 /** A change that the provider made to the identity document since the subject enrolled or last accepted one. */
-type NewPapers = {
+type IdentityChange = {
   readonly person: bigint;
   readonly papers: Papers | undefined;
   readonly changes: readonly string[];
 };
 
-function newPapers(
+function findIdentityChange(
   { person, papers }: Extract<SubjectReply, { readonly kind: "records" }>,
   own: bigint,
   before: Papers | undefined,
-): NewPapers | undefined {
+): IdentityChange | undefined {
   if (person === undefined || person === own) return undefined;
   // Without the document behind the identity hash, the records can't be attributed, so they show as foreign.
   if (person !== NOBODY && (papers === undefined || personOf(papers) !== person)) return undefined;
@@ -317,12 +322,12 @@ function withPerson(state: SubjectState, dataset: Hex, person: bigint, papers: P
   };
 }
 
-function textOf(request: ConsentRequest): string {
+function toText(request: ConsentRequest): string {
   return canonicalJson(consentRequestToJson(request));
 }
 
 /** Providers reject a code without a reason, but there are only a few possible ones. */
-function codeNotTaken(cause: unknown): FatalError {
+function codeRejected(cause: unknown): FatalError {
   return new FatalError(
     "CANNOT_ANSWER",
     "The provider doesn't know this code. It may have a typo, or it was used or has expired. Check it, or ask the provider for a new one.",
@@ -331,7 +336,7 @@ function codeNotTaken(cause: unknown): FatalError {
 }
 
 /** Only the subject's own key is used here, so there's just one possible reason. */
-function keyNotKnown(cause: unknown): never {
+function unknownKey(cause: unknown): never {
   if (!isQuorateError(cause, "CANNOT_ANSWER")) throw cause;
   throw new FatalError(
     "CANNOT_ANSWER",

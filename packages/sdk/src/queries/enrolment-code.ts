@@ -9,7 +9,7 @@ const CODE = /^[0-9A-HJKMNP-TV-Z]{16}$/;
  * @returns The code as the provider printed it, such as `7K2M-9QXR-4TWA-B3CD`.
  * @throws FatalError `ENROLMENT_CODE_INVALID`.
  */
-export function readEnrolmentCode(text: string): string {
+export function parseEnrollmentCode(text: string): string {
   const letters = text
     .replace(/[^\p{L}\p{N}]/gu, "")
     .toUpperCase()
@@ -24,3 +24,6 @@ export function readEnrolmentCode(text: string): string {
   }
   return letters.replace(/(.{4})(?=.)/g, "$1-");
 }
+
+/** @deprecated Use {@link parseEnrollmentCode}. */
+export const readEnrolmentCode: typeof parseEnrollmentCode = parseEnrollmentCode;

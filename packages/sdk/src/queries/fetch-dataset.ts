@@ -71,7 +71,7 @@ export async function fetchDataset(
  * @param token Only considers offers in this token.
  * @returns Undefined if the provider doesn't answer such statements.
  */
-export function offerFor(
+export function findOffer(
   { offers }: FetchedDataset,
   circuit: Circuit,
   token?: DomainOffer["token"],
@@ -84,3 +84,6 @@ export function offerFor(
       undefined,
     );
 }
+
+/** @deprecated Use {@link findOffer}. */
+export const offerFor: typeof findOffer = findOffer;

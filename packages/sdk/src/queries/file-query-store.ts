@@ -19,7 +19,7 @@ export type FileQueryStoreOptions = {
 };
 
 /** Adapts a store's `key` option for `sealedFiles`. */
-export function keyOf({ key }: FileQueryStoreOptions): (() => Promise<Uint8Array>) | undefined {
+export function toKeyOption({ key }: FileQueryStoreOptions): (() => Promise<Uint8Array>) | undefined {
   return key === undefined ? undefined : async () => key;
 }
 
@@ -30,7 +30,7 @@ export function keyOf({ key }: FileQueryStoreOptions): (() => Promise<Uint8Array
  *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileQueryStore(options: FileQueryStoreOptions): QueryStore {
-  const files = sealedFiles({ ...options, key: keyOf(options), what: "query" });
+  const files = sealedFiles({ ...options, key: toKeyOption(options), what: "query" });
 
   const read = async (queryId: Hex): Promise<QueryRecord | undefined> => {
     const text = await files.get(queryId);

@@ -1,5 +1,5 @@
 import { sealedFiles } from "../internal/sealed-files.ts";
-import { type FileQueryStoreOptions, keyOf } from "./file-query-store.ts";
+import { type FileQueryStoreOptions, toKeyOption } from "./file-query-store.ts";
 import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./subject-store.ts";
 
 /**
@@ -9,7 +9,7 @@ import { decodeSubjectState, encodeSubjectState, type SubjectStore } from "./sub
  *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileSubjectStore(options: FileQueryStoreOptions): SubjectStore {
-  const files = sealedFiles({ ...options, key: keyOf(options), what: "subject" });
+  const files = sealedFiles({ ...options, key: toKeyOption(options), what: "subject" });
   return {
     put: (state) => files.put(state.stateId, encodeSubjectState(state)),
     async get(stateId) {

@@ -6,7 +6,7 @@ import { concatHex, numberToHex } from "viem";
 import { encodeAnswer, type ProofWords } from "../actions/answer.ts";
 import { encodeAnswerBatch } from "../actions/answer-batch.ts";
 import { encodeMulticall } from "../internal/encode-multicall.ts";
-import { proofsIn } from "./find-answer.ts";
+import { findProofs } from "./find-answer.ts";
 
 const market = testAddress(9);
 const quote: Quote = {
@@ -31,21 +31,21 @@ const another = { quote, cipher: cipher + 1n, nullifier: nullifier + 1n, proof: 
 
 test("finds an answer's proof in a direct call, a batch and a nested call", () => {
   const single = encodeAnswer({ market, ...answer });
-  assert.deepEqual(proofsIn(single.data, cipher, nullifier), [proof]);
+  assert.deepEqual(findProofs(single.data, cipher, nullifier), [proof]);
   const batch = encodeAnswerBatch({ market, answers: [another, answer] });
-  assert.deepEqual(proofsIn(batch.data, cipher, nullifier), [proof]);
-  assert.deepEqual(proofsIn(batch.data, another.cipher, another.nullifier), [other]);
+  assert.deepEqual(findProofs(batch.data, cipher, nullifier), [proof]);
+  assert.deepEqual(findProofs(batch.data, another.cipher, another.nullifier), [other]);
   const several = encodeMulticall(market, [encodeAnswer({ market, ...another }), single]);
-  assert.deepEqual(proofsIn(several.data, cipher, nullifier), [proof]);
+  assert.deepEqual(findProofs(several.data, cipher, nullifier), [proof]);
 });
 
 test("lists a decoy before the proof as another candidate, and skips a truncated one", () => {
   const head = concatHex([numberToHex(cipher, { size: 32 }), numberToHex(nullifier, { size: 32 })]);
   const junk = concatHex([head, ...other.map((word) => numberToHex(word, { size: 32 }))]);
   const { data } = encodeAnswer({ market, ...answer });
-  assert.deepEqual(proofsIn(concatHex([junk, data]), cipher, nullifier), [other, proof]);
-  assert.deepEqual(proofsIn(concatHex(["0x01", junk, data]), cipher, nullifier), [other, proof]);
-  assert.deepEqual(proofsIn(concatHex([data, head]), cipher, nullifier), [proof]);
-  assert.deepEqual(proofsIn("0x", cipher, nullifier), []);
-  assert.deepEqual(proofsIn(data, cipher, nullifier + 1n), []);
+  assert.deepEqual(findProofs(concatHex([junk, data]), cipher, nullifier), [other, proof]);
+  assert.deepEqual(findProofs(concatHex(["0x01", junk, data]), cipher, nullifier), [other, proof]);
+  assert.deepEqual(findProofs(concatHex([data, head]), cipher, nullifier), [proof]);
+  assert.deepEqual(findProofs("0x", cipher, nullifier), []);
+  assert.deepEqual(findProofs(data, cipher, nullifier + 1n), []);
 });

@@ -12,7 +12,7 @@ import { decodeEventLog, getAbiItem, type Hex, numberToHex, toEventSelector } fr
 import type { ProofWords } from "../actions/answer.ts";
 import { findLog } from "../internal/find-log.ts";
 import { read } from "../internal/read.ts";
-import { quoteOf } from "./ask-query.ts";
+import { requireQuote } from "./ask-query.ts";
 import { type AskerContext, addToQuery } from "./context.ts";
 import { requireAnswered } from "./follow-query.ts";
 import type { FoundAnswer, QueryRecord } from "./record.ts";
@@ -21,12 +21,12 @@ const WORD = 64;
 const PROOF_WORDS = 8;
 
 /** Finds the circuit of a quoted query, and its verification key if one is configured for the verifier. */
-export function keyOf(
+export function findVerificationKey(
   { verificationKeys }: AskerContext,
   record: QueryRecord,
 ): { readonly circuit: Circuit; readonly key: VerificationPoints | undefined } {
   const { circuit } = encodeStatement(parseStatement(record.statement));
-  return { circuit, key: verificationKeyFor(circuit, quoteOf(record).quote.verifierCodeHash, verificationKeys) };
+  return { circuit, key: verificationKeyFor(circuit, requireQuote(record).quote.verifierCodeHash, verificationKeys) };
 }
 
 /** An answer with its proof. */
@@ -45,8 +45,8 @@ export type ProvenAnswer = FoundAnswer & {
 export async function findAnswer(context: AskerContext, record: QueryRecord): Promise<ProvenAnswer> {
   const cipher = await requireAnswered(context, record);
   const { client } = context;
-  const { quote } = quoteOf(record);
-  const { circuit, key } = keyOf(context, record);
+  const { quote } = requireQuote(record);
+  const { circuit, key } = findVerificationKey(context, record);
   const isProven = key !== undefined;
   const holds = ({ nullifier, proof }: Pick<FoundAnswer, "nullifier" | "proof">): Promise<boolean> =>
     verifyProof(circuit, proof, [cipher, nullifier, quote.root, quote.query], key);
@@ -68,7 +68,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   });
   const { nullifier } = args;
   const { input } = await read(client.public.getTransaction({ hash: log.transactionHash }));
-  const candidates = proofsIn(input, cipher, nullifier);
+  const candidates = findProofs(input, cipher, nullifier);
   for (const proof of candidates) {
     // Anyone can submit the answer, and put decoys before the real proof.
     if ((!isProven && candidates.length === 1) || (await holds({ nullifier, proof }))) {
@@ -86,7 +86,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
  *
  * @returns The candidates in order. Some may be decoys.
  */
-export function proofsIn(input: Hex, cipher: bigint, nullifier: bigint): readonly ProofWords[] {
+export function findProofs(input: Hex, cipher: bigint, nullifier: bigint): readonly ProofWords[] {
   const text = input.slice(2);
   const needle = word(cipher) + word(nullifier);
   const proofs: ProofWords[] = [];

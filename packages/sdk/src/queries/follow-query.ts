@@ -3,8 +3,8 @@ import { describeStatement, parseStatement } from "@quorate/proofs";
 import type { Hex } from "viem";
 import { readQuestion } from "../actions/read-question.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { readWitnessed, witness } from "../internal/witness.ts";
-import { finishAsking, notAsked, quoteOf } from "./ask-query.ts";
+import { markObserved, readAfterObserved } from "../internal/witness.ts";
+import { awaitAskTransaction, notAsked, requireQuote } from "./ask-query.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
 import { findQuote } from "./find-quote.ts";
 import type { QueryRecord } from "./record.ts";
@@ -81,7 +81,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
   const head = await getBlockHead(client);
   const { status, deadline } = await readQuestion(client, {
     ...quote.quote,
-    blockNumber: settledBlock(context, record, head.number),
+    blockNumber: getConfirmedBlock(context, record, head.number),
   });
   switch (status) {
     case QuestionStatus.Answered:
@@ -106,7 +106,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
 }
 
 /** The latest block with enough confirmations, but never one from before the query was created. */
-function settledBlock({ confirmations }: AskerContext, record: QueryRecord, head: number): bigint {
+function getConfirmedBlock({ confirmations }: AskerContext, record: QueryRecord, head: number): bigint {
   return BigInt(Math.max(Math.min(record.createdAtBlock, head), head - confirmations + 1));
 }
 
@@ -139,11 +139,11 @@ export async function waitForQuery(
       const view = await viewQuery(context, record);
       if (view.stage !== last) options.onChange?.(view);
       last = view.stage;
-      if (view.stage === "answered") witness(context, `answered ${queryId}`);
+      if (view.stage === "answered") markObserved(context, `answered ${queryId}`);
       if (view.stage === "answered" || view.stage === "expired" || view.stage === "overdue") return view;
       if (view.stage === "quoted" || view.stage === "lapsed") throw notAsked(queryId);
       // The transaction may have been lost in a reorg, or dropped from the mempool.
-      if (view.stage === "asking") await finishAsking(context, queryId, signal);
+      if (view.stage === "asking") await awaitAskTransaction(context, queryId, signal);
     } catch (error) {
       if (!(error instanceof RetryableError)) throw error;
       context.logger.warn("query.wait", { queryId, code: error.code });
@@ -161,13 +161,13 @@ export async function waitForQuery(
 export async function requireAnswered(context: AskerContext, record: QueryRecord): Promise<bigint> {
   const { client } = context;
   const { queryId } = record;
-  const { quote } = quoteOf(record);
-  const { status, cipher } = await readWitnessed(
+  const { quote } = requireQuote(record);
+  const { status, cipher } = await readAfterObserved(
     context,
     `answered ${queryId}`,
     async () => {
       const head = await getBlockHead(client);
-      return await readQuestion(client, { ...quote, blockNumber: settledBlock(context, record, head.number) });
+      return await readQuestion(client, { ...quote, blockNumber: getConfirmedBlock(context, record, head.number) });
     },
     (question) => question.status === QuestionStatus.Answered,
     { pauseMs: context.pollIntervalMs },

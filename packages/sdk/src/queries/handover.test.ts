@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { subjectFromSecret, toJson } from "@quorate/proofs";
 import { assertCode } from "@quorate/testkit";
 import { getAddress } from "viem";
-import { consentFileOf, parseConsentFile, parseSubjectCard } from "./handover.ts";
+import { parseConsentFile, parseSubjectCard, toConsentFile } from "./handover.ts";
 
 const site = { chainId: 31_337, market: getAddress("0x00000000000000000000000000000000000000b2") } as const;
 const provider = "0x00000000000000000000000000000000000000A1";
@@ -36,7 +36,7 @@ describe("a card", () => {
 });
 
 describe("a consent", () => {
-  const file = consentFileOf({ query: 5n, sealed: "AQID", notAfter: 100 });
+  const file = toConsentFile({ query: 5n, sealed: "AQID", notAfter: 100 });
 
   test("round-trips", () => {
     assert.equal(file.query, `0x${"0".repeat(63)}5`);

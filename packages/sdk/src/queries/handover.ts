@@ -60,7 +60,7 @@ const consentSchema = z.object({
 });
 
 /** Converts a subject's consent to its JSON form. */
-export function consentFileOf(given: SealedConsent): ConsentFile {
+export function toConsentFile(given: SealedConsent): ConsentFile {
   return {
     version: 1,
     query: numberToHex(given.query, { size: 32 }),
@@ -93,3 +93,6 @@ export function parseConsentFile(json: unknown, query: Hex): ConsentFile {
   }
   return parsed.data;
 }
+
+/** @deprecated Use {@link toConsentFile}. */
+export const consentFileOf: typeof toConsentFile = toConsentFile;

@@ -4,8 +4,14 @@ export * from "./build-statement.ts";
 export { getAsker, getTrustedProofs } from "./client.ts";
 export * from "./create-asker.ts";
 export * from "./create-subject.ts";
-export { readEnrolmentCode } from "./enrolment-code.ts";
-export { type FetchDatasetParameters, type FetchedDataset, fetchDataset, offerFor } from "./fetch-dataset.ts";
+export { parseEnrollmentCode, readEnrolmentCode } from "./enrolment-code.ts";
+export {
+  type FetchDatasetParameters,
+  type FetchedDataset,
+  fetchDataset,
+  findOffer,
+  offerFor,
+} from "./fetch-dataset.ts";
 export type { QueryStage, QueryView, WaitForQueryOptions } from "./follow-query.ts";
 export * from "./handover.ts";
 export * from "./links.ts";

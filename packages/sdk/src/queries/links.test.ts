@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { consentFileOf } from "./handover.ts";
+import { toConsentFile } from "./handover.ts";
 import { consentLink, returnedConsent, returnWithConsent } from "./links.ts";
 
 test("doesn't create a link for an invalid consent request", async () => {
@@ -13,7 +13,7 @@ test("doesn't create a link for an invalid consent request", async () => {
 });
 
 test("returns a consent in the URL fragment, and only for its own question", async () => {
-  const consent = consentFileOf({ query: 5n, sealed: "AQID", notAfter: 100 });
+  const consent = toConsentFile({ query: 5n, sealed: "AQID", notAfter: 100 });
   const address = returnWithConsent("https://harbor.example/apply?id=7", consent);
   assert.equal(new URL(address).search, "?id=7");
   assert.deepEqual(returnedConsent(address, consent.query), consent);

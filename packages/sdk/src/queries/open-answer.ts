@@ -1,9 +1,9 @@
 import { isQuorateError } from "@quorate/core";
 import { isCipherFirm, openCipher } from "@quorate/proofs";
 import type { Hex } from "viem";
-import { quoteOf } from "./ask-query.ts";
+import { requireQuote } from "./ask-query.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
-import { findAnswer, keyOf } from "./find-answer.ts";
+import { findAnswer, findVerificationKey } from "./find-answer.ts";
 import { requireAnswered } from "./follow-query.ts";
 import type { QueryRecord } from "./record.ts";
 
@@ -42,23 +42,23 @@ export async function openAnswer(
   options: OpenAnswerOptions = {},
 ): Promise<OpenedAnswer> {
   const record = await requireQuery(context, queryId);
-  const { cipher, isProven } = await proofOf(context, record, options);
+  const { cipher, isProven } = await findProof(context, record, options);
   if (!isProven) context.logger.warn("query.unproven", { queryId });
   return { queryId, answer: openCipher(cipher, record.k, BigInt(queryId), { isProven }), cipher, isProven };
 }
 
-async function proofOf(
+async function findProof(
   context: AskerContext,
   record: QueryRecord,
   { withoutProof = false }: OpenAnswerOptions,
 ): Promise<{ readonly cipher: bigint; readonly isProven: boolean }> {
-  const { circuit, key } = keyOf(context, record);
+  const { circuit, key } = findVerificationKey(context, record);
   const unproven = async () => ({ cipher: await requireAnswered(context, record), isProven: false });
   if (key === undefined) return unproven();
   try {
     return await findAnswer(context, record);
   } catch (error) {
-    const isFirm = isCipherFirm(circuit, quoteOf(record).quote.verifierCodeHash);
+    const isFirm = isCipherFirm(circuit, requireQuote(record).quote.verifierCodeHash);
     if (!withoutProof || !isFirm || !isQuorateError(error, "ANSWER_NOT_FOUND")) throw error;
     return unproven();
   }

@@ -42,7 +42,7 @@ export type FetchedRecord = { readonly shown: SubjectRecord; readonly record: Re
  *
  * @throws FatalError `SUBJECT_NOT_ENROLLED` if the store has no enrollment.
  */
-export function personIn(state: SubjectState, dataset: Hex): bigint {
+export function requirePerson(state: SubjectState, dataset: Hex): bigint {
   const person = state.persons[dataset];
   if (person !== undefined) return person;
   throw new FatalError(
@@ -56,9 +56,9 @@ export function personIn(state: SubjectState, dataset: Hex): bigint {
  *
  * @throws FatalError `RECORD_INVALID`
  */
-export function recordOf(shown: SubjectRecord, definition: DatasetDefinition): RecordData {
+export function resolveRecord(shown: SubjectRecord, definition: DatasetDefinition): RecordData {
   const { topic, values, validFrom, validUntil, budget } = shown;
-  const record = recordOfSeen({ topic, values, validFrom, validUntil, budget }, definition);
+  const record = fromSeenRecord({ topic, values, validFrom, validUntil, budget }, definition);
   if (record !== undefined) return record;
   throw new FatalError(
     "RECORD_INVALID",
@@ -67,7 +67,7 @@ export function recordOf(shown: SubjectRecord, definition: DatasetDefinition): R
 }
 
 /** Resolves a stored record against the dataset's definitions. Undefined if the dataset doesn't define it. */
-export function recordOfSeen(
+export function fromSeenRecord(
   { topic, values, validFrom, validUntil, budget }: Omit<SeenRecord, "dataset">,
   definition: DatasetDefinition,
 ): RecordData | undefined {
@@ -80,13 +80,13 @@ export function recordOfSeen(
 }
 
 /** Converts a record to its stored form. */
-export function seenOf(dataset: Hex, record: RecordData): SeenRecord {
+export function toSeenRecord(dataset: Hex, record: RecordData): SeenRecord {
   const { validFrom, validUntil, budget } = record;
   return { dataset, topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
 }
 
 /** The record as it was first seen, or last accepted. */
-export function seenBefore(state: SubjectState, dataset: Hex, record: RecordData): SeenRecord | undefined {
+export function findSeenRecord(state: SubjectState, dataset: Hex, record: RecordData): SeenRecord | undefined {
   const topic = topicOf(record);
   return state.seen.findLast(
     (seen) => seen.dataset === dataset && seen.topic === topic && seen.validFrom === record.validFrom,
@@ -98,7 +98,7 @@ export function seenBefore(state: SubjectState, dataset: Hex, record: RecordData
  *
  * @throws FatalError `RECORD_NOT_FOUND`
  */
-export function recordFor(records: readonly FetchedRecord[], statement: Statement): FetchedRecord {
+export function findRecordForStatement(records: readonly FetchedRecord[], statement: Statement): FetchedRecord {
   const { nullifierTopic } = encodeStatement(statement);
   const { asOf } = statement;
   const about = records.filter(({ record }) => topicOf(record) === nullifierTopic);
@@ -127,17 +127,25 @@ export function requirePath({ path, name }: SubjectRecord): NonNullable<SubjectR
 }
 
 /** The records that the subject currently accepts, without superseded versions. */
-export function keptRecords(state: SubjectState, dataset: Hex, definition: DatasetDefinition): readonly RecordData[] {
+export function getAcceptedRecords(
+  state: SubjectState,
+  dataset: Hex,
+  definition: DatasetDefinition,
+): readonly RecordData[] {
   return state.seen
     .filter((seen) => seen.dataset === dataset)
     .flatMap((seen) => {
-      const record = recordOfSeen(seen, definition);
-      return record !== undefined && seenBefore(state, dataset, record) === seen ? [record] : [];
+      const record = fromSeenRecord(seen, definition);
+      return record !== undefined && findSeenRecord(state, dataset, record) === seen ? [record] : [];
     });
 }
 
 /** Converts a stored consent to the form that a review takes. */
-export function earlierOf(given: GivenConsent, state: SubjectState, definition: DatasetDefinition): AnsweredQuestion {
+export function toEarlierConsent(
+  given: GivenConsent,
+  state: SubjectState,
+  definition: DatasetDefinition,
+): AnsweredQuestion {
   const { dataset, validFrom, asker, givenAt } = given;
   const statement = parseStatement(given.statement);
   const { nullifierTopic } = encodeStatement(statement);
@@ -145,6 +153,6 @@ export function earlierOf(given: GivenConsent, state: SubjectState, definition: 
     (seen) => seen.dataset === dataset && seen.topic === nullifierTopic && seen.validFrom === validFrom,
   );
   const then = states.findLast(({ acceptedAt = 0 }) => acceptedAt <= givenAt);
-  const record = then === undefined || then === states.at(-1) ? undefined : recordOfSeen(then, definition);
+  const record = then === undefined || then === states.at(-1) ? undefined : fromSeenRecord(then, definition);
   return { statement, validFrom, asker, ...(record === undefined ? {} : { record }) };
 }

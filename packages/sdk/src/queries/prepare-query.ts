@@ -27,11 +27,11 @@ import { readDataset } from "../actions/read-dataset.ts";
 import { readRoot } from "../actions/read-root.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import type { AskerContext } from "./context.ts";
-import { type FetchedDataset, fetchDataset, offerFor } from "./fetch-dataset.ts";
+import { type FetchedDataset, fetchDataset, findOffer } from "./fetch-dataset.ts";
 import { isSamePerson } from "./is-same-person.ts";
-import { doubtAboutKey } from "./question-key.ts";
+import { findKeyProblem } from "./question-key.ts";
 import type { QueryRecord } from "./record.ts";
 
 /** Parameters of {@link prepareQuery}. */
@@ -77,7 +77,7 @@ export type PreparedQuery = {
 };
 
 /** A one-time key that expires sooner leaves the subject too little time. */
-const LEAST_KEY_LIFE_S = 60;
+const MIN_KEY_LIFETIME_S = 60;
 
 /**
  * Creates and stores a query: verifies the provider's dataset against the chain, fetches a one-time key, and generates
@@ -90,7 +90,7 @@ const LEAST_KEY_LIFE_S = 60;
  */
 export async function prepareQuery(context: AskerContext, parameters: PrepareQueryParameters): Promise<PreparedQuery> {
   const { client, domain, clock } = context;
-  const asker = accountOf(client).address;
+  const asker = requireAccount(client).address;
   const agent = context.connect(parameters.providerUrl, parameters.signal);
   const listed =
     typeof parameters.dataset === "object"
@@ -121,7 +121,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   const person =
     parameters.papers === undefined
       ? (parameters.person ?? NOBODY)
-      : await personFor(parameters.papers, parameters.cardPapers);
+      : await resolvePerson(parameters.papers, parameters.cardPapers);
   const question: Question = {
     ...domain,
     provider,
@@ -159,18 +159,18 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
     transactions: [],
   };
   await context.store.put(record);
-  return { queryId: record.queryId, consentRequest: consentRequestOf(record), offer, rootPublishedAt: publishedAt };
+  return { queryId: record.queryId, consentRequest: buildConsentRequest(record), offer, rootPublishedAt: publishedAt };
 }
 
 /** Uses the provider's spelling of the identity document, if the card has it. */
-async function personFor(seen: Papers, sealed: string | undefined): Promise<bigint> {
+async function resolvePerson(seen: Papers, sealed: string | undefined): Promise<bigint> {
   const person = personOf(seen);
   const written = sealed === undefined ? undefined : await openPapers(sealed, seen);
   return written !== undefined && (await isSamePerson(written, seen)) ? personOf(written) : person;
 }
 
 /** Everything that the subject needs to recompute a query and decide on it. */
-export function consentRequestOf(record: QueryRecord): ConsentRequest {
+export function buildConsentRequest(record: QueryRecord): ConsentRequest {
   const { chainId, market, dataset, provider, asker, root, nonce, subjectKey, subjectNonce, person } = record;
   return {
     version: 1,
@@ -213,7 +213,7 @@ function requireOffer(
   circuit: Circuit,
   { maxPrice, token }: Pick<PrepareQueryParameters, "maxPrice" | "token">,
 ): DomainOffer {
-  const offer = offerFor(listed, circuit, token);
+  const offer = findOffer(listed, circuit, token);
   if (offer === undefined) {
     throw new FatalError(
       "STATEMENT_NOT_OFFERED",
@@ -252,8 +252,8 @@ async function requireKey(
   const isOurs =
     isAddressEqual(key.provider, listed.provider) && key.dataset === listed.dataset && isAddressEqual(key.asker, asker);
   if (!isOurs) throw keyInvalid("it is for another provider, dataset or asker");
-  if (key.expiry < now + LEAST_KEY_LIFE_S) throw keyInvalid("it ends too soon");
-  const doubt = await doubtAboutKey(client, listed, signed, now);
+  if (key.expiry < now + MIN_KEY_LIFETIME_S) throw keyInvalid("it ends too soon");
+  const doubt = await findKeyProblem(client, listed, signed, now);
   if (doubt !== undefined) throw keyInvalid(doubt);
 }
 

@@ -1,8 +1,8 @@
 import { addresses } from "@quorate/abi";
 import { questionKeyDigest } from "@quorate/core";
 import type { SignedQuestionKey } from "@quorate/wire";
-import { domainOf, type MarketClient } from "../client.ts";
-import { judgeSigner } from "../internal/judge-signer.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
+import { verifySigner } from "../internal/judge-signer.ts";
 import type { FetchedDataset } from "./fetch-dataset.ts";
 
 /**
@@ -13,15 +13,15 @@ import type { FetchedDataset } from "./fetch-dataset.ts";
  * @returns Why it can't be used, or undefined if it can.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
-export async function doubtAboutKey(
+export async function findKeyProblem(
   client: MarketClient,
   { provider, offers, profile }: FetchedDataset,
   { key, signature }: SignedQuestionKey,
   now: number,
 ): Promise<string | undefined> {
-  const { address, standing } = await judgeSigner(client, {
+  const { address, standing } = await verifySigner(client, {
     provider,
-    digest: questionKeyDigest(key, domainOf(client)),
+    digest: questionKeyDigest(key, getMarketDomain(client)),
     signature,
     tokens: offers.map(({ token }) => token),
     now,

@@ -12,8 +12,8 @@ import { readDataset } from "../actions/read-dataset.ts";
 import { readRoot } from "../actions/read-root.ts";
 import type { SigningWallet } from "../client.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { judgeSigner } from "../internal/judge-signer.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { verifySigner } from "../internal/judge-signer.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import { type AskerContext, addToQuery, requireQuery } from "./context.ts";
 import { findQuote } from "./find-quote.ts";
 import type { QueryRecord } from "./record.ts";
@@ -69,7 +69,7 @@ async function requestQuote(
     record = await addToQuery(context, queryId, { root, message });
   }
   const quoted = await request(context, record, record.message as QuestionMessage, head.timestamp, signal);
-  await requireGoodQuote(context, record, quoted, head.timestamp);
+  await validateQuote(context, record, quoted, head.timestamp);
   await addToQuery(context, queryId, { quote: quoted });
   return quoted;
 }
@@ -92,7 +92,7 @@ async function request(
 }
 
 /** A root with less of its grace period left could expire before the question is paid for. */
-const LEAST_GRACE_S = 900;
+const MIN_GRACE_S = 900;
 
 /**
  * Uses the root from `prepare` while it can still be queried, or else the current one. Neither the query nor the
@@ -102,7 +102,7 @@ async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: nu
   const { dataset, root } = record;
   const facts = await readRoot(client, { dataset, root });
   const onChain = await readDataset(client, { dataset });
-  const lasts = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + LEAST_GRACE_S;
+  const lasts = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + MIN_GRACE_S;
   if (facts.askable && lasts) return root;
   if (onChain.root !== 0n) return onChain.root;
   throw new RetryableError(
@@ -115,7 +115,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
   const { client, domain } = context;
   const { dataset, provider, asker, root, statement, nonce, subjectKey, subjectNonce, person, k } = record;
   const { encryptionKey } = record.key.key;
-  const account = accountOf(client);
+  const account = requireAccount(client);
   if (!isAddressEqual(account.address, asker)) {
     throw new FatalError(
       "QUERY_OF_OTHER_ASKER",
@@ -150,7 +150,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
 }
 
 /** The quote commits the asker's money, so every field is compared with what was asked and advertised. */
-async function requireGoodQuote(
+async function validateQuote(
   { client, domain }: AskerContext,
   record: QueryRecord,
   { quote, signature }: SignedQuote,
@@ -179,7 +179,7 @@ async function requireGoodQuote(
   }
   if (quote.expiry <= now) throw quoteExpired();
   // The contract verifies the signature again before taking the price, so a lying endpoint can only waste gas.
-  const { standing } = await judgeSigner(client, {
+  const { standing } = await verifySigner(client, {
     provider: quote.provider,
     digest: quoteDigest(quote, domain),
     signature,

@@ -16,7 +16,7 @@ import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateI
 const SECRET = 0x5ec4e75ec4e75ec4e7n;
 const address = (index: number): `0x${string}` => getAddress(testAddress(index));
 
-function recordOf(id: number, changes: Partial<QueryRecord> = {}): QueryRecord {
+function makeRecord(id: number, changes: Partial<QueryRecord> = {}): QueryRecord {
   const [asker, provider, verifier, token] = [1, 2, 3, 4].map(address) as [never, never, never, never];
   return {
     version: 1,
@@ -73,7 +73,7 @@ function recordOf(id: number, changes: Partial<QueryRecord> = {}): QueryRecord {
   };
 }
 
-const stateOf = (): SubjectState => {
+const makeState = (): SubjectState => {
   const of = { chainId: 31_337, market: address(9), provider: address(2), subjectKey: [5n, 6n] as const };
   return {
     version: 1,
@@ -122,11 +122,11 @@ for (const [name, open] of stores) {
   test(`the ${name} store returns records oldest first, and deletes them permanently`, async (t) => {
     const [queries, subjects] = await open(t);
     assert.equal(await queries.get(testHash(1)), undefined);
-    await queries.put(recordOf(2));
-    await queries.put(recordOf(1));
-    assert.deepEqual(await queries.get(testHash(1)), recordOf(1));
-    assert.equal(await subjects.get(stateOf().stateId), undefined);
-    await queries.put(recordOf(1, { refusedAt: 9 }));
+    await queries.put(makeRecord(2));
+    await queries.put(makeRecord(1));
+    assert.deepEqual(await queries.get(testHash(1)), makeRecord(1));
+    assert.equal(await subjects.get(makeState().stateId), undefined);
+    await queries.put(makeRecord(1, { refusedAt: 9 }));
     assert.deepEqual(
       (await queries.list()).map(({ queryId, refusedAt }) => [queryId, refusedAt]),
       [
@@ -136,15 +136,15 @@ for (const [name, open] of stores) {
     );
     await queries.delete(testHash(1));
     assert.equal(await queries.get(testHash(1)), undefined);
-    await subjects.put(stateOf());
-    assert.deepEqual(await subjects.get(stateOf().stateId), stateOf());
+    await subjects.put(makeState());
+    assert.deepEqual(await subjects.get(makeState().stateId), makeState());
   });
 }
 
 test("an encrypted record leaks nothing, is private to its owner, and can't be swapped", async (t) => {
   const directory = await folder(t);
   const store = fileQueryStore({ directory, passphrase: "correct horse" });
-  await store.put(recordOf(1));
+  await store.put(makeRecord(1));
   const path = join(directory, `${testHash(1)}.json`);
   const text = await readFile(path, "utf8");
   assert.doesNotMatch(text, new RegExp(`${SECRET}|payroll|attribute`));
@@ -156,7 +156,7 @@ test("an encrypted record leaks nothing, is private to its owner, and can't be s
 });
 
 test("the error for a damaged record names its fields, but never their values", async () => {
-  const json = JSON.parse(encodeQueryRecord(recordOf(1))) as Record<string, unknown>;
+  const json = JSON.parse(encodeQueryRecord(makeRecord(1))) as Record<string, unknown>;
   const error = await assertCode(
     () => decodeQueryRecord(JSON.stringify({ ...json, k: `${SECRET}x` })),
     "KEY_STORE_DAMAGED",
@@ -168,7 +168,7 @@ test("the error for a damaged record names its fields, but never their values", 
 });
 
 test("the queries entry bundles for browsers, and the main entry doesn't include @quorate/proofs", async () => {
-  const inputsOf = async (entry: string): Promise<string[]> => {
+  const getInputs = async (entry: string): Promise<string[]> => {
     const { metafile } = await build({
       entryPoints: [fileURLToPath(new URL(entry, import.meta.url))],
       bundle: true,
@@ -182,7 +182,7 @@ test("the queries entry bundles for browsers, and the main entry doesn't include
     });
     return Object.keys(metafile.inputs);
   };
-  const queries = await inputsOf("./index.ts");
+  const queries = await getInputs("./index.ts");
   assert.ok(queries.some((name) => name.endsWith("create-asker.ts")));
   assert.ok(queries.some((name) => name.includes("packages/proofs/")));
   assert.deepEqual(
@@ -190,7 +190,7 @@ test("the queries entry bundles for browsers, and the main entry doesn't include
     [],
   );
   assert.deepEqual(
-    (await inputsOf("../index.ts")).filter((name) => name.includes("packages/proofs/")),
+    (await getInputs("../index.ts")).filter((name) => name.includes("packages/proofs/")),
     [],
   );
 });

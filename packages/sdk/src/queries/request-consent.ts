@@ -3,10 +3,10 @@ import { consentRequestToJson, describeStatement, encodeStatement, toJson } from
 import { createDomainClient, type JsonObject } from "@quorate/wire";
 import type { Address } from "viem";
 import { getToken } from "../actions/get-token.ts";
-import { domainOf, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
 import { buildStatement, type StatementInput } from "./build-statement.ts";
 import { getAsker, getQueryMarket } from "./client.ts";
-import { fetchDataset, offerFor } from "./fetch-dataset.ts";
+import { fetchDataset, findOffer } from "./fetch-dataset.ts";
 import { parseSubjectCard } from "./handover.ts";
 import type { PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
 import type { QueryClient } from "./types.ts";
@@ -65,7 +65,7 @@ export async function requestConsent(
     throw invalid(`Shorten askerName and label to ${MAX_QUERY_LABEL} characters.`);
   }
   const market = getQueryMarket(client);
-  const domain = domainOf(market);
+  const domain = getMarketDomain(market);
   const card = parseSubjectCard(toJson(parameters.card), domain);
   const dataset =
     typeof parameters.dataset === "object"
@@ -76,8 +76,8 @@ export async function requestConsent(
         });
   const statement = buildStatement(parameters.statement, dataset.definition, unixSeconds(client.clock ?? systemClock));
   const { circuit } = encodeStatement(statement);
-  const preferred = offerFor(dataset, circuit, token);
-  const offer = preferred ?? offerFor(dataset, circuit);
+  const preferred = findOffer(dataset, circuit, token);
+  const offer = preferred ?? findOffer(dataset, circuit);
   // A limit of 5 dollars means nothing in a token that the provider chooses.
   if (offer !== preferred && offer !== undefined && (parameters.token !== undefined || maxPrice !== null)) {
     throw new FatalError(

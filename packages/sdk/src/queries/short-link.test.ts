@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { handOver, handoverSecret } from "@quorate/wire";
 import { getAddress } from "viem";
 import { memoryRelays } from "../testing/memory-relays.ts";
-import { consentFileOf } from "./handover.ts";
+import { toConsentFile } from "./handover.ts";
 import type { QueryRecord } from "./record.ts";
 import { receiveConsent, sendConsent } from "./short-link.ts";
 
@@ -11,14 +11,14 @@ const domain = { chainId: 31_337, market: getAddress("0x000000000000000000000000
 
 test("delivers a consent to the asker by its link, and ignores junk on the topic", async () => {
   const relays = memoryRelays(domain);
-  const consent = consentFileOf({ query: 5n, sealed: "AQID", notAfter: Math.floor(Date.now() / 1_000) + 600 });
+  const consent = toConsentFile({ query: 5n, sealed: "AQID", notAfter: Math.floor(Date.now() / 1_000) + 600 });
   const record = { k: 7n, queryId: consent.query } as QueryRecord;
   const key = new Uint8Array(32);
   key[31] = 7;
   const secret = handoverSecret(key);
   const signal = AbortSignal.timeout(5_000);
   const waiting = receiveConsent(record, { relays, signal });
-  const other = consentFileOf({ query: 6n, sealed: "AQID", notAfter: consent.notAfter });
+  const other = toConsentFile({ query: 6n, sealed: "AQID", notAfter: consent.notAfter });
   for (const json of [null, { consent: "yes" }, { consent: other }]) {
     await handOver(relays, secret, { json, expiry: consent.notAfter });
   }

@@ -14,10 +14,10 @@ export type ShortLinkParameters = LinkParameters &
     readonly relays: RelayClient;
   };
 
-type Handed = { readonly request?: unknown; readonly consent?: unknown };
+type LinkMessage = { readonly request?: unknown; readonly consent?: unknown };
 
 /** Derived one-way from the decryption key, so it's the same after a reload. */
-function secretOf({ k }: QueryRecord): string {
+function deriveSecret({ k }: QueryRecord): string {
   return handoverSecret(bigEndian(k, 32));
 }
 
@@ -31,9 +31,9 @@ export async function makeShortLink(
   request: ConsentRequest,
   { app, back, relays, signal }: ShortLinkParameters,
 ): Promise<string> {
-  const secret = secretOf(record);
+  const secret = deriveSecret(record);
   const link = linkTo(`consent/${secret}`, { app, back }, request.askerName);
-  const json: Handed = { request: consentRequestToJson(request) };
+  const json: LinkMessage = { request: consentRequestToJson(request) };
   await handOver(relays, secret, { json, expiry: request.questionKey.key.expiry }, { signal });
   return link;
 }
@@ -47,7 +47,7 @@ export async function receiveConsent(
   record: QueryRecord,
   { relays, signal }: Pick<ShortLinkParameters, "relays" | "signal">,
 ): Promise<ConsentFile> {
-  const found = await firstOf(relays, secretOf(record), { signal }, ({ consent }) =>
+  const found = await findFirstMessage(relays, deriveSecret(record), { signal }, ({ consent }) =>
     consent === undefined ? undefined : parseConsentFile(consent, record.queryId),
   );
   signal?.throwIfAborted();
@@ -65,7 +65,7 @@ export async function receiveRequest(
   secret: string,
   { relays, signal }: Pick<ShortLinkParameters, "relays" | "signal">,
 ): Promise<ConsentRequest> {
-  const found = await firstOf(relays, secret, { signal }, ({ request }) =>
+  const found = await findFirstMessage(relays, secret, { signal }, ({ request }) =>
     request === undefined ? undefined : parseConsentRequest(request),
   );
   if (found !== undefined) return found;
@@ -83,19 +83,19 @@ export async function sendConsent(
   consent: ConsentFile,
   { relays, signal }: Pick<ShortLinkParameters, "relays" | "signal">,
 ): Promise<void> {
-  await handOver(relays, secret, { json: { consent } satisfies Handed, expiry: consent.notAfter }, { signal });
+  await handOver(relays, secret, { json: { consent } satisfies LinkMessage, expiry: consent.notAfter }, { signal });
 }
 
 /** The first message on a link's topic that parses. Anyone who has the link can post junk there. */
-async function firstOf<T>(
+async function findFirstMessage<T>(
   relays: RelayClient,
   secret: string,
   options: CallOptions,
-  read: (handed: Handed) => T | undefined,
+  read: (handed: LinkMessage) => T | undefined,
 ): Promise<T | undefined> {
   for await (const json of handedOver(relays, secret, options)) {
     try {
-      const found = read((json ?? {}) as Handed);
+      const found = read((json ?? {}) as LinkMessage);
       if (found !== undefined) return found;
     } catch (error) {
       if (!isQuorateError(error)) throw error;

@@ -13,7 +13,7 @@ import { isAddressEqual, zeroAddress } from "viem";
 import type { MarketClient } from "../client.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { type FetchedDataset, fetchDataset } from "./fetch-dataset.ts";
-import { doubtAboutKey } from "./question-key.ts";
+import { findKeyProblem } from "./question-key.ts";
 
 /** Options of {@link createSubjectChannel}. */
 export type SubjectChannelOptions = {
@@ -35,7 +35,7 @@ export type SubjectChannel = {
   /** The dataset that the messages are about. */
   dataset(): Promise<FetchedDataset>;
   /** Why a one-time key can't be used, or undefined if it's authentic. */
-  doubtAboutKey(key: SignedQuestionKey): Promise<string | undefined>;
+  findKeyProblem(key: SignedQuestionKey): Promise<string | undefined>;
   /**
    * Sends a message and decrypts the reply. A rejection is thrown.
    *
@@ -64,16 +64,16 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       });
       return found;
     },
-    async doubtAboutKey(key) {
+    async findKeyProblem(key) {
       const { timestamp } = await getBlockHead(client);
-      return await doubtAboutKey(client, await channel.dataset(), key, timestamp);
+      return await findKeyProblem(client, await channel.dataset(), key, timestamp);
     },
     async send(action, more = {}) {
       const { dataset } = await channel.dataset();
       const signed = await agent.questionKey({ dataset, asker: zeroAddress });
       // Anyone who could substitute their own key could read the enrollment code and the identity document.
       const isOurs = isAddressEqual(signed.key.provider, provider);
-      const doubt = isOurs ? await channel.doubtAboutKey(signed) : "it is another provider's";
+      const doubt = isOurs ? await channel.findKeyProblem(signed) : "it is another provider's";
       if (doubt !== undefined) {
         throw new FatalError(
           "QUESTION_KEY_INVALID",

@@ -4,7 +4,7 @@ import { FatalError } from "@quorate/core";
 import { type ConsentRequest, type Papers, personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { EnrolledSubject } from "./subject-client.ts";
-import { type KeyedSubject, withFurtherKeys } from "./subject-keys.ts";
+import { combineKeyedSubjects, type KeyedSubject } from "./subject-keys.ts";
 import type { GivenConsent, SubjectState } from "./subject-store.ts";
 
 const provider = testAddress(5);
@@ -15,7 +15,7 @@ const married: Papers = { ...papers, name: "Ada King", documentNumber: "Z7" };
 type Reference = { readonly name: string; readonly papers?: Papers; code: string; key?: string };
 
 /** A provider that binds each key to one reference, like the real one, and can be told to lose replies. */
-class Desk {
+class FakeProvider {
   readonly references: Reference[] = [];
   losesReply = false;
   messages = 0;
@@ -46,9 +46,12 @@ class Desk {
 }
 
 /** A subject's client on one machine. */
-function clientOf(desk: Desk, stored: Map<string, SubjectState> = new Map()): ReturnType<typeof withFurtherKeys> {
+function createClient(
+  fakeProvider: FakeProvider,
+  stored: Map<string, SubjectState> = new Map(),
+): ReturnType<typeof combineKeyedSubjects> {
   const dataset = testHash(1);
-  return withFurtherKeys(secret, (own, others) => {
+  return combineKeyedSubjects(secret, (own, others) => {
     const subject: Subject = subjectFromSecret(own, provider);
     const key = String(subject.publicKey[0]);
     const change = async (parts: Partial<SubjectState>): Promise<void> => {
@@ -56,7 +59,7 @@ function clientOf(desk: Desk, stored: Map<string, SubjectState> = new Map()): Re
       stored.set(key, { ...before, subjectKey: subject.publicKey, ...parts } as SubjectState);
     };
     const known = (): Reference => {
-      const found = desk.of(key);
+      const found = fakeProvider.of(key);
       if (found === undefined) throw new FatalError("CANNOT_ANSWER", "cannot answer");
       return found;
     };
@@ -66,15 +69,15 @@ function clientOf(desk: Desk, stored: Map<string, SubjectState> = new Map()): Re
       keep: () => change({}),
       card: async () => ({ subjectKey: subject.publicKey }) as never,
       async enrol({ code, papers: given }): Promise<EnrolledSubject> {
-        const { papers: seen } = desk.enrol(key, code);
+        const { papers: seen } = fakeProvider.enrol(key, code);
         const person = seen === undefined ? 0n : personOf(seen);
         if (given !== undefined && person !== personOf(given)) throw new FatalError("ENROLMENT_MISMATCH", "others");
         await change({ persons: { [dataset]: person } });
         return { person, subjectId: 1n };
       },
       records: async () => [known().name] as never,
-      accept: async (leaf) => desk.references.indexOf(known()) === Number(leaf),
-      audit: async () => [{ quotedAt: desk.references.indexOf(known()) }] as never,
+      accept: async (leaf) => fakeProvider.references.indexOf(known()) === Number(leaf),
+      audit: async () => [{ quotedAt: fakeProvider.references.indexOf(known()) }] as never,
       review: async () => [known().name, await others()] as never,
       async consent(request) {
         await change({ consents: [{ query: BigInt(request.nonce) } as GivenConsent] });
@@ -86,12 +89,12 @@ function clientOf(desk: Desk, stored: Map<string, SubjectState> = new Map()): Re
 
 describe("a person with several references at one provider", () => {
   test("has a key for each, sees all records, and old questions find the old key", async () => {
-    const desk = new Desk();
-    const subject = clientOf(desk);
-    await subject.enrol({ code: desk.register("E1", papers), papers });
+    const fakeProvider = new FakeProvider();
+    const subject = createClient(fakeProvider);
+    await subject.enrol({ code: fakeProvider.register("E1", papers), papers });
     const first = subject.publicKey;
     assert.deepEqual(first, subjectFromSecret(secret, provider).publicKey, "the key of earlier versions");
-    const done = await subject.enrol({ code: desk.register("E1 since the wedding", married), papers: married });
+    const done = await subject.enrol({ code: fakeProvider.register("E1 since the wedding", married), papers: married });
     assert.equal(done.person, personOf(married));
     assert.notDeepEqual(subject.publicKey, first);
     assert.deepEqual((await subject.card()).subjectKey, subject.publicKey);
@@ -109,36 +112,36 @@ describe("a person with several references at one provider", () => {
   });
 
   test("recovers their keys on a new machine with a used code", async () => {
-    const desk = new Desk();
-    const subject = clientOf(desk);
-    await subject.enrol({ code: desk.register("E1", papers), papers });
-    const code = desk.register("E2", married);
+    const fakeProvider = new FakeProvider();
+    const subject = createClient(fakeProvider);
+    await subject.enrol({ code: fakeProvider.register("E1", papers), papers });
+    const code = fakeProvider.register("E2", married);
     await subject.enrol({ code, papers: married });
-    const elsewhere = clientOf(desk);
+    const elsewhere = createClient(fakeProvider);
     await elsewhere.enrol({ code, papers: married });
     assert.deepEqual(elsewhere.publicKey, subject.publicKey);
     assert.deepEqual(await elsewhere.records(), ["E2"]);
   });
 
   test("gets the same key on retry after a lost reply, even without an identity document", async () => {
-    const desk = new Desk();
+    const fakeProvider = new FakeProvider();
     const stored = new Map<string, SubjectState>();
-    const subject = clientOf(desk, stored);
-    await subject.enrol({ code: desk.register("account 1") });
-    const code = desk.register("account 2");
-    desk.losesReply = true;
+    const subject = createClient(fakeProvider, stored);
+    await subject.enrol({ code: fakeProvider.register("account 1") });
+    const code = fakeProvider.register("account 2");
+    fakeProvider.losesReply = true;
     await assertCode(subject.enrol({ code }), "DOMAIN_UNREACHABLE");
-    const again = clientOf(desk, stored);
+    const again = createClient(fakeProvider, stored);
     await again.enrol({ code });
     assert.deepEqual(await again.records(), ["account 2", "account 1"]);
-    assert.equal(new Set(desk.references.map(({ key }) => key)).size, 2);
+    assert.equal(new Set(fakeProvider.references.map(({ key }) => key)).size, 2);
   });
 
   test("gets a clear error if no key works", async () => {
-    const desk = new Desk();
-    const subject = clientOf(desk);
+    const fakeProvider = new FakeProvider();
+    const subject = createClient(fakeProvider);
     await assertCode(subject.enrol({ code: "NO-CODE" }), "CANNOT_ANSWER");
-    await subject.enrol({ code: desk.register("E1", papers), papers });
+    await subject.enrol({ code: fakeProvider.register("E1", papers), papers });
     await assertCode(subject.enrol({ code: "NO-CODE", papers: married }), "ENROLMENT_MISMATCH");
     assert.deepEqual(await subject.records(), ["E1"]);
   });

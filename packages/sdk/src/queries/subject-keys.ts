@@ -13,7 +13,7 @@ export type KeyedSubject = Omit<SubjectClient, "states"> & {
 };
 
 /** The limit per person and provider. Identity documents are renewed about every ten years. */
-const MOST_KEYS = 16;
+const MAX_KEYS = 16;
 
 /**
  * Combines the clients for all keys derived from a secret. The provider binds each key to one reference permanently,
@@ -22,7 +22,7 @@ const MOST_KEYS = 16;
  * @param make Creates one key's client from its secret, and from a function that lists the consents under the other
  *   keys.
  */
-export function withFurtherKeys(
+export function combineKeyedSubjects(
   secret: Uint8Array,
   make: (secret: Uint8Array, others: () => Promise<readonly GivenConsent[]>) => KeyedSubject,
 ): SubjectClient {
@@ -41,7 +41,7 @@ export function withFurtherKeys(
   /** The stored keys, oldest first. */
   const inUse = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
     const found = [];
-    for (let number = 0; number < MOST_KEYS; number += 1) {
+    for (let number = 0; number < MAX_KEYS; number += 1) {
       const client = at(number);
       const state = await client.state();
       if (state === undefined) break;
@@ -77,7 +77,7 @@ export function withFurtherKeys(
     await enrolled();
     const isNamed = ({ publicKey }: KeyedSubject): boolean => publicKey[0] === x && publicKey[1] === y;
     if (isNamed(newest)) return newest;
-    for (let number = 0; number < MOST_KEYS; number += 1) if (isNamed(at(number))) return at(number);
+    for (let number = 0; number < MAX_KEYS; number += 1) if (isNamed(at(number))) return at(number);
     return newest;
   };
 
@@ -101,7 +101,7 @@ export function withFurtherKeys(
           // A different identity document means that the key was already enrolled with an earlier code.
           if (isQuorateError(error, "ENROLMENT_MISMATCH")) mismatch ??= error;
           else if (!isBound(error)) throw mismatch ?? error;
-          if (number === MOST_KEYS - 1) throw mismatch ?? error;
+          if (number === MAX_KEYS - 1) throw mismatch ?? error;
         }
         await client.keep();
       }

@@ -7,7 +7,7 @@ import {
   resultHashOf,
 } from "@quorate/core";
 import type { Hex } from "viem";
-import { failureWords } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/failure-words.ts";
 
 /** The limit to raise for each cause of failure. */
 const LIMITS: Readonly<Partial<Record<FailureCause, string>>> = {
@@ -23,10 +23,10 @@ const MAX_GUESSED_EXIT_CODE = 65_535;
  * The error for a failure that a panel agreed on. It needs no delivery, because there are few enough failures to hash
  * each one and compare it with the settled hash.
  */
-export function failureOf(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex): FatalError {
+export function agreedFailure(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex): FatalError {
   const failure = findFailure(resultKey, hashPrefix);
   const words =
-    failure === undefined ? "with an exit code above 65535" : failureWords(nameOf(failure.cause), failure.exitCode);
+    failure === undefined ? "with an exit code above 65535" : describeFailure(getName(failure.cause), failure.exitCode);
   const limit = failure && LIMITS[failure.cause];
   const advice =
     limit === undefined
@@ -35,11 +35,11 @@ export function failureOf(jobId: Hex, resultKey: Uint8Array, hashPrefix: Hex): F
   return new FatalError(
     "JOB_FAILED",
     `The program of job ${jobId} failed the same way everywhere: ${words}. ${advice}, then request the job again.`,
-    { details: failure === undefined ? {} : { cause: nameOf(failure.cause), exitCode: failure.exitCode } },
+    { details: failure === undefined ? {} : { cause: getName(failure.cause), exitCode: failure.exitCode } },
   );
 }
 
-function nameOf(cause: FailureCause): keyof typeof failureCauses {
+function getName(cause: FailureCause): keyof typeof failureCauses {
   return Object.entries(failureCauses).find(([, value]) => value === cause)?.[0] as keyof typeof failureCauses;
 }
 

@@ -36,7 +36,7 @@ export type BuildRequestParameters = {
 };
 
 /** Fills in the defaults that {@link buildRequest} uses. */
-export function completeWishes(
+export function completeJobOptions(
   wishes: JobOptions,
 ): Omit<
   Request,
@@ -71,7 +71,7 @@ export function completeWishes(
 export function buildRequest(parameters: BuildRequestParameters): Request {
   const { wishes, prepared } = parameters;
   const request: Request = {
-    ...completeWishes(wishes),
+    ...completeJobOptions(wishes),
     requester: parameters.requester,
     packageHash: prepared.encrypted.root,
     contentHash: prepared.contentHash,
@@ -85,9 +85,15 @@ export function buildRequest(parameters: BuildRequestParameters): Request {
 }
 
 /** The most that a request can put in escrow, in base units: all seats, spares and shadows at the maximum price. */
-export function escrowBoundOf(
+export function getMaxEscrow(
   request: Pick<Request, "priceCeiling" | "seats" | "spares" | "shadows" | "standbyBps" | "carrierFee">,
 ): bigint {
   const { priceCeiling, seats, spares, shadows, standbyBps, carrierFee } = request;
   return BigInt(seats + shadows) * priceCeiling + BigInt(spares) * shareOf(priceCeiling, standbyBps) + carrierFee;
 }
+
+/** @deprecated Use {@link getMaxEscrow}. */
+export const escrowBoundOf: typeof getMaxEscrow = getMaxEscrow;
+
+/** @deprecated Use {@link completeJobOptions}. */
+export const completeWishes: typeof completeJobOptions = completeJobOptions;

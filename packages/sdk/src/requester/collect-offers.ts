@@ -1,12 +1,12 @@
 import { type Hex, type Request, RetryableError } from "@quorate/core";
 import { getAccount } from "../actions/get-account.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { clockProblem } from "./clock-problem.ts";
+import { describeClockSkew } from "./clock-problem.ts";
 import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "./compare-terms.ts";
 import type { RequesterContext } from "./context.ts";
 import { judgeReceived, type ReceivedOffer, readOffer } from "./examine-offer.ts";
 import { requireRecord } from "./find-again.ts";
-import { type KnownProvider, listProviders, trustedAmong } from "./list-providers.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
 
 /** Options of {@link collectOffers}. */
 export type CollectOffersOptions = {
@@ -24,7 +24,7 @@ const PER_SENDER_MS = 600_000;
  * The limit on messages per job from providers that aren't on the allow list, so that a flood can't hide those that
  * are.
  */
-const MAX_OF_STRANGERS = 512;
+const MAX_FROM_UNLISTED = 512;
 
 /**
  * Yields a job's offers as they arrive on any relay, decrypted, verified and judged. It ends when the request expires,
@@ -59,9 +59,9 @@ export async function* collectOffers(
       const opened = await readOffer(context, record, envelope);
       if (opened.kind === "unusable" || !trusted.has(opened.offer.provider.toLowerCase())) {
         strangers += 1;
-        if (strangers === MAX_OF_STRANGERS + 1)
-          context.logger.warn("offers.too-many", { jobId, examined: MAX_OF_STRANGERS });
-        if (strangers > MAX_OF_STRANGERS) continue;
+        if (strangers === MAX_FROM_UNLISTED + 1)
+          context.logger.warn("offers.too-many", { jobId, examined: MAX_FROM_UNLISTED });
+        if (strangers > MAX_FROM_UNLISTED) continue;
       }
       const received = opened.kind === "unusable" ? opened : await judgeReceived(context, record, opened);
       context.logger.info("offers.received", {
@@ -157,13 +157,13 @@ export async function diagnoseOffers(
     );
     return found;
   }
-  const clock = clockProblem(context.relays);
+  const clock = describeClockSkew(context.relays);
   if (clock !== undefined) {
     // With a wrong clock, messages arrive but are dropped for their timestamps.
     add("CLOCK_WRONG", clock);
     return found;
   }
-  const online = trustedAmong(known, context.policy).filter(({ isOnline }) => isOnline);
+  const online = filterTrusted(known, context.policy).filter(({ isOnline }) => isOnline);
   const { engine } = requirements;
   // The package size is no longer known, but it's the smallest part of a price.
   const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
@@ -196,7 +196,7 @@ export async function diagnoseOffers(
   }
   if (found.length > 0) return found;
   const fitting = takers.length;
-  const able = await countAble(context, request, takers.slice(0, MAX_LOOKS));
+  const able = await countFunded(context, request, takers.slice(0, MAX_BALANCE_READS));
   if (able < Math.min(request.seats, fitting)) {
     add(
       "BOND_NOT_COVERED",
@@ -212,9 +212,9 @@ export async function diagnoseOffers(
 }
 
 /** The maximum number of providers whose balance is read for a diagnosis. */
-const MAX_LOOKS = 32;
+const MAX_BALANCE_READS = 32;
 
-async function countAble(
+async function countFunded(
   { client }: RequesterContext,
   { token, bond }: Request,
   takers: readonly TermsAnswer[],

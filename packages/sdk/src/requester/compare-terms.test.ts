@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { fuelFor, type ProviderTerms, requirementsOf } from "@quorate/core";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import { compareTerms, describeChange, type PlannedJob } from "./compare-terms.ts";
-import { type KnownProvider, trustedAmong } from "./list-providers.ts";
+import { filterTrusted, type KnownProvider } from "./list-providers.ts";
 
 const token = testAddress(0x70ce);
 const manifest = buildManifest();
@@ -107,7 +107,7 @@ test("a trust policy filters providers once it names any", () => {
   const all = [provider(1), provider(2)];
   const [one, two] = all.map(({ profile }) => ({ provider: profile.provider })) as [never, never];
   const among = (allow: readonly never[], deny: readonly never[], accept: "allow-list" | "anyone" = "allow-list") =>
-    trustedAmong(all, { accept, allow, deny }).map((known) => all.indexOf(known));
+    filterTrusted(all, { accept, allow, deny }).map((known) => all.indexOf(known));
   assert.deepEqual(
     [among([], []), among([one], []), among([], [two]), among([one], [], "anyone")],
     [[0, 1], [0], [0], [0, 1]],

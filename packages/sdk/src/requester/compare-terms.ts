@@ -60,7 +60,7 @@ const ROUNDS = 4;
  * @returns Who would accept it and at what price, why the others wouldn't, and what to change.
  */
 export function compareTerms(providers: readonly KnownProvider[], job: PlannedJob): TermsComparison {
-  const answers = providers.map((provider) => answerOf(provider, job)).sort(byPrice);
+  const answers = providers.map((provider) => applyTerms(provider, job)).sort(byPrice);
   const takers = answers.filter(({ objections }) => objections.length === 0);
   const needed = Math.min(job.wishes.seats ?? JOB_DEFAULTS.seats, providers.length);
   const others = answers.filter(({ objections }) => objections.length > 0);
@@ -79,7 +79,7 @@ function byPrice({ price: a = 0n }: TermsAnswer, { price: b = 0n }: TermsAnswer)
   return a < b ? -1 : Number(a > b);
 }
 
-function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
+function applyTerms(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   const { wishes, requirements, packageBytes } = job;
   const { priceCeiling } = wishes;
   const request = resolveJobOptions({ ...wishes, priceCeiling: priceCeiling ?? 0n });
@@ -108,14 +108,14 @@ function answerOf(provider: KnownProvider, job: PlannedJob): TermsAnswer {
 function planChanges(answers: readonly TermsAnswer[], needed: number, job: PlannedJob): readonly TermsChange[] {
   const easiest = answers
     .filter(({ objections }) => objections.every(({ figure }) => figure !== undefined))
-    .sort((a, b) => distanceOf(a) - distanceOf(b))
+    .sort((a, b) => getDistance(a) - getDistance(b))
     .slice(0, needed)
     .map(({ provider }) => provider);
   if (easiest.length < needed) return [];
   const changes = new Map<TermsFigure, number | bigint>();
   for (let round = 0; round < ROUNDS; round++) {
     const changed = withChanges(job, changes);
-    const objections = easiest.flatMap((provider) => answerOf(provider, changed).objections);
+    const objections = easiest.flatMap((provider) => applyTerms(provider, changed).objections);
     if (objections.length === 0) return [...changes].map(([figure, to]) => ({ figure, to }));
     // Lower limits mean a lower price.
     const beforePrice = objections.filter(({ figure }) => figure !== "priceCeiling");
@@ -125,7 +125,7 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
 }
 
 /** How far a job is from what a provider accepts. */
-function distanceOf({ objections }: TermsAnswer): number {
+function getDistance({ objections }: TermsAnswer): number {
   return objections
     .filter(({ figure }) => figure !== "priceCeiling")
     .reduce((sum, { found = 0, least = 0, most = least }) => {
@@ -145,9 +145,9 @@ function note(
     const known = changes.get(figure);
     changes.set(figure, known === undefined || to > known ? to : known);
   } else if (most !== undefined) {
-    const isFuelOfTime = figure === "fuel" && followsTime(requirements);
-    const own = isFuelOfTime ? "wallTimeMs" : figure;
-    const ms = isFuelOfTime ? (Number(most) / fuelFor(60_000)) * 60_000 : Number(most);
+    const hasDerivedFuel = figure === "fuel" && isFuelDerived(requirements);
+    const own = hasDerivedFuel ? "wallTimeMs" : figure;
+    const ms = hasDerivedFuel ? (Number(most) / fuelFor(60_000)) * 60_000 : Number(most);
     const to = own === "wallTimeMs" ? Math.max(1_000, Math.floor(ms / 1_000) * 1_000) : most;
     const known = changes.get(own);
     changes.set(own, known === undefined || to < known ? to : known);
@@ -155,7 +155,7 @@ function note(
 }
 
 /** Whether the fuel is derived from the time limit, so that lowering the time lowers it too. */
-function followsTime({ limits }: Requirements): boolean {
+function isFuelDerived({ limits }: Requirements): boolean {
   return limits.fuel === fuelFor(limits.wallTimeMs);
 }
 
@@ -164,7 +164,7 @@ function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number |
   // The limits and the options each pick up their own fields.
   const changed = Object.fromEntries(changes) as Partial<Record<TermsFigure, never>>;
   const limits = { ...requirements.limits, ...changed };
-  if (followsTime(requirements)) limits.fuel = fuelFor(limits.wallTimeMs);
+  if (isFuelDerived(requirements)) limits.fuel = fuelFor(limits.wallTimeMs);
   return {
     wishes: { ...job.wishes, ...changed },
     requirements: { ...requirements, limits },

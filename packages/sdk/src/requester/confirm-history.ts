@@ -1,13 +1,13 @@
 import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client.ts";
-import { readSurely } from "../internal/read-surely.ts";
-import { buildHistory, historyOf } from "../trust/history.ts";
+import { quorumRead } from "../internal/read-surely.ts";
+import { buildHistory, getProviderHistory } from "../trust/history.ts";
 import type { RequesterContext } from "./context.ts";
 import { findJobLog, findOpening } from "./job-logs.ts";
 
 /** How many of an unknown provider's most recent jobs are looked up. */
-const MOST_JOBS = 16;
+const MAX_JOBS = 16;
 
 /**
  * Confirms an unknown provider's track record. It may come from an untrusted indexer, so its jobs are looked up again
@@ -16,15 +16,15 @@ const MOST_JOBS = 16;
  * @returns Also true if the trust policy requires no track record, or if the claimed one is too short anyway.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
-export async function isHistorySure(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
+export async function confirmHistory(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
   const { client, policy, history } = context;
   const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
-  const { aligned, counted } = historyOf(history, provider);
+  const { aligned, counted } = getProviderHistory(history, provider);
   const { leastAligned } = policy.history;
   if (policy.accept !== "history" || isKnown || aligned < leastAligned || leastAligned === 0) return true;
-  const { value: jobs, sure } = await readSurely(client, async (reader) => {
+  const { value: jobs, sure } = await quorumRead(client, async (reader) => {
     const found: JobFacts[] = [];
-    for (const jobId of counted.slice(-MOST_JOBS).toReversed()) {
+    for (const jobId of counted.slice(-MAX_JOBS).toReversed()) {
       const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
         // A job that the endpoints can't confirm doesn't count.
         if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
@@ -38,7 +38,7 @@ export async function isHistorySure(context: RequesterContext, request: Request,
   return sure && alignedIn(jobs) >= leastAligned;
 
   function alignedIn(found: readonly JobFacts[]): number {
-    return historyOf(buildHistory(found, policy, request.requester), provider).aligned;
+    return getProviderHistory(buildHistory(found, policy, request.requester), provider).aligned;
   }
 }
 

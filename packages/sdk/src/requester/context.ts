@@ -9,7 +9,7 @@ import type { PackageMaker } from "./make-package.ts";
 import type { OpenedResult, SealedResult } from "./open-result.ts";
 
 /** When the requester steps in as a keeper: submitting commitments and reveals, promoting spares, and settling. */
-export type SelfHelp = "off" | "late" | "always";
+export type KeeperFallback = "off" | "late" | "always";
 
 /** The dependencies that a requester's functions share. */
 export type RequesterContext = {
@@ -31,7 +31,7 @@ export type RequesterContext = {
   /** Blocks to wait for before acting on an event. */
   readonly confirmations: number;
   readonly pollIntervalMs: number;
-  readonly selfHelp: SelfHelp;
+  readonly selfHelp: KeeperFallback;
   /** Encodes and encrypts packages, possibly in a worker. */
   readonly makePackage: PackageMaker;
   /** Decrypts and hashes a delivered result, possibly in a worker. */
@@ -45,3 +45,6 @@ export function explain(error: unknown): { readonly code: string; readonly messa
   if (error instanceof QuorateError) return { code: error.code, message: error.message };
   return { code: "UNEXPECTED", message: error instanceof Error ? error.message : String(error) };
 }
+
+/** @deprecated Use {@link KeeperFallback}. */
+export type SelfHelp = KeeperFallback;

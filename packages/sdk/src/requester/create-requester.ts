@@ -6,13 +6,13 @@ import type { Hex } from "viem";
 import { getFunds } from "../actions/get-funds.ts";
 import type { Certificate } from "../certificates/certificate.ts";
 import { type CertifyOptions, certifyJob } from "../certificates/certify-job.ts";
-import { domainOf, type MarketClient } from "../client.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { getMarketDomain, type MarketClient } from "../client.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../trust/plan-replication.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
-import { escrowBoundOf } from "./build-request.ts";
+import { getMaxEscrow } from "./build-request.ts";
 import {
   type CollectOffersOptions,
   collectOffers,
@@ -20,12 +20,12 @@ import {
   diagnoseOffers,
   type OfferDiagnosis,
 } from "./collect-offers.ts";
-import type { RequesterContext, SelfHelp } from "./context.ts";
+import type { KeeperFallback, RequesterContext } from "./context.ts";
 import type { JobResult } from "./deliveries.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
 import { fetchPackage } from "./fetch-package.ts";
 import { type FetchResultOptions, fetchResult } from "./fetch-result.ts";
-import { findJobsAgain, requireRecord } from "./find-again.ts";
+import { recoverJobs, requireRecord } from "./find-again.ts";
 import type { JobView } from "./job-view.ts";
 import type { RequesterKeyStore } from "./key-store.ts";
 import { makePackage, type PackageMaker, type PreparedPackage } from "./make-package.ts";
@@ -37,7 +37,7 @@ import type { JobRecord } from "./record.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request-job.ts";
 import { type ResumedJob, resumeJob } from "./resume-job.ts";
 import { type SelectOffersOptions, selectPanel } from "./select-panel.ts";
-import { shareHead } from "./share-head.ts";
+import { cacheHead } from "./share-head.ts";
 import { type WatchJobOptions, watchJob } from "./watch-job.ts";
 
 /** Options of {@link createRequester}. */
@@ -67,7 +67,7 @@ export type RequesterOptions = {
    * When to step in as a keeper, and send the transactions that providers normally send. Default `late`: after half of
    * the window.
    */
-  readonly selfHelp?: SelfHelp;
+  readonly selfHelp?: KeeperFallback;
   /** From `deriveRequesterSecret`. Job keys are derived from it rather than random, so they can be recovered. */
   readonly secret?: Uint8Array;
   /** The other secrets from `deriveRequesterSecrets`. They're only used to recover old jobs. */
@@ -157,7 +157,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
         };
   return {
     client,
-    domain: domainOf(client),
+    domain: getMarketDomain(client),
     relays: options.relays,
     keyStore: options.keyStore,
     policy: options.trustPolicy,
@@ -166,7 +166,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
     logger: options.logger ?? silentLogger,
     signer: options.signer ?? walletSigner,
     leastRelays: options.leastRelays ?? 1,
-    sources: sources.map((source) => shareHead(source, pollIntervalMs / 2)),
+    sources: sources.map((source) => cacheHead(source, pollIntervalMs / 2)),
     fromBlock: options.fromBlock ?? addresses[client.chainId]?.deployedAtBlock ?? 0,
     confirmations: options.confirmations ?? 1,
     pollIntervalMs,
@@ -188,7 +188,7 @@ export function createRequester(options: RequesterOptions): Requester {
     async diagnoseOffers(jobId, received, call = {}) {
       const { request } = await requireRecord(context, jobId);
       const { free, wallet } = await getFunds(client, { token: request.token, account: request.requester });
-      const funds = { available: free + wallet, needed: escrowBoundOf(request) };
+      const funds = { available: free + wallet, needed: getMaxEscrow(request) };
       return diagnoseOffers(context, jobId, received, funds, call);
     },
     selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
@@ -199,7 +199,7 @@ export function createRequester(options: RequesterOptions): Requester {
     certify: (jobId, call) => certifyJob(context, jobId, call),
     resume: (jobId, call) => resumeJob(context, jobId, call?.signal),
     listJobs: () => context.keyStore.list(),
-    findJobs: async (call = {}) => findJobsAgain(context, accountOf(client).address, call.signal),
+    findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
     plan: () => planReplication(context.history, context.policy),
     map: (parameters, call = {}) => mapTasks(context, parameters, { ...call, secret: options.secret }),
   };

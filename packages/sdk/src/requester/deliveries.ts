@@ -48,7 +48,7 @@ export type SettledPanel = {
 export type Expected = {
   readonly panel: SettledPanel | undefined;
   /** By lowercase provider address: the accounts known to send for it, including itself. */
-  readonly speakers: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly senders: ReadonlyMap<string, ReadonlySet<string>>;
   readonly resultKey: Uint8Array;
   readonly hashPrefix: Hex;
 };
@@ -80,7 +80,7 @@ export async function tryDeliveries(
     return undefined;
   }
   const candidates = deliveries
-    .map(({ sender, body }) => ({ body, key: JSON.stringify(body), rank: rankOf(expected, sender, body) }))
+    .map(({ sender, body }) => ({ body, key: JSON.stringify(body), rank: rankDelivery(expected, sender, body) }))
     // Bad content stays bad, but a relay that failed to serve a block may have it next time.
     .filter(({ key }) => /^(BLOCK_|RELAY|$)/.test(tried.get(key)?.code ?? ""))
     .sort((a, b) => a.rank - b.rank || Number(tried.has(a.key)) - Number(tried.has(b.key)));
@@ -111,27 +111,27 @@ export async function tryDeliveries(
  * Orders deliveries: providers that voted with the quorum, the rest of the panel, unknown senders in their names, then
  * everyone else. Only the hash decides. The order saves work, and keeps a flood from hiding the real result.
  */
-function rankOf({ panel, speakers }: Expected, sender: Address, { place, provider }: DeliveryBody): number {
+function rankDelivery({ panel, senders }: Expected, sender: Address, { place, provider }: DeliveryBody): number {
   const expected = panel?.providers[place];
   const isClaimed = expected !== undefined && isAddressEqual(expected, provider);
-  const speaks =
-    isAddressEqual(sender, provider) || speakers.get(provider.toLowerCase())?.has(sender.toLowerCase()) === true;
-  if (isClaimed && speaks) return panel?.aligned[place] === true ? 0 : 1;
+  const isKnownSender =
+    isAddressEqual(sender, provider) || senders.get(provider.toLowerCase())?.has(sender.toLowerCase()) === true;
+  if (isClaimed && isKnownSender) return panel?.aligned[place] === true ? 0 : 1;
   return isClaimed ? 2 : 3;
 }
 
 /** Recovers who signed the panel's offers. Those agents usually deliver too. */
-export async function readSpeakers(
+export async function recoverSenders(
   { domain }: RequesterContext,
   { jobId, selection }: JobRecord,
 ): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
-  const speakers = (selection?.offers ?? []).map(async (offer) => {
+  const senders = (selection?.offers ?? []).map(async (offer) => {
     const provider = offer.provider.toLowerCase();
     const signer = await recoverSigner(offerDigest({ jobId, ...offer }, domain), offer.signature);
     // A contract account has its own signature scheme, so its agents can't be recovered here.
     return [provider, new Set([provider, signer?.toLowerCase() ?? provider])] as const;
   });
-  return new Map(await Promise.all(speakers));
+  return new Map(await Promise.all(senders));
 }
 
 async function fetchDelivery(

@@ -22,7 +22,7 @@ import {
   stringToBytes,
 } from "viem";
 import type { MarketClient } from "../client.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/send-call.ts";
 
 /** Keys of one job. */
 export type JobKeys = {
@@ -65,7 +65,7 @@ export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8
  * @throws The errors of `deriveRequesterSecret`.
  */
 export async function deriveRequesterSecrets(client: MarketClient): Promise<readonly [Uint8Array, ...Uint8Array[]]> {
-  const account = accountOf(client);
+  const account = requireAccount(client);
   const typedData = {
     domain: { name: "Quorate requester keys", version: "1" },
     types: secretTypes,
@@ -79,7 +79,7 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
   const sign = async (): Promise<readonly [Hex, ...Hex[]]> => {
     const wallet = client.wallet;
     if (wallet === undefined) throw new TypeError("unreachable: the account came from the wallet");
-    return spellingsOf(
+    return listSignatureEncodings(
       await wallet.signTypedData({ account, ...typedData }),
       hashTypedData(typedData),
       account.address,
@@ -92,8 +92,8 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
       "The wallet signs the same message differently each time, so you couldn't recover keys made from it. Use random keys and keep a backup of the key store.",
     );
   }
-  const secretOf = (signature: Hex): Uint8Array => hexToBytes(keccak256(signature));
-  return [secretOf(first), ...others.map(secretOf)];
+  const deriveSecret = (signature: Hex): Uint8Array => hexToBytes(keccak256(signature));
+  return [deriveSecret(first), ...others.map(deriveSecret)];
 }
 
 /**
@@ -102,7 +102,7 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
  * @returns The standard encoding first, which is 65 bytes ending in 27 or 28. A contract account's signature is
  *   returned unchanged.
  */
-async function spellingsOf(signature: Hex, hash: Hex, signer: Address): Promise<readonly [Hex, ...Hex[]]> {
+async function listSignatureEncodings(signature: Hex, hash: Hex, signer: Address): Promise<readonly [Hex, ...Hex[]]> {
   const given = signature.toLowerCase() as Hex;
   const size = (given.length - 2) / 2;
   if (size !== 64 && size !== 65) return [given];

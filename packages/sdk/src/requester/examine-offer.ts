@@ -17,11 +17,11 @@ import { checkOffers } from "../actions/check-offers.ts";
 import { getAccount } from "../actions/get-account.ts";
 import { getStanding } from "../actions/get-standing.ts";
 import type { MarketClient } from "../client.ts";
-import { judgeSigner } from "../internal/judge-signer.ts";
-import { readSurely } from "../internal/read-surely.ts";
-import { historyOf } from "../trust/history.ts";
+import { verifySigner } from "../internal/judge-signer.ts";
+import { quorumRead } from "../internal/read-surely.ts";
+import { getProviderHistory } from "../trust/history.ts";
 import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../trust/judge-offer.ts";
-import { isHistorySure } from "./confirm-history.ts";
+import { confirmHistory } from "./confirm-history.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 
@@ -112,26 +112,26 @@ async function judgeOpened(
   const { client, policy, history } = context;
   const { offer } = opened;
   const { request } = record;
-  const [word, account, standing, block] = await Promise.all([
+  const [check, account, standing, block] = await Promise.all([
     readFaults(context, record, offer),
     getAccount(client, { token: request.token, account: offer.provider }),
     getStanding(client, { provider: offer.provider }),
     client.public.getBlock(),
   ]);
-  const faults = word.value;
+  const faults = check.value;
   const facts = { free: account.free, onProbation: standing.onProbation };
   const known: OfferFacts = {
     request,
     faults,
     onProbation: facts.onProbation,
-    history: historyOf(history, offer.provider),
+    history: getProviderHistory(history, offer.provider),
     now: Number(block.timestamp),
   };
   const received = { ...opened, kind: "offer" as const, faults, facts };
   const judgement = judgeOffer(policy, offer, known);
   // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
-  const backing = await backingOf(context, record, offer, word);
+  const backing = await readBacking(context, record, offer, check);
   return { ...received, backing, judgement: judgeOffer(policy, offer, { ...known, backing }) };
 }
 
@@ -147,7 +147,7 @@ export function readFaults(
   { request }: JobRecord,
   offer: SignedOffer,
 ): Promise<SureReading<Faults>> {
-  return readSurely(client, (reader) => faultsOf(reader, request, offer));
+  return quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
 }
 
 /**
@@ -164,14 +164,14 @@ const signerFaults: Faults = [
 /**
  * Gathers evidence for an offer beyond a single RPC endpoint, because whoever is trusted here gets the package.
  *
- * @param word From {@link readFaults}.
+ * @param check From {@link readFaults}.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
-export async function backingOf(
+export async function readBacking(
   context: RequesterContext,
   record: JobRecord,
   offer: SignedOffer,
-  word: SureReading<Faults>,
+  check: SureReading<Faults>,
 ): Promise<OfferBacking> {
   const { client, domain, relays, fromBlock, clock } = context;
   const { jobId, request } = record;
@@ -185,16 +185,16 @@ export async function backingOf(
     profile: async () => (await relays.getProfile(provider))?.profile,
     fromBlock,
   };
-  const isTaken = !word.value.some((fault) => signerFaults.includes(fault));
-  const signer = await judgeSigner(client, given, { value: isTaken, sure: word.sure });
-  return { signer, historySure: await isHistorySure(context, request, provider) };
+  const isTaken = !check.value.some((fault) => signerFaults.includes(fault));
+  const signer = await verifySigner(client, given, { value: isTaken, sure: check.sure });
+  return { signer, historySure: await confirmHistory(context, request, provider) };
 }
 
 /**
  * Asks `checkOffers` about a single offer, by putting it in a place that it accepts and filling the rest with blanks,
  * whose faults are ignored.
  */
-export async function faultsOf(
+export async function checkSingleOffer(
   client: MarketClient,
   request: Request,
   offer: SignedOffer,

@@ -30,11 +30,11 @@ export async function fetchPackage(
   jobId: Hex,
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<Package> {
-  return (await readBack(context, await requireRecord(context, jobId), signal)).pkg;
+  return (await fetchRecordPackage(context, await requireRecord(context, jobId), signal)).pkg;
 }
 
 /** Like {@link fetchPackage}, for a caller that has the record. */
-export async function readBack(
+export async function fetchRecordPackage(
   { relays }: Pick<RequesterContext, "relays">,
   { jobId, request: { packageHash }, packageKey }: JobRecord,
   signal: AbortSignal | undefined,
@@ -49,12 +49,12 @@ export async function readBack(
   } catch (cause) {
     signal?.throwIfAborted();
     if (cause instanceof FatalError) throw cause;
-    throw gone(jobId, cause);
+    throw packageGone(jobId, cause);
   }
 }
 
 /** The error for a package that the relays have dropped. */
-export function gone(jobId: Hex, cause: unknown): RetryableError {
+export function packageGone(jobId: Hex, cause: unknown): RetryableError {
   return new RetryableError(
     "PACKAGE_NOT_ON_RELAYS",
     `No relay has the program and data of job ${jobId} any more. Its result can still be read and shown to others.`,

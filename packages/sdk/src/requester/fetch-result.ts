@@ -11,17 +11,17 @@ import {
 import { type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/get-job.ts";
-import { readSurely } from "../internal/read-surely.ts";
-import { hasWitnessed, readWitnessed } from "../internal/witness.ts";
-import { failureOf } from "./agreed-failure.ts";
-import { reportOf } from "./agreed-report.ts";
-import { clockProblem } from "./clock-problem.ts";
+import { quorumRead } from "../internal/read-surely.ts";
+import { hasObserved, readAfterObserved } from "../internal/witness.ts";
+import { agreedFailure } from "./agreed-failure.ts";
+import { agreedReport } from "./agreed-report.ts";
+import { describeClockSkew } from "./clock-problem.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import {
   type DeliveryProblem,
   type Expected,
   type JobResult,
-  readSpeakers,
+  recoverSenders,
   type SettledPanel,
   tryDeliveries,
 } from "./deliveries.ts";
@@ -59,10 +59,10 @@ export async function fetchResult(
 ): Promise<JobResult> {
   const record = await requireRecord(context, jobId);
   const { signal } = options;
-  const { value: job, sure } = await readWitnessed(
+  const { value: job, sure } = await readAfterObserved(
     context,
     `settled ${jobId}`,
-    () => readSurely(context.client, (reader) => getJob(reader, { jobId })),
+    () => quorumRead(context.client, (reader) => getJob(reader, { jobId })),
     ({ value }) => value.phase !== "none" && value.phase !== "open",
     { pauseMs: context.pollIntervalMs, signal },
   );
@@ -79,10 +79,10 @@ export async function fetchResult(
       { docsPath: "protocol/lifecycle.md#money" },
     );
   }
-  const speakers = await readSpeakers(context, record);
+  const speakers = await recoverSenders(context, record);
   const isReport = job.outcome === Outcome.Report;
   const openings = sure && !isReport ? [] : await readOpenings(context, record, speakers, signal);
-  const signed = sure ? undefined : openedByQuorum(openings, record.request.quorum);
+  const signed = sure ? undefined : findQuorumVote(openings, record.request.quorum);
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
       "RESULT_DISPUTED",
@@ -92,7 +92,7 @@ export async function fetchResult(
   }
   if (isReport) {
     const codes = new Map(openings.map(({ opening, reportCode }) => [opening.place, reportCode]));
-    throw reportOf(
+    throw agreedReport(
       jobId,
       [...codes.values()].filter((code) => code !== undefined),
     );
@@ -106,17 +106,17 @@ export async function fetchResult(
     );
   }
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
-  if (job.outcome === Outcome.Failed) throw failureOf(jobId, resultKey, job.resultHashPrefix);
+  if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record);
   const { timeoutMs = 60_000 } = options;
   const deadline = AbortSignal.timeout(timeoutMs);
-  const isFresh = hasWitnessed(context, `settled ${jobId}`);
+  const isFresh = hasObserved(context, `settled ${jobId}`);
   const askAt = performance.now() + (isFresh ? Math.min(FIRST_DELIVERY_MS, timeoutMs / 4) : 0);
   const limit = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
   const tried = new Map<string, DeliveryProblem>();
   let hasAsked = options.redelivery === false;
-  let wereAsked = false;
+  let wasRedeliveryRequested = false;
   const reach = { isReached: false };
   const delivered = new Pulse();
   const done = new AbortController();
@@ -126,7 +126,7 @@ export async function fetchResult(
       const result = await tryDeliveries(
         context,
         record,
-        { panel, speakers, resultKey, hashPrefix: job.resultHashPrefix },
+        { panel, senders: speakers, resultKey, hashPrefix: job.resultHashPrefix },
         tried,
         limit,
         reach,
@@ -139,12 +139,14 @@ export async function fetchResult(
       signal?.throwIfAborted();
       if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
         hasAsked = true;
-        wereAsked = await askAgain(context, record, signal);
+        wasRedeliveryRequested = await requestRedelivery(context, record, signal);
       }
       if (deadline.aborted) {
-        const clock = clockProblem(context.relays);
+        const clock = describeClockSkew(context.relays);
         if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
-        throw reach.isReached ? undelivered(jobId, [...tried.values()], wereAsked) : unreached(jobId);
+        throw reach.isReached
+          ? undelivered(jobId, [...tried.values()], wasRedeliveryRequested)
+          : relaysUnreachable(jobId);
       }
       await delivered.wait(limit, POLL_MS);
       signal?.throwIfAborted();
@@ -160,7 +162,7 @@ export async function fetchResult(
 async function listenForDeliveries(
   context: RequesterContext,
   jobId: Hex,
-  speakers: Expected["speakers"],
+  speakers: Expected["senders"],
   delivered: Pulse,
   signal: AbortSignal,
 ): Promise<void> {
@@ -181,7 +183,7 @@ async function listenForDeliveries(
 async function readOpenings(
   context: RequesterContext,
   { jobId, request, selection }: JobRecord,
-  speakers: Expected["speakers"],
+  speakers: Expected["senders"],
   signal: AbortSignal | undefined,
 ): Promise<readonly OpeningBody[]> {
   if (selection === undefined) return [];
@@ -195,7 +197,7 @@ async function readOpenings(
 }
 
 /** The vote that a quorum of seats revealed. */
-function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
+function findQuorumVote(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
   const places = new Map<string, Set<number>>();
   for (const { opening } of openings) {
     const key = `${opening.outcome} ${opening.resultHash}`;
@@ -207,7 +209,7 @@ function openedByQuorum(openings: readonly OpeningBody[], quorum: number): Openi
 }
 
 /** Requests redelivery, and returns whether a relay accepted the request. */
-async function askAgain(
+async function requestRedelivery(
   context: RequesterContext,
   record: JobRecord,
   signal: AbortSignal | undefined,
@@ -236,7 +238,7 @@ async function askAgain(
   }
 }
 
-function unreached(jobId: Hex): RetryableError {
+function relaysUnreachable(jobId: Hex): RetryableError {
   return new RetryableError(
     "RELAYS_UNREACHABLE",
     `No relay could be reached, so the result of job ${jobId} can't be fetched now. Your payment isn't affected. Check your connection and try again.`,

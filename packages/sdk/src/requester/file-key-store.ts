@@ -55,7 +55,7 @@ export type FileKeyStore = RequesterKeyStore & {
 };
 
 /** This long after a request has expired, nothing writes to its record anymore. */
-const AT_REST_S = 86_400;
+const IDLE_AFTER_S = 86_400;
 
 const hex = (digits: number) => z.templateLiteral(["0x", z.string().regex(new RegExp(`^[0-9a-fA-F]{${digits}}$`))]);
 const openSchema = z.object({
@@ -98,7 +98,7 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
     return text === undefined ? undefined : decode(jobId, text);
   };
   const put = (record: JobRecord): Promise<void> => {
-    const { jobId: _, ...open } = summaryOf(record);
+    const { jobId: _, ...open } = toSummary(record);
     return files.put(record.jobId, encodeJobRecord(record), open);
   };
 
@@ -118,11 +118,11 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
     async summary(jobId) {
       const found = await files.peek(jobId);
       if (found === undefined) return undefined;
-      if ("text" in found) return summaryOf(decode(jobId, found.text));
+      if ("text" in found) return toSummary(decode(jobId, found.text));
       const open = openSchema.safeParse(found.open);
       if (open.success) return { jobId, ...open.data };
       const record = await read(jobId);
-      return record === undefined ? undefined : summaryOf(record);
+      return record === undefined ? undefined : toSummary(record);
     },
     async seal(requester, now) {
       for (const jobId of await files.ids()) {
@@ -136,14 +136,14 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
           continue;
         }
         const { request } = record;
-        if (request.requester.toLowerCase() === requester.toLowerCase() && request.expiry + AT_REST_S < now)
+        if (request.requester.toLowerCase() === requester.toLowerCase() && request.expiry + IDLE_AFTER_S < now)
           await put(record);
       }
     },
   };
 }
 
-function summaryOf({
+function toSummary({
   jobId,
   request,
   label,

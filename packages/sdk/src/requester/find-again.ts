@@ -35,7 +35,7 @@ const ANY_REQUIREMENTS: Requirements = {
  * @throws FatalError `JOB_UNKNOWN`, `JOB_OF_OTHER_MARKET`.
  */
 export async function requireRecord(context: RequesterContext, jobId: Hex): Promise<JobRecord> {
-  const record = (await context.keyStore.get(jobId)) ?? (await findJobAgain(context, jobId));
+  const record = (await context.keyStore.get(jobId)) ?? (await recoverJob(context, jobId));
   if (record === undefined) {
     throw new FatalError(
       "JOB_UNKNOWN",
@@ -61,9 +61,9 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
  * @returns Undefined if the job was never opened, or its keys weren't derived from these secrets.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
-async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobRecord | undefined> {
+async function recoverJob(context: RequesterContext, jobId: Hex): Promise<JobRecord | undefined> {
   const opening = await findOpening(context, jobId);
-  return opening === undefined ? undefined : recordOf(context, jobId, opening);
+  return opening === undefined ? undefined : rebuildRecord(context, jobId, opening);
 }
 
 /**
@@ -73,7 +73,7 @@ async function findJobAgain(context: RequesterContext, jobId: Hex): Promise<JobR
  * @returns The records that were added.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
-export async function findJobsAgain(
+export async function recoverJobs(
   context: RequesterContext,
   requester: Address,
   signal?: AbortSignal,
@@ -83,13 +83,13 @@ export async function findJobsAgain(
     signal?.throwIfAborted();
     const { jobId } = opening.args;
     if ((await context.keyStore.get(jobId)) !== undefined) continue;
-    const record = await recordOf(context, jobId, opening);
+    const record = await rebuildRecord(context, jobId, opening);
     if (record !== undefined) found.push(record);
   }
   return found;
 }
 
-async function recordOf(
+async function rebuildRecord(
   context: RequesterContext,
   jobId: Hex,
   { args, blockNumber }: JobLog<"JobOpened">,

@@ -50,7 +50,7 @@ export async function* followJob(
     onBatch: (batch) => {
       const { rollback } = batch;
       if (rollback !== undefined) events = events.filter(({ block }) => block <= rollback.toBlock);
-      for (const block of batch.blocks) events.push(...eventsOf(block));
+      for (const block of batch.blocks) events.push(...getJobEvents(block));
       finalTo = batch.finalTo;
       // Until the follower has caught up, its state is stale and would be mistaken for the current one.
       if (batch.caughtUp) {
@@ -83,7 +83,7 @@ export async function* followJob(
 }
 
 /** The job events in a block, in the form that `foldJobEvent` takes. */
-export function eventsOf(block: FollowedBlock): PlacedEvent[] {
+export function getJobEvents(block: FollowedBlock): PlacedEvent[] {
   return marketEvents([block]).flatMap((decoded) => {
     const event = jobEventOf(decoded, block.timestamp);
     return event === undefined ? [] : [{ block: block.number, event }];

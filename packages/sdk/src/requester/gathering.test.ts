@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as tick } from "node:timers/promises";
-import { Gathering } from "./gathering.ts";
+import { Batcher } from "./gathering.ts";
 
 test("waits for pending items, but not for one that is stuck or fails", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const groups: string[] = [];
-  const gathering = new Gathering<string>(async (items) => void groups.push(items.join("")), 1_000);
+  const batcher = new Batcher<string>(async (items) => void groups.push(items.join("")), 1_000);
   const [stuck, failing] = [Promise.withResolvers<string>(), Promise.withResolvers<string>()];
-  const early = ["a", "b"].map((item) => gathering.add(async () => item));
-  const late = gathering.add(() => stuck.promise);
+  const early = ["a", "b"].map((item) => batcher.add(async () => item));
+  const late = batcher.add(() => stuck.promise);
   const failed = assert.rejects(
-    gathering.add(() => failing.promise),
+    batcher.add(() => failing.promise),
     /no offers/,
   );
   await tick();
@@ -28,14 +28,14 @@ test("waits for pending items, but not for one that is stuck or fails", async (t
 });
 
 test("a group's failure reaches all of its items, but not the next group", async () => {
-  const gathering = new Gathering<number>(async (items) => assert.equal(items.length, 1, "too many"), 1_000);
+  const batcher = new Batcher<number>(async (items) => assert.equal(items.length, 1, "too many"), 1_000);
   await Promise.all(
     [1, 2].map((item) =>
       assert.rejects(
-        gathering.add(async () => item),
+        batcher.add(async () => item),
         /too many/,
       ),
     ),
   );
-  assert.equal(await gathering.add(async () => 3), 3);
+  assert.equal(await batcher.add(async () => 3), 3);
 });

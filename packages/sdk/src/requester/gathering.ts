@@ -2,10 +2,10 @@
  * Groups items that become ready at about the same time. A group is flushed when no other item is pending, or after a
  * timeout without a new one, because a pending item may be waiting for that group.
  */
-export class Gathering<Item> {
+export class Batcher<Item> {
   readonly #handle: (items: readonly Item[]) => Promise<void>;
-  readonly #patienceMs: number;
-  #coming = 0;
+  readonly #timeoutMs: number;
+  #pending = 0;
   #group: { readonly item: Item; readonly follow: (handled: Promise<void>) => void }[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -13,9 +13,9 @@ export class Gathering<Item> {
    * @param handle Called with each group.
    * @param timeoutMs How long a group waits for its next item.
    */
-  constructor(handle: (items: readonly Item[]) => Promise<void>, patienceMs: number) {
+  constructor(handle: (items: readonly Item[]) => Promise<void>, timeoutMs: number) {
     this.#handle = handle;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   /**
@@ -25,16 +25,16 @@ export class Gathering<Item> {
    * @throws The errors of `make` or of the group's handler.
    */
   async add(make: () => Promise<Item>): Promise<Item> {
-    this.#coming += 1;
+    this.#pending += 1;
     let handled: Promise<Item>;
     try {
       const item = await make();
       handled = new Promise<void>((follow) => this.#group.push({ item, follow })).then(() => item);
     } finally {
-      this.#coming -= 1;
+      this.#pending -= 1;
       clearTimeout(this.#timer);
-      if (this.#coming === 0) this.#send();
-      else this.#timer = setTimeout(() => this.#send(), this.#patienceMs);
+      if (this.#pending === 0) this.#send();
+      else this.#timer = setTimeout(() => this.#send(), this.#timeoutMs);
     }
     return await handled;
   }

@@ -23,7 +23,7 @@ export type JobLog<Name extends MarketEvent["name"]> = {
 };
 
 /** How many log requests to try before bisecting for the block that opened a job. */
-const FEW_REQUESTS = 24;
+const QUICK_SEARCH_REQUESTS = 24;
 
 /**
  * Finds an event that a job has at most once. It's for one-off lookups: use a follower to react to events over time.
@@ -37,7 +37,7 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
   name: Name,
   fromBlock: number,
 ): Promise<JobLog<Name> | undefined> {
-  const log = await findLog(context.client, [selectorOf(name), jobId], fromBlock, { isOldestFirst: true });
+  const log = await findLog(context.client, [getSelector(name), jobId], fromBlock, { isOldestFirst: true });
   return log === undefined ? undefined : decode(context.client, log, name);
 }
 
@@ -51,13 +51,13 @@ export async function findOpening(
   jobId: Hex,
 ): Promise<JobLog<"JobOpened"> | undefined> {
   if ((await getJob(client, { jobId })).phase === "none") return undefined;
-  const topics = [selectorOf("JobOpened"), jobId];
+  const topics = [getSelector("JobOpened"), jobId];
   let log: FoundLog | undefined;
   try {
-    log = await findLog(client, topics, fromBlock, { mostRequests: FEW_REQUESTS });
+    log = await findLog(client, topics, fromBlock, { maxRequests: QUICK_SEARCH_REQUESTS });
   } catch (error) {
     if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
-    const opening = await findByHalves(client, jobId, "JobOpened", fromBlock).catch(() => undefined);
+    const opening = await bisectPhase(client, jobId, "JobOpened", fromBlock).catch(() => undefined);
     if (opening !== undefined) return opening;
     log = await findLog(client, topics, fromBlock);
   }
@@ -76,14 +76,14 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   name: Name,
   { hint, fromBlock, signal }: { readonly hint: number; readonly fromBlock: number; readonly signal: AbortSignal },
 ): Promise<JobLog<Name> | undefined> {
-  const hinted = await jobLogIn(client, jobId, name, hint).catch(() => undefined);
+  const hinted = await findJobLogInBlock(client, jobId, name, hint).catch(() => undefined);
   if (hinted !== undefined) return hinted;
-  const search = { mostRequests: FEW_REQUESTS, isOldestFirst: name === "JobSettled", signal };
+  const search = { mostRequests: QUICK_SEARCH_REQUESTS, isOldestFirst: name === "JobSettled", signal };
   try {
-    const log = await findLog(client, [selectorOf(name), jobId], fromBlock, search);
+    const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
     return log === undefined ? undefined : decode(client, log, name);
   } catch {
-    return await findByHalves(client, jobId, name, fromBlock, signal);
+    return await bisectPhase(client, jobId, name, fromBlock, signal);
   }
 }
 
@@ -93,7 +93,7 @@ const OPEN = 1;
 /**
  * Bisects contract state for the block where a job was opened or settled. It needs an endpoint with historical state.
  */
-async function findByHalves<Name extends "JobOpened" | "JobSettled">(
+async function bisectPhase<Name extends "JobOpened" | "JobSettled">(
   client: MarketClient,
   jobId: Hex,
   name: Name,
@@ -113,11 +113,11 @@ async function findByHalves<Name extends "JobOpened" | "JobSettled">(
     if (name === "JobOpened" ? phase < OPEN : phase <= OPEN) first = middle + 1;
     else last = middle;
   }
-  return await jobLogIn(client, jobId, name, last);
+  return await findJobLogInBlock(client, jobId, name, last);
 }
 
 /** Finds a job's event in one block. Undefined if there's none, or the RPC endpoint has pruned it. */
-export async function jobLogIn<Name extends "JobOpened" | "JobSettled">(
+export async function findJobLogInBlock<Name extends "JobOpened" | "JobSettled">(
   client: Pick<MarketClient, "public" | "market">,
   jobId: Hex,
   name: Name,
@@ -126,7 +126,7 @@ export async function jobLogIn<Name extends "JobOpened" | "JobSettled">(
   const block = numberToHex(blockNumber);
   const [log] = await client.public.request({
     method: "eth_getLogs",
-    params: [{ address: client.market, topics: [selectorOf(name), jobId], fromBlock: block, toBlock: block }],
+    params: [{ address: client.market, topics: [getSelector(name), jobId], fromBlock: block, toBlock: block }],
   });
   return log === undefined ? undefined : decode(client, { ...log, blockNumber } as FoundLog, name);
 }
@@ -141,14 +141,14 @@ export async function* findOpenings(
   requester: Address,
   signal?: AbortSignal,
 ): AsyncGenerator<JobLog<"JobOpened">> {
-  const topics = [selectorOf("JobOpened"), null, pad(requester, { size: 32 })];
+  const topics = [getSelector("JobOpened"), null, pad(requester, { size: 32 })];
   for await (const log of findLogs(context.client, topics, context.fromBlock, { signal })) {
     const opening = decode(context.client, log, "JobOpened");
     if (opening !== undefined) yield opening;
   }
 }
 
-function selectorOf(name: "JobOpened" | "JobSettled"): Hex {
+function getSelector(name: "JobOpened" | "JobSettled"): Hex {
   return toEventSelector(getAbiItem({ abi: jobMarketAbi, name: name as "JobOpened" }));
 }
 

@@ -13,7 +13,13 @@ import { buildRequest, testDomain, testHash } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import { type LocalAccount, privateKeyToAccount } from "viem/accounts";
-import { addMessage, carriableCommitments, messageViewOf, noMessages, trueOpenings } from "./job-messages.ts";
+import {
+  addMessage,
+  buildMessageView,
+  getSubmittableCommitments,
+  getValidReveals,
+  noMessages,
+} from "./job-messages.ts";
 
 const jobId = testHash(0x70b);
 const accounts = [1, 2, 3].map((index) => privateKeyToAccount(testHash(index))) as [
@@ -22,7 +28,7 @@ const accounts = [1, 2, 3].map((index) => privateKeyToAccount(testHash(index))) 
   LocalAccount,
 ];
 const agent = privateKeyToAccount(testHash(9));
-const voteOf = (provider: Address, salt = testHash(4)) => ({
+const makeVote = (provider: Address, salt = testHash(4)) => ({
   jobId,
   provider,
   outcome: 1,
@@ -30,7 +36,7 @@ const voteOf = (provider: Address, salt = testHash(4)) => ({
   salt,
 });
 
-function factsOf(changes: Partial<JobFacts> = {}): JobFacts {
+function makeFacts(changes: Partial<JobFacts> = {}): JobFacts {
   const request = buildRequest();
   return {
     jobId,
@@ -66,12 +72,12 @@ const envelope = (kind: Envelope["kind"], body: object): Envelope =>
   }) as unknown as Envelope;
 
 async function commitment(place: number, provider: Address, signer: LocalAccount, salt?: Hex): Promise<Envelope> {
-  const digest = commitmentOf(voteOf(provider, salt), testDomain);
+  const digest = commitmentOf(makeVote(provider, salt), testDomain);
   const signature = await signer.signTypedData({
     domain: typedDomain(testDomain),
     types: signedCommitmentTypes,
     primaryType: "SignedCommitment",
-    message: { jobId, termsHash: hashTerms(factsOf().terms), provider, commitment: digest },
+    message: { jobId, termsHash: hashTerms(makeFacts().terms), provider, commitment: digest },
   });
   return envelope("commitment", { provider, place, commitment: digest, signature });
 }
@@ -90,7 +96,7 @@ test("only submits commitments that the place's provider or its agent signed", a
     await commitment(2, c.address, a), // a signs in c's name
     await commitment(15, a.address, a),
   ]);
-  const found = await carriableCommitments(messages, factsOf(), testDomain, onlyAgentOfFirst);
+  const found = await getSubmittableCommitments(messages, makeFacts(), testDomain, onlyAgentOfFirst);
   assert.deepEqual(
     found.map(({ place, provider }) => [place, provider]),
     [
@@ -99,7 +105,12 @@ test("only submits commitments that the place's provider or its agent signed", a
     ],
   );
   assert.deepEqual(
-    await carriableCommitments(messages, factsOf({ committed: [0], declined: [1] }), testDomain, onlyAgentOfFirst),
+    await getSubmittableCommitments(
+      messages,
+      makeFacts({ committed: [0], declined: [1] }),
+      testDomain,
+      onlyAgentOfFirst,
+    ),
     [],
   );
 });
@@ -109,10 +120,10 @@ test("a set commitment marks its place as voted, and is never submitted", async 
   const forSet = (place: number, provider: Address): Envelope =>
     envelope("set-commitment", { provider, place, commitment: testHash(1) });
   const messages = collect([forSet(0, a.address), forSet(1, a.address), forSet(2, c.address)]);
-  assert.deepEqual(messageViewOf(messages, factsOf(), testDomain).commitments, [0, 2]);
-  assert.deepEqual(await carriableCommitments(messages, factsOf(), testDomain, async () => true), []);
+  assert.deepEqual(buildMessageView(messages, makeFacts(), testDomain).commitments, [0, 2]);
+  assert.deepEqual(await getSubmittableCommitments(messages, makeFacts(), testDomain, async () => true), []);
   const more = [await commitment(1, b.address, b), await commitment(2, c.address, c)].reduce(addMessage, messages);
-  assert.deepEqual(messageViewOf(more, factsOf(), testDomain).commitments, [0, 1, 2]);
+  assert.deepEqual(buildMessageView(more, makeFacts(), testDomain).commitments, [0, 1, 2]);
 });
 
 test("skips a malformed signature without throwing", async () => {
@@ -123,29 +134,29 @@ test("skips a malformed signature without throwing", async () => {
     commitment: testHash(1),
     signature: `0x${"ff".repeat(65)}`,
   });
-  const found = await carriableCommitments(collect([broken]), factsOf(), testDomain, async () => true);
+  const found = await getSubmittableCommitments(collect([broken]), makeFacts(), testDomain, async () => true);
   assert.deepEqual(found, []);
 });
 
 test("only counts reveals that match the on-chain commitment", () => {
   const [a, b] = accounts;
-  const facts = factsOf({
+  const facts = makeFacts({
     committed: [0, 1],
     commitments: [
-      { place: 1, commitment: commitmentOf(voteOf(b.address), testDomain) },
-      { place: 0, commitment: commitmentOf(voteOf(a.address), testDomain) },
+      { place: 1, commitment: commitmentOf(makeVote(b.address), testDomain) },
+      { place: 0, commitment: commitmentOf(makeVote(a.address), testDomain) },
     ],
   });
   const messages = collect([
-    envelope("opening", { provider: a.address, opening: openingOf(0, voteOf(a.address, testHash(77))) }),
-    envelope("opening", { provider: a.address, opening: openingOf(0, voteOf(a.address)) }),
-    envelope("opening", { provider: b.address, opening: { ...openingOf(1, voteOf(b.address)), outcome: 2 } }),
+    envelope("opening", { provider: a.address, opening: openingOf(0, makeVote(a.address, testHash(77))) }),
+    envelope("opening", { provider: a.address, opening: openingOf(0, makeVote(a.address)) }),
+    envelope("opening", { provider: b.address, opening: { ...openingOf(1, makeVote(b.address)), outcome: 2 } }),
   ]);
   assert.deepEqual(
-    trueOpenings(messages, facts, testDomain).map(({ opening }) => opening.place),
+    getValidReveals(messages, facts, testDomain).map(({ opening }) => opening.place),
     [0],
   );
-  assert.deepEqual(messageViewOf(messages, facts, testDomain).openings, [0]);
+  assert.deepEqual(buildMessageView(messages, facts, testDomain).openings, [0]);
 });
 
 test("limits a flood for one place, and ignores duplicates", async () => {
@@ -166,6 +177,6 @@ test("hides messages that name the wrong provider for a place", async () => {
     envelope("delivery", { provider: a.address, place: 1, cids: [], size: 2 }),
     envelope("offer", { sealed: "" }),
   ]);
-  const view = messageViewOf(messages, factsOf(), testDomain);
+  const view = buildMessageView(messages, makeFacts(), testDomain);
   assert.deepEqual(view, { offers: 1, commitments: [], openings: [], deliveries: [0] });
 });

@@ -81,12 +81,16 @@ function addTo<Body>(
  * Summarizes the messages that agree with the chain: reveals that match a commitment, and messages that name the right
  * provider for their place.
  */
-export function messageViewOf(messages: JobMessages, facts: JobFacts | undefined, domain: MarketDomain): MessageView {
+export function buildMessageView(
+  messages: JobMessages,
+  facts: JobFacts | undefined,
+  domain: MarketDomain,
+): MessageView {
   const named = <Body extends { readonly provider: Address }>(
     places: ReadonlyMap<number, readonly Body[]>,
   ): readonly number[] =>
     [...places]
-      .filter(([place, bodies]) => bodies.some(({ provider }) => isProviderOf(facts, place, provider)))
+      .filter(([place, bodies]) => bodies.some(({ provider }) => holdsPlace(facts, place, provider)))
       .map(([place]) => place)
       .sort((a, b) => a - b);
   return {
@@ -94,18 +98,18 @@ export function messageViewOf(messages: JobMessages, facts: JobFacts | undefined
     commitments: [...new Set([...named(messages.commitments), ...named(messages.setCommitments)])].sort(
       (a, b) => a - b,
     ),
-    openings: facts === undefined ? [] : trueOpenings(messages, facts, domain).map(({ opening }) => opening.place),
+    openings: facts === undefined ? [] : getValidReveals(messages, facts, domain).map(({ opening }) => opening.place),
     deliveries: named(messages.deliveries),
   };
 }
 
-function isProviderOf(facts: JobFacts | undefined, place: number, provider: Address): boolean {
+function holdsPlace(facts: JobFacts | undefined, place: number, provider: Address): boolean {
   const expected = facts?.terms.places[place]?.provider;
   return expected !== undefined && isAddressEqual(expected, provider);
 }
 
 /** The reveals that match an on-chain commitment, one per place, in place order. */
-export function trueOpenings(messages: JobMessages, facts: JobFacts, domain: MarketDomain): readonly OpeningBody[] {
+export function getValidReveals(messages: JobMessages, facts: JobFacts, domain: MarketDomain): readonly OpeningBody[] {
   return facts.committed
     .flatMap((place) => {
       const commitment = commitmentAt(facts, place);
@@ -126,7 +130,7 @@ export function trueOpenings(messages: JobMessages, facts: JobFacts, domain: Mar
  *
  * @param mayAct Whether a key is a provider's currently authorized agent.
  */
-export async function carriableCommitments(
+export async function getSubmittableCommitments(
   messages: JobMessages,
   facts: JobFacts,
   domain: MarketDomain,
@@ -137,7 +141,7 @@ export async function carriableCommitments(
   for (const [place, bodies] of [...messages.commitments].sort(([a], [b]) => a - b)) {
     if (facts.committed.includes(place) || facts.declined.includes(place)) continue;
     for (const body of bodies) {
-      if (!isProviderOf(facts, place, body.provider)) continue;
+      if (!holdsPlace(facts, place, body.provider)) continue;
       const { provider, commitment, signature } = body;
       const hash = signedCommitmentDigest({ jobId: facts.jobId, termsHash, provider, commitment }, domain);
       const signer = await recoverSigner(hash, signature);

@@ -63,7 +63,7 @@ export type MessageView = {
 };
 
 /** A keeper action that the requester performed or attempted. */
-export type HelpView = {
+export type KeeperActionView = {
   readonly action: "open" | "carry-commitments" | "promote" | "carry-openings" | "settle";
   readonly state: "sent" | "failed";
   /** Its transaction, if one was sent. */
@@ -113,16 +113,16 @@ export type JobView = {
   };
   readonly messages: MessageView;
   /** The requester's keeper actions, oldest first. */
-  readonly help: readonly HelpView[];
+  readonly help: readonly KeeperActionView[];
 };
 
 /** Builds a job's view from its on-chain facts, the chain time, and relay messages. */
-export function jobViewOf(input: {
+export function buildJobView(input: {
   readonly jobId: Hex;
   readonly facts: JobFacts | undefined;
   readonly head: JobView["head"];
   readonly messages: MessageView;
-  readonly help: readonly HelpView[];
+  readonly help: readonly KeeperActionView[];
   /** Whether an earlier block had the job. */
   readonly wasOpen?: boolean;
 }): JobView {
@@ -149,7 +149,7 @@ export function jobViewOf(input: {
     openedAt: facts.openedAt,
     revealAt: status.revealAt,
     revealDeadline: status.revealDeadline,
-    panel: facts.terms.places.map((_, place) => seatViewOf(place, facts, status, head.timestamp)),
+    panel: facts.terms.places.map((_, place) => buildSeatView(place, facts, status, head.timestamp)),
     tally: tallyOf(facts),
     money: {
       escrow: escrowOf(facts.terms),
@@ -164,7 +164,7 @@ export function jobViewOf(input: {
   };
 }
 
-function seatViewOf(place: number, facts: JobFacts, status: StatusView, now: number): SeatView {
+function buildSeatView(place: number, facts: JobFacts, status: StatusView, now: number): SeatView {
   const { provider, price } = facts.terms.places[place] as Terms["places"][number];
   const role = roleOfPlace(facts.terms, place);
   const seat = status.occupants.indexOf(place);
@@ -176,7 +176,7 @@ function seatViewOf(place: number, facts: JobFacts, status: StatusView, now: num
     provider,
     price,
     role,
-    state: seatStateOf({ place, role, seat, deadline }, facts, status, now),
+    state: getSeatState({ place, role, seat, deadline }, facts, status, now),
     ...(seat === -1 ? {} : { seat }),
     ...(deadline === undefined ? {} : { deadline }),
     ...(opening === undefined ? {} : { outcome: opening.outcome, resultHash: opening.resultHash }),
@@ -184,7 +184,7 @@ function seatViewOf(place: number, facts: JobFacts, status: StatusView, now: num
   };
 }
 
-function seatStateOf(
+function getSeatState(
   at: {
     readonly place: number;
     readonly role: PlaceRole;
@@ -211,8 +211,14 @@ function wasPromoted(place: number, facts: JobFacts): boolean {
 }
 
 /** Whether two views are equal, ignoring the block. */
-export function sameView(a: JobView, b: JobView): boolean {
+export function isSameView(a: JobView, b: JobView): boolean {
   const text = ({ head: _head, ...view }: JobView): string =>
     JSON.stringify(view, (_, value: unknown) => (typeof value === "bigint" ? `${value}n` : value));
   return text(a) === text(b);
 }
+
+/** @deprecated Use {@link buildJobView}. */
+export const jobViewOf: typeof buildJobView = buildJobView;
+
+/** @deprecated Use {@link KeeperActionView}. */
+export type HelpView = KeeperActionView;

@@ -14,7 +14,7 @@ import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
 
 const SECRET = testHash(0x5ec4e7);
 
-function recordOf(id: number, changes: Partial<JobRecord> = {}): JobRecord {
+function makeRecord(id: number, changes: Partial<JobRecord> = {}): JobRecord {
   return {
     version: 1,
     jobId: testHash(id),
@@ -48,17 +48,17 @@ async function folder(t: TestContext): Promise<string> {
   return join(directory, "store");
 }
 
-async function behaves(store: RequesterKeyStore): Promise<void> {
+async function checkStore(store: RequesterKeyStore): Promise<void> {
   assert.deepEqual(await store.list(), []);
   assert.equal(await store.get(testHash(1)), undefined);
-  await store.put(recordOf(2));
-  await store.put(recordOf(1));
-  assert.deepEqual(await store.get(testHash(1)), recordOf(1));
+  await store.put(makeRecord(2));
+  await store.put(makeRecord(1));
+  assert.deepEqual(await store.get(testHash(1)), makeRecord(1));
   assert.deepEqual(
     (await store.list()).map(({ jobId }) => jobId),
     [testHash(1), testHash(2)],
   );
-  await store.put(recordOf(1, { publishedAt: 9 }));
+  await store.put(makeRecord(1, { publishedAt: 9 }));
   assert.equal((await store.get(testHash(1)))?.publishedAt, 9);
   await store.delete(testHash(1));
   await store.delete(testHash(1));
@@ -66,44 +66,44 @@ async function behaves(store: RequesterKeyStore): Promise<void> {
   assert.equal((await store.list()).length, 1);
 }
 
-test("the memory store puts, replaces, lists by age and deletes", () => behaves(memoryKeyStore()));
+test("the memory store puts, replaces, lists by age and deletes", () => checkStore(memoryKeyStore()));
 
-test("the browser store puts, replaces, lists by age and deletes", () => behaves(browserKeyStore()));
+test("the browser store puts, replaces, lists by age and deletes", () => checkStore(browserKeyStore()));
 
 test("the file store puts, replaces, lists by age and deletes", async (t) =>
-  behaves(fileKeyStore({ directory: await folder(t) })));
+  checkStore(fileKeyStore({ directory: await folder(t) })));
 
 test("the encrypted file store puts, replaces, lists by age and deletes", async (t) =>
-  behaves(fileKeyStore({ directory: await folder(t), passphrase: "correct horse" })));
+  checkStore(fileKeyStore({ directory: await folder(t), passphrase: "correct horse" })));
 
 test("makes files private, even existing ones, and leaves no temporary file", async (t) => {
   const directory = await folder(t);
   const store = fileKeyStore({ directory });
-  await store.put(recordOf(1));
+  await store.put(makeRecord(1));
   const file = join(directory, `${testHash(1)}.json`);
   assert.equal((await stat(directory)).mode & 0o777, 0o700);
   assert.equal((await stat(file)).mode & 0o777, 0o600);
   await chmod(file, 0o644);
-  await store.put(recordOf(1, { publishedAt: 1 }));
+  await store.put(makeRecord(1, { publishedAt: 1 }));
   assert.equal((await stat(file)).mode & 0o777, 0o600);
   assert.deepEqual(await readdir(directory), [`${testHash(1)}.json`]);
 });
 
 test("a passphrase keeps secrets out of the file, and decrypts it in another session", async (t) => {
   const directory = await folder(t);
-  await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
+  await fileKeyStore({ directory, passphrase: "correct horse" }).put(makeRecord(1));
   const text = await readFile(join(directory, `${testHash(1)}.json`), "utf8");
   assert.ok(!text.includes(SECRET.slice(2)) && !text.includes("packageKey"));
   const again = fileKeyStore({ directory, passphrase: "correct horse" });
-  assert.deepEqual(await again.get(testHash(1)), recordOf(1));
-  await again.put(recordOf(2));
+  assert.deepEqual(await again.get(testHash(1)), makeRecord(1));
+  await again.put(makeRecord(2));
   assert.equal((await fileKeyStore({ directory, passphrase: "correct horse" }).list()).length, 2);
 });
 
 test("a wrong passphrase, a missing one and a tampered file each get their error code", async (t) => {
   const directory = await folder(t);
   const file = join(directory, `${testHash(1)}.json`);
-  await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
+  await fileKeyStore({ directory, passphrase: "correct horse" }).put(makeRecord(1));
   await assertCode(fileKeyStore({ directory, passphrase: "wrong" }).get(testHash(1)), "KEY_STORE_PASSPHRASE_WRONG");
   await assertCode(fileKeyStore({ directory }).get(testHash(1)), "KEY_STORE_LOCKED");
   const sealed = JSON.parse(await readFile(file, "utf8"));
@@ -117,12 +117,12 @@ test("a wrong passphrase, a missing one and a tampered file each get their error
 test("an encrypted record cannot be passed off as another job's", async (t) => {
   const directory = await folder(t);
   const store = fileKeyStore({ directory, passphrase: "correct horse" });
-  await store.put(recordOf(1));
+  await store.put(makeRecord(1));
   const text = await readFile(join(directory, `${testHash(1)}.json`), "utf8");
   await writeFile(join(directory, `${testHash(2)}.json`), text);
   await assertCode(store.get(testHash(2)), "KEY_STORE_PASSPHRASE_WRONG");
   const plain = fileKeyStore({ directory: join(directory, "plain") });
-  await plain.put(recordOf(1));
+  await plain.put(makeRecord(1));
   const open = await readFile(join(directory, "plain", `${testHash(1)}.json`), "utf8");
   await writeFile(join(directory, "plain", `${testHash(2)}.json`), open);
   await assertCode(plain.get(testHash(2)), "KEY_STORE_DAMAGED");
@@ -130,7 +130,7 @@ test("an encrypted record cannot be passed off as another job's", async (t) => {
 
 test("the error for a damaged record names its fields, but never their values", async () => {
   await assertCode(() => decodeJobRecord("{"), "KEY_STORE_DAMAGED");
-  const json = { ...JSON.parse(encodeJobRecord(recordOf(1))), packageKey: `${SECRET}00` };
+  const json = { ...JSON.parse(encodeJobRecord(makeRecord(1))), packageKey: `${SECRET}00` };
   const error = await assertCode(() => decodeJobRecord(JSON.stringify(json)), "KEY_STORE_DAMAGED");
   assert.match(error.message, /packageKey/);
   assert.ok(!error.message.includes(SECRET.slice(2)));
@@ -143,16 +143,16 @@ test("never uses a malformed job ID as a path", async (t) => {
 
 test("a passphrase is as costly to guess as a wallet keystore's, and can't be empty", async (t) => {
   const directory = await folder(t);
-  await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(1));
+  await fileKeyStore({ directory, passphrase: "correct horse" }).put(makeRecord(1));
   const { kdf, n } = JSON.parse(await readFile(join(directory, `${testHash(1)}.json`), "utf8"));
   assert.deepEqual([kdf, n], ["scrypt", 2 ** 17]);
   // Another process reuses the derived key, so reading a folder costs one derivation.
-  await fileKeyStore({ directory, passphrase: "correct horse" }).put(recordOf(2));
+  await fileKeyStore({ directory, passphrase: "correct horse" }).put(makeRecord(2));
   const salts = [1, 2].map(
     async (id) => JSON.parse(await readFile(join(directory, `${testHash(id)}.json`), "utf8")).salt,
   );
   assert.equal(new Set(await Promise.all(salts)).size, 1);
-  await assertCode(fileKeyStore({ directory, passphrase: "" }).put(recordOf(3)), "PASSPHRASE_EMPTY");
+  await assertCode(fileKeyStore({ directory, passphrase: "" }).put(makeRecord(3)), "PASSPHRASE_EMPTY");
   assert.equal((await readdir(directory)).length, 2);
 });
 
@@ -180,8 +180,8 @@ test("with a requester's key, only the summary stays readable", async (t) => {
         return new Uint8Array(32).fill(fill);
       },
     });
-  await behaves(keyed(1));
-  const record = recordOf(1, { label: "mine" });
+  await checkStore(keyed(1));
+  const record = makeRecord(1, { label: "mine" });
   await keyed(1).put(record);
   assert.deepEqual(new Set(asked), new Set([record.request.requester]));
   const file = join(directory, `${testHash(1)}.json`);
@@ -212,10 +212,10 @@ test("with a requester's key, only the summary stays readable", async (t) => {
 test("encrypts plain records atomically once nothing writes to them", async (t) => {
   const directory = await folder(t);
   const plain = fileKeyStore({ directory });
-  const mine = recordOf(1);
+  const mine = makeRecord(1);
   const { expiry } = mine.request;
-  const others = recordOf(2, { request: { ...mine.request, requester: getAddress(testAddress(0xb0b)) } });
-  const fresh = recordOf(3, { request: { ...mine.request, expiry: expiry + 86_400 } });
+  const others = makeRecord(2, { request: { ...mine.request, requester: getAddress(testAddress(0xb0b)) } });
+  const fresh = makeRecord(3, { request: { ...mine.request, expiry: expiry + 86_400 } });
   for (const record of [mine, others, fresh]) await plain.put(record);
   await writeFile(join(directory, `${testHash(4)}.json`), "garbage");
   const keyed = fileKeyStore({ directory, key: async () => new Uint8Array(32).fill(1) });

@@ -29,10 +29,10 @@ export async function listProviders(
     return [];
   });
   // Use each provider's first entry.
-  const statementOf = new Map(statements.toReversed().map((each) => [each.provider.toLowerCase(), each]));
+  const makeStatement = new Map(statements.toReversed().map((each) => [each.provider.toLowerCase(), each]));
   const now = unixSeconds(clock);
   return records.map(({ profile, presence }) => {
-    const statement = statementOf.get(profile.provider.toLowerCase());
+    const statement = makeStatement.get(profile.provider.toLowerCase());
     const terms = statement && readTerms(statement);
     const isOnline = presence !== undefined && presence.expiry > now;
     return { profile, isOnline, ...(terms === undefined ? {} : { terms }) };
@@ -42,7 +42,7 @@ export async function listProviders(
 /**
  * Filters providers to those that a trust policy may seat. Returns all of them if the policy doesn't name anyone yet.
  */
-export function trustedAmong(
+export function filterTrusted(
   providers: readonly KnownProvider[],
   { accept, allow, deny }: Pick<TrustPolicy, "accept" | "allow" | "deny">,
 ): readonly KnownProvider[] {
@@ -51,3 +51,6 @@ export function trustedAmong(
   const isOpen = accept !== "allow-list" || allow.length === 0;
   return providers.filter((provider) => !isIn(deny, provider) && (isOpen || isIn(allow, provider)));
 }
+
+/** @deprecated Use {@link filterTrusted}. */
+export const trustedAmong: typeof filterTrusted = filterTrusted;

@@ -14,7 +14,7 @@ import {
   shareFile,
 } from "@quorate/core";
 import type { Hex } from "viem";
-import { filesOf } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/files-of.ts";
 
 /** Parameters of {@link makePackage}. */
 export type MakePackageParameters = {
@@ -58,7 +58,7 @@ export type PackageMaker = (
  * @throws FatalError `MANIFEST_MALFORMED`, `PACKAGE_MALFORMED`, `PACKAGE_TOO_LARGE`.
  */
 export function makePackage(parameters: MakePackageParameters): PreparedPackage {
-  const files = filesOf(parameters.files);
+  const files = encodeFiles(parameters.files);
   const names = new Set([...Object.keys(parameters.manifest.shared ?? {}), ...(parameters.shared ?? [])]);
   const shared = [...names].flatMap((name) => {
     const bytes = files.get(name);

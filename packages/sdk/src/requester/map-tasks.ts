@@ -2,7 +2,7 @@ import type { Hex, TaskResult } from "@quorate/core";
 import { BatchOpener } from "../jobs/batch/opener.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
 import type { MapTask } from "../tasks/package-of-tasks.ts";
-import { isOver, MOST_PER_JOB } from "../tasks/trial.ts";
+import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
 import type { JobWishes } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { fetchResult } from "./fetch-result.ts";
@@ -76,7 +76,7 @@ export async function* mapTasks(
   parameters: MapParameters,
   options: MapOptions & { readonly secret?: Uint8Array | undefined },
 ): AsyncGenerator<MappedJob, void, undefined> {
-  const { tasks, perJob = MOST_PER_JOB, wishes, jobs, done } = parameters;
+  const { tasks, perJob = DEFAULT_TASKS_PER_JOB, wishes, jobs, done } = parameters;
   const { signal, atOnce = 8 } = options;
   const call = signal && { signal };
   const count = Math.ceil(tasks.length / perJob);
@@ -104,7 +104,7 @@ export async function* mapTasks(
         signal?.throwIfAborted();
         return { ...job, jobId, cost, results: readJobResults((await fetchResult(context, jobId, call)).bytes, own) };
       } catch (error) {
-        if (isOver(error) || cost > 0n) return { ...job, jobId, cost, error };
+        if (endedWithoutResult(error) || cost > 0n) return { ...job, jobId, cost, error };
         throw error;
       }
     };

@@ -15,14 +15,14 @@ import { getJob } from "../actions/get-job.ts";
 import { encodeOpenJob } from "../actions/open-job.ts";
 import { replacedInWallet } from "../internal/await-wallet.ts";
 import { findReceipt } from "../internal/find-receipt.ts";
-import { finishSent } from "../internal/finish-sent.ts";
-import { type Funding, type PayIn, payAndSend } from "../internal/pay-and-send.ts";
-import { revertOf } from "../internal/revert-of.ts";
+import { resolvePending } from "../internal/finish-sent.ts";
+import { type Funding, type Payment, payAndSend } from "../internal/pay-and-send.ts";
+import { findRevertReason } from "../internal/revert-of.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
-import { doubtAbout, offerFaultReason } from "../trust/judge-offer.ts";
+import { findBackingProblem, offerFaultReason } from "../trust/judge-offer.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
-import { backingOf, readFaults } from "./examine-offer.ts";
+import { readBacking, readFaults } from "./examine-offer.ts";
 import { requireRecord } from "./find-again.ts";
 import type { JobRecord, SentTransaction, StoredSelection } from "./record.ts";
 import { sealKeyWraps } from "./seal-key-wraps.ts";
@@ -84,11 +84,11 @@ export async function openSelectedJob(
 ): Promise<OpenedJob> {
   const record = await requireRecord(context, jobId);
   options.signal?.throwIfAborted();
-  const earlier = await finishEarlier(context, record, options);
+  const earlier = await resumeEarlierOpen(context, record, options);
   if (earlier !== undefined) return earlier;
-  if (options.onlyLook === true) throw await withoutEffect(context, await requireRecord(context, jobId));
+  if (options.onlyLook === true) throw await explainNoEffect(context, await requireRecord(context, jobId));
   try {
-    return await openAnew(context, await requireRecord(context, jobId), selection, options);
+    return await sendOpenTransaction(context, await requireRecord(context, jobId), selection, options);
   } catch (error) {
     // Another user of this key store, or this process before a crash, already opened and paid for the job. Or the
     // wallet sped up the transaction while nobody was watching.
@@ -99,7 +99,7 @@ export async function openSelectedJob(
 }
 
 /** Opens a job that has no pending or successful transaction. */
-async function openAnew(
+async function sendOpenTransaction(
   context: RequesterContext,
   before: JobRecord,
   selection: Selection | undefined,
@@ -107,7 +107,7 @@ async function openAnew(
 ): Promise<OpenedJob> {
   const { jobId } = before;
   const payment = await prepareOpening(context, before, selection, options.signal);
-  const { hash } = await payAndSend(senderOf(context, [jobId], options), "open", {
+  const { hash } = await payAndSend(createSender(context, [jobId], options), "open", {
     ...payment,
     funding: options.funding,
   });
@@ -124,13 +124,13 @@ export async function prepareOpening(
   before: JobRecord,
   selection: Selection | undefined,
   signal: AbortSignal | undefined,
-): Promise<PayIn> {
+): Promise<Payment> {
   const offers = selection?.chosen.map(({ offer }) => offer) ?? before.selection?.offers ?? [];
   await requireBacking(context, before, offers);
   const record = await storeSelection(context, before, selection);
   const panel = record.selection as StoredSelection;
   await requirePackage(context, record, signal);
-  await requireGoodOffers(context, record, panel);
+  await validateOffers(context, record, panel);
   signal?.throwIfAborted();
 
   const { request } = record;
@@ -142,17 +142,22 @@ export async function prepareOpening(
 }
 
 /** The error for an earlier transaction that didn't open the job. */
-async function withoutEffect({ client }: RequesterContext, { jobId, transactions }: JobRecord): Promise<QuorateError> {
+async function explainNoEffect(
+  { client }: RequesterContext,
+  { jobId, transactions }: JobRecord,
+): Promise<QuorateError> {
   const last = transactions.at(-1);
   if (last === undefined) {
     return new FatalError("JOB_NOT_OPEN", `Job ${jobId} hasn't started yet. Open it with its providers.`);
   }
   const receipt = await findReceipt(client, last.hash);
-  return receipt === undefined ? replacedInWallet(last.hash) : await revertOf(client, receipt, undefined, undefined);
+  return receipt === undefined
+    ? replacedInWallet(last.hash)
+    : await findRevertReason(client, receipt, undefined, undefined);
 }
 
 /** Whether the job is open already, or an earlier transaction may still open it. */
-async function finishEarlier(
+async function resumeEarlierOpen(
   context: RequesterContext,
   record: JobRecord,
   options: OpenSelectedJobOptions,
@@ -168,12 +173,12 @@ async function finishEarlier(
   const sent = record.transactions.findLast(({ purpose }) => purpose === "open");
   if ((await getJob(client, { jobId })).phase !== "none") return opened(sent?.hash);
 
-  const found = await finishSent(senderOf(context, [jobId], options), "open");
+  const found = await resolvePending(createSender(context, [jobId], options), "open");
   return found === undefined ? undefined : opened(found.hash);
 }
 
 /** A sender that journals to each job's record. Several records must already list the same transactions. */
-export function senderOf(
+export function createSender(
   context: RequesterContext,
   jobIds: readonly [Hex, ...Hex[]],
   options: OpenSelectedJobOptions,
@@ -252,10 +257,10 @@ async function requireBacking(
   const judged = await Promise.all(
     offers.map(async (offer) => ({
       offer,
-      doubt: doubtAbout(
+      doubt: findBackingProblem(
         policy,
         offer,
-        await backingOf(context, record, offer, await readFaults(context, record, offer)),
+        await readBacking(context, record, offer, await readFaults(context, record, offer)),
       ),
     })),
   );
@@ -269,7 +274,7 @@ async function requireBacking(
 }
 
 /** How many blocks to look up on the relays concurrently. */
-const CHECKS_AT_ONCE = 6;
+const CHECK_CONCURRENCY = 6;
 
 /** If nobody can fetch the package, providers report that, and the requester still pays the no-result fee. */
 async function requirePackage({ relays }: RequesterContext, record: JobRecord, signal?: AbortSignal): Promise<void> {
@@ -277,8 +282,8 @@ async function requirePackage({ relays }: RequesterContext, record: JobRecord, s
   const check = (cid: string) => relays.checkBlock?.(cid, options) ?? relays.getBlock(cid, options);
   try {
     const { leaves } = readPackageRoot(record.request.packageHash, await relays.getBlock(record.packageCid, options));
-    for (let at = 0; at < leaves.length; at += CHECKS_AT_ONCE)
-      await Promise.all(leaves.slice(at, at + CHECKS_AT_ONCE).map(check));
+    for (let at = 0; at < leaves.length; at += CHECK_CONCURRENCY)
+      await Promise.all(leaves.slice(at, at + CHECK_CONCURRENCY).map(check));
   } catch (cause) {
     signal?.throwIfAborted();
     const todo = isQuorateError(cause, "BLOCK_NOT_FOUND")
@@ -292,7 +297,7 @@ async function requirePackage({ relays }: RequesterContext, record: JobRecord, s
   }
 }
 
-async function requireGoodOffers(
+async function validateOffers(
   context: RequesterContext,
   { request }: JobRecord,
   { spares, offers }: StoredSelection,

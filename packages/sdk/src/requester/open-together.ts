@@ -1,12 +1,12 @@
 import { isQuorateError } from "@quorate/core";
 import { type Hex, isAddressEqual } from "viem";
 import { encodeMulticall } from "../internal/encode-multicall.ts";
-import { type PayIn, payAndSend } from "../internal/pay-and-send.ts";
-import { accountOf } from "../internal/send-call.ts";
+import { type Payment, payAndSend } from "../internal/pay-and-send.ts";
+import { requireAccount } from "../internal/send-call.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
 import { requireRecord } from "./find-again.ts";
-import { prepareOpening, senderOf } from "./open-selected-job.ts";
+import { createSender, prepareOpening } from "./open-selected-job.ts";
 
 /** A job and its panel. */
 export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };
@@ -25,10 +25,10 @@ export async function openTogether(
   signal?: AbortSignal,
 ): Promise<void> {
   // A user who declines this prompt would otherwise be asked again for every job.
-  if (jobs.length < 2 || accountOf(context.client).type !== "local") return;
+  if (jobs.length < 2 || requireAccount(context.client).type !== "local") return;
   const options = signal === undefined ? {} : { signal };
   const prepared = await Promise.allSettled(
-    jobs.map(async ({ jobId, selection }): Promise<(PayIn & { readonly jobId: Hex })[]> => {
+    jobs.map(async ({ jobId, selection }): Promise<(Payment & { readonly jobId: Hex })[]> => {
       const record = await requireRecord(context, jobId);
       if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return [];
       return [{ jobId, ...(await prepareOpening(context, record, selection, signal)) }];
@@ -39,7 +39,7 @@ export async function openTogether(
   if (first === undefined || others.length === 0) return;
   const all = [first, ...others];
   try {
-    await payAndSend(senderOf(context, [first.jobId, ...others.map(({ jobId }) => jobId)], options), "open", {
+    await payAndSend(createSender(context, [first.jobId, ...others.map(({ jobId }) => jobId)], options), "open", {
       token: first.token,
       needed: all.reduce((sum, { needed }) => sum + needed, 0n),
       call: encodeMulticall(

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Flag, type JobFacts, JobStatus, type Opening, termsOf, ZERO_HASH } from "@quorate/core";
 import { buildPlaces, buildRequest, testHash } from "@quorate/testkit";
-import type { SelfHelp } from "./context.ts";
-import { jobViewOf, sameView } from "./job-view.ts";
-import { planHelp } from "./plan-help.ts";
+import type { KeeperFallback } from "./context.ts";
+import { buildJobView, isSameView } from "./job-view.ts";
+import { planKeeperAction } from "./plan-help.ts";
 
 const OPENED = 1_000;
 const noMessages = { offers: 0, commitments: [], openings: [], deliveries: [] };
 
 /** Two seats and a spare, with windows of 600 s and 300 s. */
-function factsOf(changes: Partial<JobFacts> = {}): JobFacts {
+function makeFacts(changes: Partial<JobFacts> = {}): JobFacts {
   const request = buildRequest({ seats: 2, quorum: 2, spares: 1, shadows: 1, commitWindow: 600, revealWindow: 300 });
   return {
     jobId: testHash(1),
@@ -30,7 +30,7 @@ function factsOf(changes: Partial<JobFacts> = {}): JobFacts {
   };
 }
 
-const bothCommitted = factsOf({
+const bothCommitted = makeFacts({
   committed: [0, 1],
   commitments: [
     { place: 0, commitment: testHash(10) },
@@ -47,49 +47,49 @@ const opening = (place: number): Opening => ({ place, outcome: 1, resultHash: te
 const plan = (
   facts: JobFacts,
   now: number,
-  mode: SelfHelp = "late",
+  mode: KeeperFallback = "late",
   places: readonly number[] = [],
   open: readonly number[] = [],
-) => planHelp({ facts, now, mode, commitments: places.map(carried), openings: open.map(opening) });
+) => planKeeperAction({ facts, now, mode, commitments: places.map(carried), openings: open.map(opening) });
 
 test("waits for half of the window, then submits all commitments together", () => {
-  assert.equal(plan(factsOf(), OPENED + 299, "late", [0, 1]), undefined);
-  const due = plan(factsOf(), OPENED + 300, "late", [0, 1]);
+  assert.equal(plan(makeFacts(), OPENED + 299, "late", [0, 1]), undefined);
+  const due = plan(makeFacts(), OPENED + 300, "late", [0, 1]);
   assert.deepEqual(due, { action: "carry-commitments", commitments: [carried(0), carried(1)] });
-  assert.equal(plan(factsOf(), OPENED + 1, "always", [0])?.action, "carry-commitments");
+  assert.equal(plan(makeFacts(), OPENED + 1, "always", [0])?.action, "carry-commitments");
 });
 
 test("always waits for half of the window if set votes are allowed", () => {
-  const { request, ...rest } = factsOf();
+  const { request, ...rest } = makeFacts();
   const bySets = { ...rest, request: { ...request, flags: Flag.SetVotes } };
   assert.equal(plan(bySets, OPENED + 299, "always", [0, 1]), undefined);
   assert.equal(plan(bySets, OPENED + 300, "always", [0, 1])?.action, "carry-commitments");
 });
 
 test("skips commitments that can't count: an unseated spare's, a duplicate and a late one", () => {
-  assert.equal(plan(factsOf(), OPENED + 400, "late", [2]), undefined);
-  assert.equal(plan(factsOf({ committed: [0], lastCommitAt: OPENED + 1 }), OPENED + 400, "late", [0]), undefined);
-  const late = plan(factsOf(), OPENED + 600, "always", [0]);
+  assert.equal(plan(makeFacts(), OPENED + 400, "late", [2]), undefined);
+  assert.equal(plan(makeFacts({ committed: [0], lastCommitAt: OPENED + 1 }), OPENED + 400, "late", [0]), undefined);
+  const late = plan(makeFacts(), OPENED + 600, "always", [0]);
   assert.equal(late?.action, "promote", "the seat is vacant by now");
 });
 
 test("submits a shadow's commitment like a seat's", () => {
-  assert.equal(plan(factsOf(), OPENED + 300, "late", [3])?.action, "carry-commitments");
+  assert.equal(plan(makeFacts(), OPENED + 300, "late", [3])?.action, "carry-commitments");
 });
 
 test("promotes a spare after half of the promotion window, and never after its end", () => {
-  const half = factsOf({ committed: [0], lastCommitAt: OPENED + 1 });
+  const half = makeFacts({ committed: [0], lastCommitAt: OPENED + 1 });
   assert.equal(plan(half, OPENED + 600), undefined);
   assert.equal(plan(half, OPENED + 750)?.action, "promote");
   assert.equal(plan(half, OPENED + 899)?.action, "promote");
   assert.notEqual(plan(half, OPENED + 900)?.action, "promote");
-  const declined = factsOf({ declined: [1], lastDeclineAt: OPENED + 100 });
+  const declined = makeFacts({ declined: [1], lastDeclineAt: OPENED + 100 });
   assert.equal(plan(declined, OPENED + 499), undefined);
   assert.equal(plan(declined, OPENED + 500)?.action, "promote");
 });
 
 test("promotes nothing if no spare is left", () => {
-  const none = factsOf({ declined: [1, 2], lastDeclineAt: OPENED + 100 });
+  const none = makeFacts({ declined: [1, 2], lastDeclineAt: OPENED + 100 });
   assert.equal(plan(none, OPENED + 550, "always"), undefined);
 });
 
@@ -127,21 +127,21 @@ test("plans nothing if the keeper fallback is off or the job is settled", () => 
 });
 
 const viewAt = (facts: JobFacts | undefined, timestamp: number) =>
-  jobViewOf({ jobId: testHash(1), facts, head: { number: 1, timestamp }, messages: noMessages, help: [] });
+  buildJobView({ jobId: testHash(1), facts, head: { number: 1, timestamp }, messages: noMessages, help: [] });
 
 test("a view shows each place's state, and changes with chain time", () => {
   assert.equal(viewAt(undefined, OPENED).statusName, "none");
   assert.deepEqual(
-    viewAt(factsOf(), OPENED + 1).panel.map(({ state }) => state),
+    viewAt(makeFacts(), OPENED + 1).panel.map(({ state }) => state),
     ["waiting", "waiting", "standby", "waiting"],
   );
-  const late = viewAt(factsOf({ committed: [0], lastCommitAt: OPENED + 1 }), OPENED + 600);
+  const late = viewAt(makeFacts({ committed: [0], lastCommitAt: OPENED + 1 }), OPENED + 600);
   assert.deepEqual(
     late.panel.map(({ state }) => state),
     ["committed", "late", "standby", "waiting"],
   );
   assert.deepEqual([late.vacant, late.sparesLeft], [[1], [2]]);
-  const promoted = factsOf({
+  const promoted = makeFacts({
     committed: [0],
     lastCommitAt: OPENED + 1,
     promotions: [{ spare: 2, seat: 1, promotedAt: OPENED + 650 }],
@@ -163,7 +163,7 @@ test("a view shows each place's state, and changes with chain time", () => {
 });
 
 test("two views are equal if only the block differs", () => {
-  const view = viewAt(factsOf(), OPENED + 1);
-  assert.equal(sameView(view, viewAt(factsOf(), OPENED + 2)), true);
-  assert.equal(sameView(view, viewAt(factsOf(), OPENED + 600)), false);
+  const view = viewAt(makeFacts(), OPENED + 1);
+  assert.equal(isSameView(view, viewAt(makeFacts(), OPENED + 2)), true);
+  assert.equal(isSameView(view, viewAt(makeFacts(), OPENED + 600)), false);
 });

@@ -9,10 +9,10 @@ import {
   roleOfPlace,
   statusAt,
 } from "@quorate/core";
-import type { SelfHelp } from "./context.ts";
+import type { KeeperFallback } from "./context.ts";
 
 /** A transaction that the requester can send as a fallback keeper. */
-export type HelpPlan =
+export type KeeperPlan =
   | { readonly action: "carry-commitments"; readonly commitments: readonly CarriedCommitment[] }
   | { readonly action: "promote" }
   | { readonly action: "carry-openings"; readonly openings: readonly Opening[] }
@@ -26,13 +26,13 @@ const MAX_SETTLE_GRACE_S = 300;
  *
  * @param input `now` is chain time in Unix seconds.
  */
-export function planHelp(input: {
+export function planKeeperAction(input: {
   readonly facts: JobFacts;
   readonly now: number;
   readonly commitments: readonly CarriedCommitment[];
   readonly openings: readonly Opening[];
-  readonly mode: SelfHelp;
-}): HelpPlan | undefined {
+  readonly mode: KeeperFallback;
+}): KeeperPlan | undefined {
   const { facts, now, mode } = input;
   if (mode === "off" || facts.settled !== undefined) return undefined;
   const always = mode === "always";
@@ -52,7 +52,7 @@ export function planHelp(input: {
         return { action: "carry-commitments", commitments: open };
       const until = promotionDeadline(facts);
       if (status.vacant.length === 0 || status.sparesLeft.length === 0 || now >= until) return undefined;
-      const vacantSince = Math.min(...status.vacant.map((seat) => vacancyBegan(seat, facts, status)));
+      const vacantSince = Math.min(...status.vacant.map((seat) => getVacancyStart(seat, facts, status)));
       return always || 2 * (now - vacantSince) >= until - vacantSince ? { action: "promote" } : undefined;
     }
     case JobStatus.Revealing: {
@@ -80,7 +80,7 @@ function canStillCommit(place: number, facts: JobFacts, status: ReturnType<typeo
   return deadline !== undefined && now < deadline;
 }
 
-function vacancyBegan(seat: number, facts: JobFacts, status: ReturnType<typeof statusAt>): number {
+function getVacancyStart(seat: number, facts: JobFacts, status: ReturnType<typeof statusAt>): number {
   const place = status.occupants[seat] as number;
   return facts.declined.includes(place) ? facts.lastDeclineAt : (status.deadlines[seat] as number);
 }

@@ -1,7 +1,7 @@
 import { type BlockSource, createFollower, memoryStore } from "@quorate/chain";
 import { type Clock, foldJobEvent, type JobFacts, type Logger, type MarketDomain } from "@quorate/core";
 import type { Hex } from "viem";
-import { eventsOf } from "./follow-job.ts";
+import { getJobEvents } from "./follow-job.ts";
 
 /** Parameters of {@link readJobs}. */
 export type ReadJobsParameters = {
@@ -22,7 +22,7 @@ export type ReadJobsParameters = {
  */
 export async function readJobs(parameters: ReadJobsParameters): Promise<readonly JobFacts[]> {
   const { domain, sources, fromBlock, signal, clock, logger } = parameters;
-  let events: ReturnType<typeof eventsOf> = [];
+  let events: ReturnType<typeof getJobEvents> = [];
   const follower = createFollower<undefined>({
     sources,
     store: memoryStore(),
@@ -35,7 +35,7 @@ export async function readJobs(parameters: ReadJobsParameters): Promise<readonly
     ...(logger === undefined ? {} : { logger }),
     onBatch: ({ rollback, blocks }) => {
       if (rollback !== undefined) events = events.filter(({ block }) => block <= rollback.toBlock);
-      for (const block of blocks) events.push(...eventsOf(block));
+      for (const block of blocks) events.push(...getJobEvents(block));
     },
   });
   await follower.sync(signal ?? new AbortController().signal);

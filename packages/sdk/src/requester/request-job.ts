@@ -11,8 +11,8 @@ import {
 import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddressEqual } from "viem";
 import { getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
-import { accountOf } from "../internal/send-call.ts";
-import { buildRequest, escrowBoundOf, type JobWishes } from "./build-request.ts";
+import { requireAccount } from "../internal/send-call.ts";
+import { buildRequest, getMaxEscrow, type JobWishes } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
 import { requireRecord } from "./find-again.ts";
@@ -67,10 +67,10 @@ export async function requestJob(
   options: { readonly signal?: AbortSignal; readonly secret?: Uint8Array | undefined } = {},
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
-  const requester = accountOf(client).address;
+  const requester = requireAccount(client).address;
   const [head, windowLimits] = await Promise.all([getBlockHead(client), readWindowLimits(context)]);
   const secret = parameters.public === true ? publicSecret : options.secret;
-  const { prepared, encryption, nonce } = await keysOf(context, parameters, requester, secret);
+  const { prepared, encryption, nonce } = await resolveKeys(context, parameters, requester, secret);
   const request = buildRequest({
     wishes: parameters.wishes,
     requester,
@@ -148,14 +148,14 @@ async function sendRequest(
     (url) => ![shared.complete, uploaded.complete, published.relays].every((having) => having.includes(url)),
   );
   const { jobId, request } = record;
-  return { jobId, request, escrowBound: escrowBoundOf(request), record: next, missingRelays };
+  return { jobId, request, escrowBound: getMaxEscrow(request), record: next, missingRelays };
 }
 
 /** The package keys that this process has used in a request. */
 const requestedKeys = new WeakSet<Uint8Array>();
 
 /** Gives the package a key that no other request has, so that two requests for one package can't be linked. */
-async function keysOf(
+async function resolveKeys(
   context: RequesterContext,
   { prepared, nonce }: RequestJobParameters,
   requester: Address,
@@ -169,7 +169,7 @@ async function keysOf(
   }
   let unique = randomNonce();
   if (nonce !== undefined) {
-    await refuseUsedNonce(context, requester, nonce);
+    await requireUnusedNonce(context, requester, nonce);
     // The caller may already have derived the key and encrypted the package, for example in a worker.
     const { packageKey, encryption } = await deriveJobKeys(secret, nonce, domain);
     if (equalBytes(prepared.packageKey, packageKey)) return { prepared, encryption, nonce };
@@ -188,7 +188,7 @@ function randomNonce(): bigint {
 }
 
 /** Derived keys depend on the nonce, so reusing a nonce would reuse a key. */
-async function refuseUsedNonce(context: RequesterContext, requester: Address, nonce: bigint): Promise<void> {
+async function requireUnusedNonce(context: RequesterContext, requester: Address, nonce: bigint): Promise<void> {
   const { chainId, market } = context.domain;
   const used = (await context.keyStore.list()).some(
     (record) =>

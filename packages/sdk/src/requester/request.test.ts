@@ -15,14 +15,14 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import type { MarketClient } from "../client.ts";
-import { buildRequest, escrowBoundOf, type JobWishes } from "./build-request.ts";
+import { buildRequest, getMaxEscrow, type JobWishes } from "./build-request.ts";
 import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "./derive-job-keys.ts";
 import { makePackage } from "./make-package.ts";
 import { previewPackage } from "./preview-package.ts";
 
 const prepared = makePackage({ manifest: buildManifest(), files: { "main.js": 'print("42")' } });
 
-function requestOf(wishes: Partial<JobWishes> = {}): ReturnType<typeof buildRequest> {
+function makeRequest(wishes: Partial<JobWishes> = {}): ReturnType<typeof buildRequest> {
   return buildRequest({
     wishes: { token: testAddress(0x70ce), priceCeiling: 1_000n, ...wishes },
     requester: testAddress(1),
@@ -33,13 +33,13 @@ function requestOf(wishes: Partial<JobWishes> = {}): ReturnType<typeof buildRequ
 }
 
 test("a request with only a token and a price is valid", () => {
-  const request = requestOf();
+  const request = makeRequest();
   assert.deepEqual(
     [request.seats, request.quorum, request.spares, request.shadows, request.bond, request.carrierFee, request.expiry],
     [3, 2, 1, 0, 1_000n, 50n, 1_900_003_600],
   );
   assert.equal(request.packageHash, prepared.encrypted.root);
-  assert.notEqual(requestOf().nonce, request.nonce);
+  assert.notEqual(makeRequest().nonce, request.nonce);
 });
 
 test("rejects invalid options with the field's name", async () => {
@@ -50,7 +50,7 @@ test("rejects invalid options with the field's name", async () => {
     [{ calloutBps: 5_001 }, "INVALID_REQUEST_CALLOUT"],
     [{ bond: 2n ** 96n }, "INVALID_REQUEST_AMOUNT"],
   ] as const) {
-    await assertCode(() => requestOf(wishes), code);
+    await assertCode(() => makeRequest(wishes), code);
   }
 });
 
@@ -64,15 +64,15 @@ test("no allowed panel exceeds the escrow bound, and the most expensive one reac
       fc.bigInt(0n, 10n ** 12n),
       fc.infiniteStream(fc.bigInt(0n, 10n ** 12n)),
       (seats, spares, shadows, standbyBps, priceCeiling, prices) => {
-        const request = requestOf({ seats, spares, shadows, standbyBps, priceCeiling, quorum: seats });
+        const request = makeRequest({ seats, spares, shadows, standbyBps, priceCeiling, quorum: seats });
         const places = Array.from({ length: seats + spares + shadows }, (_, index) => {
           const price = (prices.next().value as bigint) % (priceCeiling + 1n);
           return { provider: testAddress(index + 5), price };
         });
-        const bound = escrowBoundOf(request);
+        const bound = getMaxEscrow(request);
         assert.ok(escrowOf(termsOf(request, spares, places)) <= bound);
-        const dearest = places.map(({ provider }) => ({ provider, price: priceCeiling }));
-        assert.equal(escrowOf(termsOf(request, spares, dearest)), bound);
+        const mostExpensive = places.map(({ provider }) => ({ provider, price: priceCeiling }));
+        assert.equal(escrowOf(termsOf(request, spares, mostExpensive)), bound);
       },
     ),
     { numRuns: 100 },
@@ -112,22 +112,22 @@ const spellings: readonly ((signature: Hex) => Hex)[] = [
   (signature) => serializeCompactSignature(signatureToCompactSignature(parseSignature(signature))),
 ];
 
-async function signatureOf(client: MarketClient): Promise<Hex> {
+async function encodeSignature(client: MarketClient): Promise<Hex> {
   let seen: Hex | undefined;
   const wallet = { account, signTypedData: async (data: never) => (seen = await account.signTypedData(data)) };
   await deriveRequesterSecret({ ...client, wallet } as never);
   return seen as Hex;
 }
 
-function clientOf(signTypedData?: (data: never) => Promise<Hex>): MarketClient {
+function createClient(signTypedData?: (data: never) => Promise<Hex>): MarketClient {
   const signing = signTypedData === undefined ? account : { ...account, signTypedData };
   const wallet = createWalletClient({ account: signing as typeof account, transport: silent });
   return { public: undefined as never, wallet, ...testDomain };
 }
 
 test("derived keys are recoverable, and differ by job and market", async () => {
-  const secret = await deriveRequesterSecret(clientOf());
-  assert.deepEqual(await deriveRequesterSecret(clientOf()), secret);
+  const secret = await deriveRequesterSecret(createClient());
+  assert.deepEqual(await deriveRequesterSecret(createClient()), secret);
   const keys = await deriveJobKeys(secret, 1n, testDomain);
   assert.deepEqual(await deriveJobKeys(secret, 1n, testDomain), keys);
   assert.equal(encryptionPublicKey(keys.encryption.privateKey), keys.encryption.publicKey);
@@ -146,7 +146,7 @@ test("derived keys are recoverable, and differ by job and market", async () => {
 test("a wallet key gives the same secret for every encoding of its signature", async () => {
   const wallets = await Promise.all(
     spellings.map(async (spell) => {
-      const client = clientOf(async (data) => spell(await account.signTypedData(data)));
+      const client = createClient(async (data) => spell(await account.signTypedData(data)));
       const secrets = await deriveRequesterSecrets(client);
       assert.deepEqual(await deriveRequesterSecret(client), secrets[0]);
       return secrets.map((secret) => bytesToHex(secret));
@@ -159,13 +159,13 @@ test("a wallet key gives the same secret for every encoding of its signature", a
     assert.deepEqual([...other].sort(), [...usual].sort());
   }
   // They include exactly what earlier versions derived.
-  const data = await signatureOf(clientOf());
+  const data = await encodeSignature(createClient());
   for (const spell of spellings) assert.ok(usual.includes(keccak256(spell(data))));
   assert.equal(usual[0], keccak256(data));
 });
 
 test("rejects a nondeterministic wallet before any key depends on it", async () => {
   let calls = 0;
-  const client = clientOf(async () => testHash(++calls));
+  const client = createClient(async () => testHash(++calls));
   await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");
 });

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BlockSource } from "@quorate/chain";
-import { shareHead } from "./share-head.ts";
+import { cacheHead } from "./share-head.ts";
 
-class CountingNode {
+class CountingSource {
   readonly name = "node";
   #asked = 0;
   isDown = false;
@@ -20,8 +20,8 @@ class CountingNode {
 test("jobs that are followed together share requests for the latest block", async (t) => {
   let now = 1;
   t.mock.method(performance, "now", () => now);
-  const node = new CountingNode();
-  const shared = shareHead(node as unknown as BlockSource, 250);
+  const node = new CountingSource();
+  const shared = cacheHead(node as unknown as BlockSource, 250);
   for (; now <= 250; now += 10) assert.equal((await shared.latest()).number, 1);
   assert.deepEqual([shared.name, shared.answered?.(), shared.finalized], ["node", 1, undefined]);
 

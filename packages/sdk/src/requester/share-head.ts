@@ -6,7 +6,7 @@ import type { BlockHeader, BlockSource } from "@quorate/chain";
  *
  * @param maxAgeMs Measured from when the block was requested.
  */
-export function shareHead(source: BlockSource, maxAgeMs: number): BlockSource {
+export function cacheHead(source: BlockSource, maxAgeMs: number): BlockSource {
   let newest: { readonly askedAt: number; readonly header: BlockHeader } | undefined;
   const latest = async (signal?: AbortSignal): Promise<BlockHeader> => {
     const askedAt = performance.now();

@@ -5,25 +5,31 @@ import { getAuthorization } from "../actions/get-authorization.ts";
 import { promoteSpares } from "../actions/promote-spares.ts";
 import { revealJob } from "../actions/reveal-job.ts";
 import { settleJob } from "../actions/settle-job.ts";
-import { witness } from "../internal/witness.ts";
-import { explain, type RequesterContext, type SelfHelp } from "./context.ts";
+import { markObserved } from "../internal/witness.ts";
+import { explain, type KeeperFallback, type RequesterContext } from "./context.ts";
 import { followJob, type JobUpdate } from "./follow-job.ts";
 import { findJobBlock } from "./job-logs.ts";
-import { addMessage, carriableCommitments, messageViewOf, noMessages, trueOpenings } from "./job-messages.ts";
-import { type HelpView, type JobView, jobViewOf, sameView } from "./job-view.ts";
+import {
+  addMessage,
+  buildMessageView,
+  getSubmittableCommitments,
+  getValidReveals,
+  noMessages,
+} from "./job-messages.ts";
+import { buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
 import { openSelectedJob } from "./open-selected-job.ts";
-import { type HelpPlan, planHelp } from "./plan-help.ts";
+import { type KeeperPlan, planKeeperAction } from "./plan-help.ts";
 
 /** Options of {@link watchJob}. */
 export type WatchJobOptions = {
   /** Ends the iteration. */
   readonly signal?: AbortSignal;
   /** Overrides the requester's keeper fallback. */
-  readonly selfHelp?: SelfHelp;
+  readonly selfHelp?: KeeperFallback;
 };
 
 /** How long to wait before retrying a failed keeper action, in chain time. */
-const RETRY_HELP_S = 15;
+const KEEPER_RETRY_S = 15;
 
 /**
  * Yields a job's current view, then a new one whenever anything but the block changes. It only needs the job ID, so it
@@ -65,7 +71,7 @@ export async function* watchJob(
     if (!signal.aborted) context.logger.warn("watch.relays-failed", { jobId, ...explain(error) });
   });
 
-  const helper = createHelper(context, jobId, options.selfHelp ?? context.selfHelp, signal, () => pulse.fire());
+  const keeper = createKeeper(context, jobId, options.selfHelp ?? context.selfHelp, signal, () => pulse.fire());
   let last: JobView | undefined;
   let wasOpen = false;
   let since: number | undefined;
@@ -76,29 +82,29 @@ export async function* watchJob(
       if (now === undefined) continue;
       const { facts, head } = now;
       since ??= head.timestamp;
-      if (facts !== undefined) helper.consider(facts, head.timestamp, messages);
+      if (facts !== undefined) keeper.consider(facts, head.timestamp, messages);
       // This also catches a reorg from before the watch began. A lagging endpoint will show the job shortly.
-      else if (wasOpen || head.timestamp >= since + RETRY_HELP_S) helper.reopen(head.timestamp);
+      else if (wasOpen || head.timestamp >= since + KEEPER_RETRY_S) keeper.reopen(head.timestamp);
       wasOpen ||= facts !== undefined;
       // The last view also lists the keeper action that ended the job.
-      if (now.settlementIsFinal) await helper.stop();
-      const view = jobViewOf({
+      if (now.settlementIsFinal) await keeper.stop();
+      const view = buildJobView({
         jobId,
         facts,
         head,
-        messages: messageViewOf(messages, facts, context.domain),
-        help: helper.done(),
+        messages: buildMessageView(messages, facts, context.domain),
+        help: keeper.done(),
         wasOpen,
       });
-      if (now.settlementIsFinal) witness(context, `settled ${jobId}`);
-      if (last === undefined || !sameView(last, view)) yield view;
+      if (now.settlementIsFinal) markObserved(context, `settled ${jobId}`);
+      if (last === undefined || !isSameView(last, view)) yield view;
       last = view;
       if (now.settlementIsFinal) return;
     }
   } finally {
     options.signal?.removeEventListener("abort", stop);
     controller.abort();
-    await Promise.all([following, listening, helper.stop()]);
+    await Promise.all([following, listening, keeper.stop()]);
   }
 }
 
@@ -106,26 +112,26 @@ async function consume<T>(items: AsyncIterable<T>, take: (item: T) => void): Pro
   for await (const item of items) take(item);
 }
 
-type Helper = {
+type Keeper = {
   /** Starts a keeper action in the background, if one is due. */
   consider(facts: JobFacts, now: number, messages: typeof noMessages): void;
   /** Resends the transaction that opened the job, in the background. */
   reopen(now: number): void;
   /** The actions so far. */
-  done(): readonly HelpView[];
+  done(): readonly KeeperActionView[];
   /** Waits for the running action to end. */
   stop(): Promise<void>;
 };
 
-function createHelper(
+function createKeeper(
   context: RequesterContext,
   jobId: Hex,
-  mode: SelfHelp,
+  mode: KeeperFallback,
   signal: AbortSignal,
   onChange: () => void,
-): Helper {
+): Keeper {
   const { client, domain, logger } = context;
-  let done: readonly HelpView[] = [];
+  let done: readonly KeeperActionView[] = [];
   let running: Promise<void> | undefined;
   let notBefore = 0;
   const canSend = client.wallet?.account !== undefined;
@@ -138,16 +144,16 @@ function createHelper(
     };
 
   const help = async (facts: JobFacts, now: number, messages: typeof noMessages): Promise<void> => {
-    const openings = trueOpenings(messages, facts, domain).map(({ opening }) => opening);
+    const openings = getValidReveals(messages, facts, domain).map(({ opening }) => opening);
     // Only ask the chain who may sign if there would be work to do with every message taken at face value.
     const claimed = [...messages.commitments.values()].flat();
-    if (planHelp({ facts, now, mode, commitments: claimed, openings }) === undefined) return;
-    const plan = planHelp({
+    if (planKeeperAction({ facts, now, mode, commitments: claimed, openings }) === undefined) return;
+    const plan = planKeeperAction({
       facts,
       now,
       mode,
       openings,
-      commitments: (await carriableCommitments(messages, facts, domain, mayAct(facts.terms.token, now))).map(
+      commitments: (await getSubmittableCommitments(messages, facts, domain, mayAct(facts.terms.token, now))).map(
         ({ place, commitment, signature }) => ({ place, commitment, signature }),
       ),
     });
@@ -156,7 +162,7 @@ function createHelper(
   };
 
   const act = async (
-    action: HelpView["action"],
+    action: KeeperActionView["action"],
     now: number,
     send: () => Promise<{ readonly hash?: Hex }>,
   ): Promise<void> => {
@@ -171,7 +177,7 @@ function createHelper(
       done = [...done.slice(-20), { action, state: "failed", reason }];
     }
     // Until a new block shows the effect, the same facts would produce the same plan.
-    notBefore = now + RETRY_HELP_S;
+    notBefore = now + KEEPER_RETRY_S;
     onChange();
   };
 
@@ -188,7 +194,7 @@ function createHelper(
     consider: (facts, now, messages) => begin(now, () => help(facts, now, messages)),
     reopen: (now) =>
       begin(now, async () => {
-        notBefore = now + RETRY_HELP_S;
+        notBefore = now + KEEPER_RETRY_S;
         const record = await context.keyStore.get(jobId);
         // Nobody opened it yet, or another key store has the transaction.
         if (record === undefined || (record.transactions.length === 0 && record.askedBatch === undefined)) return;
@@ -204,7 +210,7 @@ function createHelper(
 function perform(
   context: RequesterContext,
   facts: JobFacts,
-  plan: HelpPlan,
+  plan: KeeperPlan,
   signal: AbortSignal,
 ): Promise<{ readonly hash: Hex }> {
   const { client } = context;

@@ -1,6 +1,6 @@
 import { type Address, decodeErrorResult, type Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { ContractRefused, revertDataOf, toContractError } from "../errors.ts";
+import { ContractRefused, getRevertData, toContractError } from "../errors.ts";
 import { read } from "../internal/read.ts";
 import { distributorAbi, readDistributorToken } from "./distributor.ts";
 
@@ -75,7 +75,7 @@ export async function previewRewardClaim(
   } catch (error) {
     const refusal = toContractError(error);
     if (!(refusal instanceof ContractRefused) && refusal.code !== "CONTRACT_ERROR_UNKNOWN") throw refusal;
-    const name = decodeErrorName(revertDataOf(error));
+    const name = decodeErrorName(getRevertData(error));
     if (name === "NotInTheList") return preview("other-list");
     return preview(name === "TotalExceeded" ? "total-exceeded" : "transfer-fails");
   }

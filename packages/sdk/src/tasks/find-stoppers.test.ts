@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
 import { scriptPackage } from "../testing/script-package.ts";
-import { findStoppers } from "./find-stoppers.ts";
+import { findPoisonTasks } from "./find-stoppers.ts";
 
 test("finds poison tasks, but not tasks that merely fail or belong to another job", async () => {
   const source = `export default ({ args }) => {
@@ -11,8 +11,8 @@ test("finds poison tasks, but not tasks that merely fail or belong to another jo
   }`;
   const tasks = ["deep", "ok", "ok", "ok", "ok", "fail", "deep", "deep", "deep"].map((word) => ({ args: [word] }));
   const work = { ...scriptPackage(source), tasks, perJob: 4 };
-  const found = await findStoppers(work, 4, runPackage);
+  const found = await findPoisonTasks(work, 4, runPackage);
   assert.deepEqual([...found.keys()], [6, 7]);
   assert.match(found.get(6) ?? "", /call stack/);
-  assert.equal((await findStoppers({ ...work, leaveOut: new Set(found.keys()) }, 4, runPackage)).size, 0);
+  assert.equal((await findPoisonTasks({ ...work, leaveOut: new Set(found.keys()) }, 4, runPackage)).size, 0);
 });

@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
+import { type MapTask, packageTasks } from "./package-of-tasks.ts";
 
 /** How a local run ended. A report has a `detail`. */
 type Ended = { readonly kind: string; readonly detail?: string };
@@ -15,8 +15,8 @@ type Ended = { readonly kind: string; readonly detail?: string };
  * @returns The reason for each poison task by its index, for the next call's `leaveOut`. Empty if the cause is
  *   something else.
  */
-export async function findStoppers(
-  work: Parameters<typeof packageOfTasks>[0] & {
+export async function findPoisonTasks(
+  work: Parameters<typeof packageTasks>[0] & {
     readonly tasks: readonly MapTask[];
     readonly perJob: number;
     readonly leaveOut?: ReadonlySet<number> | undefined;
@@ -32,7 +32,7 @@ export async function findStoppers(
     const fuel = Math.max(1, Math.floor(manifest.limits.fuel / all.length)) * numbers.length;
     const some = numbers.map((number) => tasks[number] as MapTask);
     const { kind, detail = "" } = await run(
-      packageOfTasks({ manifest: { ...manifest, limits: { ...manifest.limits, fuel } }, files }, some),
+      packageTasks({ manifest: { ...manifest, limits: { ...manifest.limits, fuel } }, files }, some),
     );
     if (kind !== "report") return;
     if (numbers.length === 1) return void found.set(numbers[0] as number, detail);
@@ -43,3 +43,6 @@ export async function findStoppers(
   if (all.length > 0) await look(all);
   return found;
 }
+
+/** @deprecated Use {@link findPoisonTasks}. */
+export const findStoppers: typeof findPoisonTasks = findPoisonTasks;

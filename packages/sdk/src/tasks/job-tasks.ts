@@ -1,8 +1,8 @@
 import { FatalError, type Package, readTaskResults, type TaskResult } from "@quorate/core";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 import { MAX_LABEL } from "../requester/record.ts";
-import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
-import { MOST_PER_JOB } from "./trial.ts";
+import { type MapTask, packageTasks } from "./package-of-tasks.ts";
+import { DEFAULT_TASKS_PER_JOB } from "./trial.ts";
 
 /** The tasks of one job. Undefined stands for one that is left out. */
 export type JobTasks = readonly (MapTask | undefined)[];
@@ -13,7 +13,7 @@ export function getJobTasks(
   split: { readonly tasks: readonly MapTask[]; readonly perJob?: number; readonly leaveOut?: ReadonlySet<number> },
   number: number,
 ): JobTasks {
-  const { tasks, perJob = MOST_PER_JOB, leaveOut } = split;
+  const { tasks, perJob = DEFAULT_TASKS_PER_JOB, leaveOut } = split;
   const first = number * perJob;
   return tasks.slice(first, first + perJob).map((task, index) => (leaveOut?.has(first + index) ? undefined : task));
 }
@@ -23,7 +23,7 @@ export function getJobPackage(
   tasks: JobTasks,
 ): Package & Pick<MakePackageParameters, "shared"> {
   const kept = tasks.filter((task) => task !== undefined);
-  return { ...packageOfTasks(pkg, kept), ...(pkg.shared && { shared: pkg.shared }) };
+  return { ...packageTasks(pkg, kept), ...(pkg.shared && { shared: pkg.shared }) };
 }
 
 /** Each of several jobs gets its number added to the label. */

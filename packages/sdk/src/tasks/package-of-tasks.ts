@@ -1,17 +1,20 @@
 import type { Package, Task } from "@quorate/core";
-import { filesOf } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/files-of.ts";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 
 /** A task of `Requester.map`, with files that only it needs. */
 export type MapTask = Task & { readonly files?: Readonly<Record<string, Uint8Array | string>> };
 
 /** Builds a package that runs a program once for each task, in order. */
-export function packageOfTasks(
+export function packageTasks(
   { manifest, files }: Pick<MakePackageParameters, "manifest" | "files">,
   tasks: readonly MapTask[],
 ): Package {
   return {
     manifest: { ...manifest, tasks: tasks.map(({ files: _, ...task }) => task) },
-    files: new Map([...filesOf(files), ...tasks.flatMap((task) => [...filesOf(task.files ?? {})])]),
+    files: new Map([...encodeFiles(files), ...tasks.flatMap((task) => [...encodeFiles(task.files ?? {})])]),
   };
 }
+
+/** @deprecated Use {@link packageTasks}. */
+export const packageOfTasks: typeof packageTasks = packageTasks;

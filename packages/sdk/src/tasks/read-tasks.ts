@@ -19,8 +19,8 @@ export type Tasks = {
  * @param args `{column}` is replaced by that cell. Without any placeholder, each task gets all cells as `column=value`.
  * @throws FatalError `USAGE_TASKS`
  */
-export function tasksOfRows(rows: readonly TaskRow[], args: readonly string[] = []): Tasks {
-  return tasksOf(rows, args, (row) => ({
+export function rowsToTasks(rows: readonly TaskRow[], args: readonly string[] = []): Tasks {
+  return buildTasks(rows, args, (row) => ({
     cells: row,
     task: { args: Object.entries(row).map(([column, value]) => `${column}=${value}`) },
   }));
@@ -32,12 +32,12 @@ export function tasksOfRows(rows: readonly TaskRow[], args: readonly string[] = 
  * @param args `{file}` is replaced by the name in the package, which may differ from the original.
  * @throws FatalError `USAGE_TASKS`
  */
-export function tasksOfFiles(
+export function filesToTasks(
   files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
   args: readonly string[] = [],
 ): Tasks {
   const names = safeFileNames(files.map(({ name }) => name.replace(/^.*[\\/]/, "")));
-  return tasksOf(
+  return buildTasks(
     files.map(({ name }) => ({ file: name })),
     args,
     (_, index) => {
@@ -47,7 +47,7 @@ export function tasksOfFiles(
   );
 }
 
-function tasksOf(
+function buildTasks(
   rows: readonly TaskRow[],
   args: readonly string[],
   make: (row: TaskRow, index: number) => { readonly cells: TaskRow; readonly task: MapTask },
@@ -92,13 +92,13 @@ function fill(text: string, row: TaskRow): string {
  * @param name The table's name, for error messages.
  * @throws FatalError `USAGE_TASKS` if it has no rows.
  */
-export function rowsOfTable(
+export function tableToRows(
   name: string,
   { columns, rows }: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] },
 ): readonly TaskRow[] {
   if (rows.length === 0) throw refuse(`${name} has only one line, and that's read as the column names.`);
   return rows.map((cells) =>
-    Object.fromEntries(columns.map((column, index) => [column, withoutApostrophe(cells[index] ?? "")])),
+    Object.fromEntries(columns.map((column, index) => [column, stripApostrophe(cells[index] ?? "")])),
   );
 }
 
@@ -106,6 +106,15 @@ export function rowsOfTable(
  * Result tables put an apostrophe before text that a spreadsheet would evaluate. Users also add one to keep a list or
  * percentage as text.
  */
-function withoutApostrophe(cell: string): string {
+function stripApostrophe(cell: string): string {
   return /^'([=+\-@\t]|\d+([., ]\d+){2,}$|\d[\d., ]*%$)/.test(cell) ? cell.slice(1) : cell;
 }
+
+/** @deprecated Use {@link tableToRows}. */
+export const rowsOfTable: typeof tableToRows = tableToRows;
+
+/** @deprecated Use {@link filesToTasks}. */
+export const tasksOfFiles: typeof filesToTasks = filesToTasks;
+
+/** @deprecated Use {@link rowsToTasks}. */
+export const tasksOfRows: typeof rowsToTasks = rowsToTasks;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { taskTable } from "./task-table.ts";
-import { reasonIn } from "./trial.ts";
+import { findErrorLine } from "./trial.ts";
 
 const ok = (text: string) => ({ kind: "ok", output: utf8(text) }) as const;
 
@@ -38,5 +38,5 @@ test("extracts the failure reason for each language", () => {
     "a.rb:1:in 'f': no rows (RuntimeError)\n\tfrom a.rb:2",
     "thread 'main' panicked at a.rs:1:\nno rows\nnote: run with `RUST_BACKTRACE=1`",
   ])
-    assert.match(reasonIn(said), /no rows/);
+    assert.match(findErrorLine(said), /no rows/);
 });

@@ -1,10 +1,10 @@
 import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
-import { failureWords } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/failure-words.ts";
 import type { TaskRow } from "./read-tasks.ts";
 
 /** By default, longer texts go into separate files. */
-const LONGEST_CELL = 1_000;
+const MAX_CELL_LENGTH = 1_000;
 
 /** A batch's results as a table. */
 export type TaskTable = {
@@ -24,13 +24,13 @@ export type TaskTable = {
  *
  * @param whole The results in task order, with undefined for missing ones.
  * @param reasons Known failure reasons, by task index.
- * @param longestCell The maximum length of a cell. If it's given, multiline texts become cells too.
+ * @param maxCellLength The maximum length of a cell. If it's given, multiline texts become cells too.
  */
 export function taskTable(
   rows: readonly TaskRow[],
   whole: readonly (TaskResult | undefined)[],
   reasons: ReadonlyMap<number, string> = new Map(),
-  longestCell?: number,
+  maxCellLength?: number,
 ): TaskTable {
   const files = new Map<string, Uint8Array>();
   const folders: TaskRow[] = [];
@@ -41,24 +41,25 @@ export function taskTable(
     if (own.size > 0) folders[index] = { files: `${index + 1}/` };
     return { kind: "ok", output };
   });
-  const objects = results.map(objectIn);
+  const objects = results.map(parseFlatObject);
   const isObjects = results.every((result, index) => result?.kind !== "ok" || objects[index] !== undefined);
   const cells = results.map((result, index): TaskRow => {
     if (result === undefined) return { problem: "not computed" };
-    if (result.kind === "failed") return { problem: reasons.get(index) || failureWords(result.cause, result.exitCode) };
+    if (result.kind === "failed")
+      return { problem: reasons.get(index) || describeFailure(result.cause, result.exitCode) };
     const object = objects[index];
     if (isObjects && object !== undefined) return object;
-    const text = textOf(result.output)?.trimEnd();
-    const fits = longestCell !== undefined || text?.includes("\n") === false;
-    if (text !== undefined && fits && text.length <= (longestCell ?? LONGEST_CELL)) return { result: text };
+    const text = toText(result.output)?.trimEnd();
+    const fits = maxCellLength !== undefined || text?.includes("\n") === false;
+    if (text !== undefined && fits && text.length <= (maxCellLength ?? MAX_CELL_LENGTH)) return { result: text };
     const name = `${index + 1}.${text === undefined ? "bin" : "txt"}`;
     files.set(name, result.output);
     return { result: name };
   });
   const failed = rows.filter((_, index) => results[index]?.kind !== "ok");
-  const lines = beside(beside(rows, cells), folders);
+  const lines = appendCells(appendCells(rows, cells), folders);
   return {
-    columns: columnsOf(lines),
+    columns: listColumns(lines),
     lines,
     table: toCsv(lines),
     failed: failed.length === 0 ? undefined : toCsv(failed),
@@ -67,7 +68,7 @@ export function taskTable(
 }
 
 /** Adds cells to rows, renaming any column that would overwrite an existing one. */
-function beside(lines: readonly TaskRow[], added: readonly (TaskRow | undefined)[]): readonly TaskRow[] {
+function appendCells(lines: readonly TaskRow[], added: readonly (TaskRow | undefined)[]): readonly TaskRow[] {
   const entries = lines.map((_, index) => Object.entries(added[index] ?? {}));
   const clashes = new Set(
     lines.flatMap((line, index) =>
@@ -76,14 +77,14 @@ function beside(lines: readonly TaskRow[], added: readonly (TaskRow | undefined)
       ),
     ),
   );
-  const nameOf = (name: string): string => (clashes.has(name) ? `${name} (result)` : name);
+  const getName = (name: string): string => (clashes.has(name) ? `${name} (result)` : name);
   return lines.map((line, index) => ({
     ...line,
-    ...Object.fromEntries((entries[index] ?? []).map(([name, text]) => [nameOf(name), text])),
+    ...Object.fromEntries((entries[index] ?? []).map(([name, text]) => [getName(name), text])),
   }));
 }
 
-function textOf(bytes: Uint8Array): string | undefined {
+function toText(bytes: Uint8Array): string | undefined {
   try {
     return fromUtf8(bytes);
   } catch {
@@ -95,7 +96,7 @@ function textOf(bytes: Uint8Array): string | undefined {
 const VALUES = /"(?:[^"\\]|\\.)*"|-?(?:\d[\d.eE+-]*|Infinity)|NaN/g;
 
 /** Parses a JSON object, if all of its members fit in cells. */
-function objectIn(result: TaskResult | undefined): TaskRow | undefined {
+function parseFlatObject(result: TaskResult | undefined): TaskRow | undefined {
   if (result?.kind !== "ok" || result.output[0] !== 0x7b) return undefined;
   try {
     // Parse long numbers as strings, so that they keep every digit.
@@ -110,12 +111,12 @@ function objectIn(result: TaskResult | undefined): TaskRow | undefined {
   }
 }
 
-function columnsOf(rows: readonly TaskRow[]): readonly string[] {
+function listColumns(rows: readonly TaskRow[]): readonly string[] {
   return [...new Set(rows.flatMap((row) => Object.keys(row)))];
 }
 
 function toCsv(rows: readonly TaskRow[]): string {
-  const columns = columnsOf(rows);
+  const columns = listColumns(rows);
   const lines = [
     columns,
     ...rows.map((row) => columns.map((name) => (Object.hasOwn(row, name) ? (row[name] as string) : ""))),

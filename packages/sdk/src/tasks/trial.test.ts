@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
 import { scriptPackage } from "../testing/script-package.ts";
-import { fitTasks, readTried, trialOf } from "./trial.ts";
+import { buildTrialPackage, fitTasks, readTrialResults } from "./trial.ts";
 
 test("tasks that each need most of a job's limits pass the trial, and get one job each", async () => {
   const { manifest, files } = scriptPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
@@ -13,10 +13,10 @@ test("tasks that each need most of a job's limits pass the trial, and get one jo
     files,
   };
   const tasks = ["a", "b", "c"].map((word) => ({ args: [word] }));
-  const trial = await runPackage(trialOf(pkg, tasks));
+  const trial = await runPackage(buildTrialPackage(pkg, tasks));
   assert.ok(trial.kind === "ok");
   assert.deepEqual(
-    readTried(trial, [0, 1, 2]).map(({ result }) => result.kind),
+    readTrialResults(trial, [0, 1, 2]).map(({ result }) => result.kind),
     ["ok", "ok", "ok"],
   );
   assert.equal(fitTasks({ ...pkg, tasks }, { tried: 3, usage: trial.usage }).perJob, 1);

@@ -9,13 +9,13 @@ import {
   type TaskResult,
 } from "@quorate/core";
 import type { RunResult, Usage } from "@quorate/sandbox";
-import { filesOf } from "../internal/files-of.ts";
-import { type MapTask, packageOfTasks } from "./package-of-tasks.ts";
+import { encodeFiles } from "../internal/files-of.ts";
+import { type MapTask, packageTasks } from "./package-of-tasks.ts";
 
 /** The default maximum of tasks per job. Each additional task saves less, and makes a failed job cost more. */
-export const MOST_PER_JOB = 100;
+export const DEFAULT_TASKS_PER_JOB = 100;
 /** How much more expensive a task may be than the sampled ones. */
-const RESERVE = 4;
+const SAFETY_FACTOR = 4;
 
 /** A task that ran locally. */
 export type TriedTask = {
@@ -30,8 +30,8 @@ export type TriedTask = {
  * Picks the indexes of representative tasks: the first, the last, and either the one with the most data or the middle
  * one.
  */
-export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
-  const sizes = tasks.slice(0, -1).map((task) => sizeOf(filesOf(task.files ?? {})));
+export function sampleTasks(tasks: readonly MapTask[]): readonly number[] {
+  const sizes = tasks.slice(0, -1).map((task) => getSize(encodeFiles(task.files ?? {})));
   const middle = Math.floor(tasks.length / 2);
   const largest = sizes.reduce((best, size, at) => (at > 0 && size > (sizes[best] ?? 0) ? at : best), middle);
   return [...new Set([0, largest, tasks.length - 1])];
@@ -41,7 +41,7 @@ export function sampleOf(tasks: readonly MapTask[]): readonly number[] {
  * Builds a package that runs sample tasks locally. Each gets a whole job's limits, since a task that needs them gets
  * its own job.
  */
-export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[]): Package {
+export function buildTrialPackage({ manifest, files }: Package, tasks: readonly MapTask[]): Package {
   const { fuel, wallTimeMs, outputBytes } = manifest.limits;
   const limits = {
     ...manifest.limits,
@@ -49,7 +49,7 @@ export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[])
     wallTimeMs: Math.min(MAX_WALL_TIME_MS, wallTimeMs * tasks.length),
     outputBytes: Math.min(MAX_OUTPUT_BYTES, outputBytes * tasks.length),
   };
-  return packageOfTasks({ manifest: { ...manifest, limits }, files }, tasks);
+  return packageTasks({ manifest: { ...manifest, limits }, files }, tasks);
 }
 
 /**
@@ -57,7 +57,7 @@ export function trialOf({ manifest, files }: Package, tasks: readonly MapTask[])
  *
  * @param numbers The sampled tasks' indexes among all tasks.
  */
-export function readTried(
+export function readTrialResults(
   { output, diagnostics }: Pick<Extract<RunResult, { kind: "ok" }>, "output" | "diagnostics">,
   numbers: readonly number[],
 ): readonly TriedTask[] {
@@ -75,24 +75,25 @@ export function readTried(
  * Estimates from a local trial how many tasks fit in one job, where they share its limits and package.
  *
  * @param trial How many tasks ran, and their total usage, excluding program startup.
- * @param most The maximum number of tasks per job.
+ * @param max The maximum number of tasks per job.
  * @returns The tasks per job, and how long a job takes on a machine like this one.
  */
 export function fitTasks(
   { manifest, files, tasks }: Package & { readonly tasks: readonly MapTask[] },
   trial: { readonly tried: number; readonly usage: Omit<Usage, "memoryBytes"> },
-  most: number = MOST_PER_JOB,
+  max: number = DEFAULT_TASKS_PER_JOB,
 ): { readonly perJob: number; readonly seconds: number } {
   const { tried, usage } = trial;
   const { fuel, wallTimeMs, outputBytes } = manifest.limits;
   const elapsedMs = Math.max(1, usage.elapsedMs);
-  const share = (limit: number, used: number): number => Math.floor((limit * tried) / (RESERVE * Math.max(1, used)));
+  const share = (limit: number, used: number): number =>
+    Math.floor((limit * tried) / (SAFETY_FACTOR * Math.max(1, used)));
   const own = ownFiles({ manifest, files }).map((name) => [name, files.get(name) as Uint8Array] as const);
-  const common = sizeOf(new Map(own));
-  const largest = tasks.reduce((most, task) => Math.max(most, sizeOf(filesOf(task.files ?? {}))), 1);
+  const common = getSize(new Map(own));
+  const largest = tasks.reduce((max, task) => Math.max(max, getSize(encodeFiles(task.files ?? {}))), 1);
   const perJob = Math.min(
     tasks.length,
-    most,
+    max,
     share(fuel, usage.fuel),
     share(wallTimeMs, elapsedMs),
     share(outputBytes, usage.outputBytes),
@@ -101,7 +102,7 @@ export function fitTasks(
   return { perJob: Math.max(1, perJob), seconds: Math.ceil((elapsedMs * Math.max(1, perJob)) / tried / 1_000) };
 }
 
-function sizeOf(files: ReadonlyMap<string, Uint8Array>): number {
+function getSize(files: ReadonlyMap<string, Uint8Array>): number {
   return [...files.values()].reduce((sum, { length }) => sum + length, 0);
 }
 
@@ -112,12 +113,12 @@ const WITHOUT_RESULT = ["JOB_INCONCLUSIVE", "JOB_REPORTED", "JOB_FAILED"];
  * Whether an error means that a `Requester.map` job was settled without results. Leave that job out of the next call to
  * have it replaced.
  */
-export function isOver(error: unknown): boolean {
+export function endedWithoutResult(error: unknown): boolean {
   return WITHOUT_RESULT.some((code) => isQuorateError(error, code));
 }
 
 /** Finds the line of a program's diagnostics that says why it failed: the last one that isn't part of a stack trace. */
-export function reasonIn(said: string): string {
+export function findErrorLine(said: string): string {
   const lines = said.split("\n").filter((line) => line.trim() !== "");
   const thrown = lines.find((line) => line.startsWith("Uncaught "));
   return thrown ?? lines.findLast((line) => !/^(\s|stack traceback:|note: )/.test(line)) ?? lines.at(-1) ?? "";
@@ -139,9 +140,27 @@ export async function findFailureReasons(
 ): Promise<ReadonlyMap<number, string>> {
   const numbers = failed.slice(0, MAX_EXPLAINED);
   const tasks = numbers.map((number) => work.tasks[number] as MapTask);
-  const ended = tasks.length === 0 ? undefined : await run(trialOf(work, tasks));
-  const tried = ended?.kind === "ok" ? readTried(ended, numbers) : [];
+  const ended = tasks.length === 0 ? undefined : await run(buildTrialPackage(work, tasks));
+  const tried = ended?.kind === "ok" ? readTrialResults(ended, numbers) : [];
   return new Map(
-    tried.filter(({ result }) => result.kind === "failed").map(({ number, said }) => [number, reasonIn(said)]),
+    tried.filter(({ result }) => result.kind === "failed").map(({ number, said }) => [number, findErrorLine(said)]),
   );
 }
+
+/** @deprecated Use {@link DEFAULT_TASKS_PER_JOB}. */
+export const MOST_PER_JOB: typeof DEFAULT_TASKS_PER_JOB = DEFAULT_TASKS_PER_JOB;
+
+/** @deprecated Use {@link findErrorLine}. */
+export const reasonIn: typeof findErrorLine = findErrorLine;
+
+/** @deprecated Use {@link sampleTasks}. */
+export const sampleOf: typeof sampleTasks = sampleTasks;
+
+/** @deprecated Use {@link buildTrialPackage}. */
+export const trialOf: typeof buildTrialPackage = buildTrialPackage;
+
+/** @deprecated Use {@link readTrialResults}. */
+export const readTried: typeof readTrialResults = readTrialResults;
+
+/** @deprecated Use {@link endedWithoutResult}. */
+export const isOver: typeof endedWithoutResult = endedWithoutResult;

@@ -30,7 +30,7 @@ const NO_JOB = /has no such job/;
 const OTHER_MARKET = /isn't the one you trust/;
 
 /** Builds certificates with a forged result, program, data, job or chain. */
-export function forgeriesOf({ everything, program, another, pkg }: Genuine): readonly Forgery[] {
+export function buildForgeries({ everything, program, another, pkg }: Genuine): readonly Forgery[] {
   const forge = (name: string, reason: RegExp, change: Partial<Certificate>, from = everything): Forgery => ({
     name,
     reason,

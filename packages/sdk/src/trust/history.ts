@@ -21,7 +21,7 @@ export type TrustedHistory = ReadonlyMap<string, ProviderHistory>;
 const EMPTY: Omit<ProviderHistory, "provider"> = { jobs: 0, aligned: 0, faults: 0, missed: 0, counted: [] };
 
 /** Returns a provider's track record, which is all zeros for an unknown provider. */
-export function historyOf(history: TrustedHistory, provider: Address): ProviderHistory {
+export function getProviderHistory(history: TrustedHistory, provider: Address): ProviderHistory {
   return history.get(provider.toLowerCase()) ?? { provider, ...EMPTY };
 }
 
@@ -46,8 +46,8 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
     job.settled.results.forEach(({ verdict }, place) => {
       const provider = job.terms.places[place]?.provider;
       if (provider === undefined || verdict === Verdict.Standby || verdict === Verdict.None) return;
-      if (!isOwn && coPanelistsOf(job, provider, knownProviders) < policy.history.leastKnownCoPanelists) return;
-      const before = historyOf(histories, provider);
+      if (!isOwn && getCoPanelists(job, provider, knownProviders) < policy.history.leastKnownCoPanelists) return;
+      const before = getProviderHistory(histories, provider);
       histories.set(provider.toLowerCase(), {
         provider,
         jobs: before.jobs + 1,
@@ -62,7 +62,7 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
 }
 
 /** The known organizations that computed the same job, other than the provider's own. */
-function coPanelistsOf(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
+function getCoPanelists(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
   const own = known.get(provider.toLowerCase());
   const organizations = new Set<string>();
   job.terms.places.forEach((place, index) => {
@@ -74,3 +74,6 @@ function coPanelistsOf(job: JobFacts, provider: Address, known: ReadonlyMap<stri
   });
   return organizations.size;
 }
+
+/** @deprecated Use {@link getProviderHistory}. */
+export const historyOf: typeof getProviderHistory = getProviderHistory;

@@ -65,7 +65,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   const trusted = policy.allow.find(({ provider }) => isAddressEqual(provider, offer.provider));
   const denied = policy.deny.find(({ provider }) => isAddressEqual(provider, offer.provider));
   const against: string[] = [];
-  const inFavour: string[] = [];
+  const inFavor: string[] = [];
 
   // A provider on probation can still be a shadow, so this fault narrows the roles instead of refusing the offer.
   for (const fault of facts.faults) if (fault !== "OnProbation") against.push(faultReasons[fault]);
@@ -73,7 +73,9 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
 
   // The market's fault for the signer is more specific.
   const doubt =
-    facts.backing === undefined || facts.faults.length > 0 ? undefined : doubtAbout(policy, offer, facts.backing);
+    facts.backing === undefined || facts.faults.length > 0
+      ? undefined
+      : findBackingProblem(policy, offer, facts.backing);
   if (doubt !== undefined) against.push(doubt);
   if (denied !== undefined)
     against.push(`the provider is on the deny list${denied.reason ? `: ${denied.reason}` : ""}`);
@@ -85,10 +87,10 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
     against.push(`the request's bond ${facts.request.bond} is below the policy's minimum bond ${leastBond}`);
   }
 
-  if (trusted !== undefined) inFavour.push("the provider is on the allow list");
-  else judgeStranger(policy, facts.history, inFavour, against);
+  if (trusted !== undefined) inFavor.push("the provider is on the allow list");
+  else judgeUnlisted(policy, facts.history, inFavor, against);
 
-  const roles = rolesOf(offer, facts);
+  const roles = getRoles(offer, facts);
   if (roles === 0) {
     against.push(
       facts.onProbation && (offer.roles & (Role.Seat | Role.Spare)) !== 0
@@ -96,12 +98,12 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
         : faultReasons.RoleNotAccepted,
     );
   } else if (facts.onProbation && roles === Role.Shadow) {
-    inFavour.push("the provider is on probation, so it can only take part without a vote");
+    inFavor.push("the provider is on probation, so it can only take part without a vote");
   }
   const accepted = against.length === 0;
   return {
     accepted,
-    reasons: accepted ? inFavour : against,
+    reasons: accepted ? inFavor : against,
     roles: accepted ? roles : 0,
     organization: trusted?.organization ?? offer.provider.toLowerCase(),
     onAllowList: trusted !== undefined,
@@ -114,7 +116,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
  *
  * @returns Why it isn't, or undefined if it is.
  */
-export function doubtAbout(
+export function findBackingProblem(
   policy: TrustPolicy,
   { provider }: Pick<SignedOffer, "provider">,
   { signer: { address, standing }, historySure }: OfferBacking,
@@ -133,16 +135,16 @@ export function doubtAbout(
   return `only one node says that ${address} may sign for the provider: add a second node, or name the agent in your trust policy`;
 }
 
-function rolesOf(offer: SignedOffer, { request, onProbation }: OfferFacts): number {
+function getRoles(offer: SignedOffer, { request, onProbation }: OfferFacts): number {
   const wanted = Role.Seat | (request.spares > 0 ? Role.Spare : 0) | (request.shadows > 0 ? Role.Shadow : 0);
   const allowed = onProbation && (request.flags & Flag.AcceptProbation) === 0 ? Role.Shadow : wanted;
   return offer.roles & wanted & allowed;
 }
 
-function judgeStranger(policy: TrustPolicy, history: ProviderHistory, inFavour: string[], against: string[]): void {
+function judgeUnlisted(policy: TrustPolicy, history: ProviderHistory, inFavor: string[], against: string[]): void {
   switch (policy.accept) {
     case "anyone":
-      inFavour.push("the policy accepts anyone who is not denied");
+      inFavor.push("the policy accepts anyone who is not denied");
       return;
     case "allow-list":
       against.push("the provider is not on the allow list");
@@ -158,10 +160,13 @@ function judgeStranger(policy: TrustPolicy, history: ProviderHistory, inFavour: 
         against.push(`it was late or declined in ${history.missed} of ${history.jobs} jobs that count`);
       }
       if (against.length === 0)
-        inFavour.push(`its answer was accepted in ${history.aligned} of ${history.jobs} jobs that count`);
+        inFavor.push(`its answer was accepted in ${history.aligned} of ${history.jobs} jobs that count`);
       return;
     }
     default:
       policy.accept satisfies never;
   }
 }
+
+/** @deprecated Use {@link findBackingProblem}. */
+export const doubtAbout: typeof findBackingProblem = findBackingProblem;

@@ -46,7 +46,7 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
     const quorum = leastQuorum(seats);
     for (let spares = 0; spares <= Math.min(mostSpares, 16 - seats); spares++) {
       const panel = Array.from({ length: seats + spares }, (_, index) => ranked[index] ?? stranger);
-      const chance = chanceOf(panel, seats, quorum);
+      const chance = getQuorumProbability(panel, seats, quorum);
       const plan = { seats, quorum, spares, chance, belowTarget: chance < target };
       if (!plan.belowTarget) return plan;
       if (best === undefined || chance > best.chance) best = plan;
@@ -56,7 +56,7 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
 }
 
 /** The probability that at least `quorum` of the first `seats` members to answer are correct. */
-function chanceOf(
+function getQuorumProbability(
   panel: readonly { readonly answers: number; readonly aligned: number }[],
   seats: number,
   quorum: number,

@@ -59,7 +59,7 @@ export function selectOffers(params: {
       return judgement.accepted;
     })
     .sort((a, b) => compareOffers(a, b, jobId, rank));
-  const { kept, passedOver } = onePlaceEach(ranked, params.policy.onePlacePerOrganization);
+  const { kept, passedOver } = dedupeOffers(ranked, params.policy.onePlacePerOrganization);
   refused.push(...passedOver);
 
   const { seats, spares, shadows } = assign(kept, request);
@@ -102,19 +102,19 @@ function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex, rank: (provid
   if (byRank !== 0) return byRank;
   if (a.offer.price !== b.offer.price) return a.offer.price < b.offer.price ? -1 : 1;
   if (a.judgement.onAllowList !== b.judgement.onAllowList) return a.judgement.onAllowList ? -1 : 1;
-  const tieA = tieOf(jobId, a.offer.provider);
-  const tieB = tieOf(jobId, b.offer.provider);
+  const tieA = getTiebreaker(jobId, a.offer.provider);
+  const tieB = getTiebreaker(jobId, b.offer.provider);
   if (tieA !== tieB) return tieA < tieB ? -1 : 1;
   // If a provider made two offers, the later one replaces the first.
   if (a.offer.expiry !== b.offer.expiry) return b.offer.expiry - a.offer.expiry;
   return a.offer.signature < b.offer.signature ? -1 : Number(a.offer.signature > b.offer.signature);
 }
 
-function tieOf(jobId: Hex, provider: Address): Hex {
+function getTiebreaker(jobId: Hex, provider: Address): Hex {
   return keccak256(concat([jobId, provider]));
 }
 
-function onePlaceEach(
+function dedupeOffers(
   ranked: readonly JudgedOffer[],
   perOrganization: boolean,
 ): { kept: JudgedOffer[]; passedOver: UnchosenOffer[] } {
@@ -166,8 +166,10 @@ function assign(
     free.delete(newcomer);
   }
   // Shadowing is how a provider that can't be seated earns its way back, so those come first, whatever the price.
-  const wayBack = [...free].filter((candidate) => accepts(candidate, Role.Shadow) && !accepts(candidate, Role.Seat));
-  const shadows = wayBack.slice(0, request.shadows);
+  const rehabilitating = [...free].filter(
+    (candidate) => accepts(candidate, Role.Shadow) && !accepts(candidate, Role.Seat),
+  );
+  const shadows = rehabilitating.slice(0, request.shadows);
   for (const candidate of shadows) free.delete(candidate);
   shadows.push(...take(Role.Shadow, request.shadows - shadows.length));
   return { seats, spares, shadows };

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Flag, type JobFacts, JobStatus, OfferFault, Role, type SignedOffer, Verdict } from "@quorate/core";
 import { assertCode, buildRequest, buildSignedOffer, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { buildHistory, historyOf, type ProviderHistory, type TrustedHistory } from "./history.ts";
+import { buildHistory, getProviderHistory, type ProviderHistory, type TrustedHistory } from "./history.ts";
 import { judgeOffer, type OfferFacts } from "./judge-offer.ts";
 import { planReplication } from "./plan-replication.ts";
 import { parseTrustPolicy, type TrustPolicy } from "./policy.ts";
@@ -11,13 +11,13 @@ import { type JudgedOffer, selectOffers } from "./select-offers.ts";
 
 const ALL = Role.Seat | Role.Spare | Role.Shadow;
 const provider = (index: number): `0x${string}` => testAddress(0x1000 + index);
-const noHistory = (account: `0x${string}`): ProviderHistory => historyOf(new Map(), account);
+const noHistory = (account: `0x${string}`): ProviderHistory => getProviderHistory(new Map(), account);
 
-function policyOf(changes: Record<string, unknown> = {}): TrustPolicy {
+function makePolicy(changes: Record<string, unknown> = {}): TrustPolicy {
   return parseTrustPolicy({ version: 1, ...changes });
 }
 
-function factsOf(changes: Partial<OfferFacts> = {}): OfferFacts {
+function makeFacts(changes: Partial<OfferFacts> = {}): OfferFacts {
   return {
     request: buildRequest({ spares: 1, shadows: 1 }),
     faults: [],
@@ -29,7 +29,7 @@ function factsOf(changes: Partial<OfferFacts> = {}): OfferFacts {
 }
 
 test("the default policy trusts only listed providers", () => {
-  const judgement = judgeOffer(policyOf(), buildSignedOffer({ provider: provider(0) }), factsOf());
+  const judgement = judgeOffer(makePolicy(), buildSignedOffer({ provider: provider(0) }), makeFacts());
   assert.equal(judgement.accepted, false);
   assert.deepEqual(judgement.reasons, ["the provider is not on the allow list"]);
   assert.equal(judgement.roles, 0);
@@ -37,57 +37,57 @@ test("the default policy trusts only listed providers", () => {
 
 test("accepts a listed provider in every role, regardless of address case", () => {
   const address = "0xABCDEF0000000000000000000000000000001000";
-  const policy = policyOf({ allow: [{ provider: address, organization: "Acme" }] });
+  const policy = makePolicy({ allow: [{ provider: address, organization: "Acme" }] });
   const offer = buildSignedOffer({ provider: address.toLowerCase() as `0x${string}`, roles: ALL });
-  const judgement = judgeOffer(policy, offer, factsOf({ request: buildRequest({ spares: 1, shadows: 0 }) }));
+  const judgement = judgeOffer(policy, offer, makeFacts({ request: buildRequest({ spares: 1, shadows: 0 }) }));
   assert.equal(judgement.accepted, true);
   assert.equal(judgement.roles, Role.Seat | Role.Spare);
   assert.equal(judgement.organization, "Acme");
 });
 
 test("the deny list overrides the allow list, and its reason is reported", () => {
-  const policy = policyOf({
+  const policy = makePolicy({
     allow: [{ provider: provider(0) }],
     deny: [{ provider: provider(0), reason: "sold our data" }],
   });
-  const judgement = judgeOffer(policy, buildSignedOffer({ provider: provider(0) }), factsOf());
+  const judgement = judgeOffer(policy, buildSignedOffer({ provider: provider(0) }), makeFacts());
   assert.equal(judgement.accepted, false);
   assert.deepEqual(judgement.reasons, ["the provider is on the deny list: sold our data"]);
 });
 
 test("every on-chain fault except probation rejects the offer with a reason", () => {
-  const policy = policyOf({ accept: "anyone" });
+  const policy = makePolicy({ accept: "anyone" });
   for (const fault of Object.keys(OfferFault) as (keyof typeof OfferFault)[]) {
-    const judgement = judgeOffer(policy, buildSignedOffer({ roles: ALL }), factsOf({ faults: [fault] }));
+    const judgement = judgeOffer(policy, buildSignedOffer({ roles: ALL }), makeFacts({ faults: [fault] }));
     assert.equal(judgement.accepted, fault === "OnProbation", fault);
     assert.ok(judgement.reasons.length > 0 && judgement.reasons.every((reason) => reason.length > 5), fault);
   }
 });
 
 test("a provider on probation can only be a shadow, unless the request allows more", () => {
-  const policy = policyOf({ accept: "anyone" });
-  const facts = factsOf({ onProbation: true, faults: ["OnProbation"] });
+  const policy = makePolicy({ accept: "anyone" });
+  const facts = makeFacts({ onProbation: true, faults: ["OnProbation"] });
   assert.equal(judgeOffer(policy, buildSignedOffer({ roles: ALL }), facts).roles, Role.Shadow);
   const seatOnly = judgeOffer(policy, buildSignedOffer({ roles: Role.Seat }), facts);
   assert.equal(seatOnly.accepted, false);
   assert.match(seatOnly.reasons.join(), /on probation/);
   const request = buildRequest({ flags: Flag.AcceptProbation });
-  const welcome = judgeOffer(policy, buildSignedOffer({ roles: ALL }), factsOf({ onProbation: true, request }));
+  const welcome = judgeOffer(policy, buildSignedOffer({ roles: ALL }), makeFacts({ onProbation: true, request }));
   assert.equal(welcome.roles, Role.Seat);
 });
 
 test("enforces limits on price, bond and expiry", () => {
-  const policy = policyOf({ accept: "anyone", highestPrice: "899999", leastBond: "500001" });
-  const judgement = judgeOffer(policy, buildSignedOffer({ price: 900_000n, expiry: 5 }), factsOf());
+  const policy = makePolicy({ accept: "anyone", highestPrice: "899999", leastBond: "500001" });
+  const judgement = judgeOffer(policy, buildSignedOffer({ price: 900_000n, expiry: 5 }), makeFacts());
   assert.equal(judgement.accepted, false);
   assert.equal(judgement.reasons.length, 3);
   assert.match(judgement.reasons.join("; "), /expired.*900000 is above.*500000 is below/);
 });
 
 test("an unlisted provider needs enough accepted answers, no faults and few misses", () => {
-  const policy = policyOf({ accept: "history", history: { leastAligned: 3, mostFaults: 0, mostMissedShare: 0.25 } });
+  const policy = makePolicy({ accept: "history", history: { leastAligned: 3, mostFaults: 0, mostMissedShare: 0.25 } });
   const judge = (history: Partial<ProviderHistory>): boolean =>
-    judgeOffer(policy, buildSignedOffer(), factsOf({ history: { ...noHistory(provider(0)), ...history } })).accepted;
+    judgeOffer(policy, buildSignedOffer(), makeFacts({ history: { ...noHistory(provider(0)), ...history } })).accepted;
   assert.equal(judge({ jobs: 4, aligned: 3, missed: 1 }), true);
   assert.equal(judge({ jobs: 4, aligned: 2, missed: 1 }), false);
   assert.equal(judge({ jobs: 4, aligned: 3, faults: 1 }), false);
@@ -335,13 +335,13 @@ function settledJob(id: number, requester: number, verdicts: readonly Verdict[])
 
 test("jobs with an unknown requester and unknown co-panelists don't count, so Sybils gain nothing", () => {
   const aligned = [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned];
-  const puppets = Array.from({ length: 50 }, (_, id) => settledJob(id, 0xbad, aligned));
-  const history = buildHistory(puppets, policyOf(), testAddress(0xa11ce));
-  assert.equal(historyOf(history, provider(0)).jobs, 0);
+  const sybils = Array.from({ length: 50 }, (_, id) => settledJob(id, 0xbad, aligned));
+  const history = buildHistory(sybils, makePolicy(), testAddress(0xa11ce));
+  assert.equal(getProviderHistory(history, provider(0)).jobs, 0);
 });
 
 test("counts your own jobs, and other jobs where two known organizations agreed", () => {
-  const policy = policyOf({
+  const policy = makePolicy({
     allow: [
       { provider: provider(1), organization: "one" },
       { provider: provider(2), organization: "two" },
@@ -354,7 +354,7 @@ test("counts your own jobs, and other jobs where two known organizations agreed"
     settledJob(4, 0xa11ce, [Verdict.Standby, Verdict.None, Verdict.Declined]),
   ];
   const history = buildHistory(jobs, policy, testAddress(0xa11ce));
-  assert.deepEqual(historyOf(history, provider(0)), {
+  assert.deepEqual(getProviderHistory(history, provider(0)), {
     provider: provider(0),
     jobs: 2,
     aligned: 2,
@@ -362,19 +362,19 @@ test("counts your own jobs, and other jobs where two known organizations agreed"
     missed: 0,
     counted: [testHash(1), testHash(2)],
   });
-  assert.equal(historyOf(history, provider(1)).faults, 1);
-  assert.equal(historyOf(history, provider(2)).missed, 2);
+  assert.equal(getProviderHistory(history, provider(1)).faults, 1);
+  assert.equal(getProviderHistory(history, provider(2)).missed, 2);
 });
 
 test("two accounts of one organization vouch once", () => {
-  const policy = policyOf({
+  const policy = makePolicy({
     allow: [
       { provider: provider(1), organization: "one" },
       { provider: provider(2), organization: "one" },
     ],
   });
   const job = settledJob(1, 0xbad, [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned]);
-  assert.equal(historyOf(buildHistory([job], policy, testAddress(0xa11ce)), provider(0)).jobs, 0);
+  assert.equal(getProviderHistory(buildHistory([job], policy, testAddress(0xa11ce)), provider(0)).jobs, 0);
 });
 
 const proven = (count: number, jobs: number, missed = 0): TrustedHistory =>
@@ -386,14 +386,14 @@ const proven = (count: number, jobs: number, missed = 0): TrustedHistory =>
   );
 
 test("a proven panel needs two seats, never fewer", () => {
-  const plan = planReplication(proven(6, 10_000), policyOf({ replication: { target: 0.9 } }));
+  const plan = planReplication(proven(6, 10_000), makePolicy({ replication: { target: 0.9 } }));
   assert.deepEqual([plan.seats, plan.quorum, plan.spares, plan.belowTarget], [2, 2, 0, false]);
   const policy = { replication: { target: 0.5, leastSeats: 1, mostSeats: 7, mostSpares: 0 } };
   assert.equal(planReplication(proven(6, 10_000), policy).seats, 2);
 });
 
 test("unknown providers need more seats than proven ones, and the plan says if that's not enough", () => {
-  const policy = policyOf({ replication: { target: 0.95, mostSeats: 5 } });
+  const policy = makePolicy({ replication: { target: 0.95, mostSeats: 5 } });
   const few = planReplication(proven(8, 30), policy);
   const none = planReplication(new Map(), policy);
   assert.equal(few.belowTarget, false);
@@ -402,7 +402,7 @@ test("unknown providers need more seats than proven ones, and the plan says if t
 });
 
 test("providers that often miss need spares", () => {
-  const policy = policyOf({ replication: { target: 0.9, leastSeats: 3, mostSeats: 3, mostSpares: 3 } });
+  const policy = makePolicy({ replication: { target: 0.9, leastSeats: 3, mostSeats: 3, mostSpares: 3 } });
   assert.equal(planReplication(proven(6, 1_000), policy).spares, 0);
   assert.ok(planReplication(proven(6, 1_000, 400), policy).spares > 0);
 });
@@ -410,7 +410,7 @@ test("providers that often miss need spares", () => {
 test("every plan is a valid panel, and a better history never needs more seats", () => {
   fc.assert(
     fc.property(fc.nat(10), fc.nat(200), fc.double({ min: 0.5, max: 0.999, noNaN: true }), (count, jobs, target) => {
-      const policy = policyOf({ replication: { target } });
+      const policy = makePolicy({ replication: { target } });
       const plan = planReplication(proven(count, jobs), policy);
       assert.ok(plan.seats >= 2 && plan.seats <= 7);
       assert.ok(plan.quorum >= 2 && plan.quorum <= plan.seats && 2 * plan.quorum > plan.seats);
@@ -429,8 +429,9 @@ test("a token's limits only apply to that token", () => {
     [`0x${"AB".repeat(20)}`]: { highestPrice: "5000000" },
     [eighteen]: { highestPrice: "5000000000000000000" },
   };
-  const policy = policyOf({ accept: "anyone", tokens });
+  const policy = makePolicy({ accept: "anyone", tokens });
   const takes = (token: `0x${string}`): boolean =>
-    judgeOffer(policy, buildSignedOffer({ price: 10n ** 18n }), factsOf({ request: buildRequest({ token }) })).accepted;
+    judgeOffer(policy, buildSignedOffer({ price: 10n ** 18n }), makeFacts({ request: buildRequest({ token }) }))
+      .accepted;
   assert.deepEqual([six, eighteen, other].map(takes), [false, true, true]);
 });

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { getBlockHead } from "../../internal/head.ts";
-import { escrowBoundOf } from "../../requester/build-request.ts";
-import { MOST_PER_JOB } from "../../tasks/trial.ts";
+import { getMaxEscrow } from "../../requester/build-request.ts";
+import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
 import type { JobClient } from "../client.ts";
 import type { JobOptions } from "../options.ts";
@@ -87,7 +87,7 @@ function findFailed(batch: Batch): Attempt[] {
 async function createBatch(
   { keyStore }: JobClient,
   identity: Pick<Batch, "key" | "fingerprint">,
-  { tasks, perJob = MOST_PER_JOB, earlier }: BatchParameters,
+  { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier }: BatchParameters,
   options: JobOptions,
 ): Promise<Batch> {
   const parts: Attempt[][] = [];
@@ -99,7 +99,7 @@ async function createBatch(
       parts.push([{ jobId, panel: "first", maxCost: cost, isOpened: true, isCollected: true }]);
     else {
       const record = await keyStore.get(jobId);
-      parts.push([{ jobId, panel: "first", maxCost: record ? escrowBoundOf(record.request) : getMaxJobCost(options) }]);
+      parts.push([{ jobId, panel: "first", maxCost: record ? getMaxEscrow(record.request) : getMaxJobCost(options) }]);
     }
   }
   return {

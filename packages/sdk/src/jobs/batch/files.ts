@@ -1,6 +1,6 @@
 import { equalBytes } from "@noble/curves/utils.js";
 import { FatalError } from "@quorate/core";
-import { filesOf } from "../../internal/files-of.ts";
+import { encodeFiles } from "../../internal/files-of.ts";
 import type { BatchParameters } from "./types.ts";
 
 /**
@@ -9,9 +9,9 @@ import type { BatchParameters } from "./types.ts";
  * @throws FatalError `BATCH_INVALID`
  */
 export function requireDistinctFiles(pkg: BatchParameters["package"], tasks: BatchParameters["tasks"]): void {
-  const seen = new Map(filesOf(pkg.files));
+  const seen = new Map(encodeFiles(pkg.files));
   for (const [number, task] of tasks.entries()) {
-    for (const [name, bytes] of filesOf(task.files ?? {})) {
+    for (const [name, bytes] of encodeFiles(task.files ?? {})) {
       const other = seen.get(name);
       if (other !== undefined && !equalBytes(other, bytes)) {
         throw new FatalError(

@@ -3,7 +3,7 @@ import { getBlockHead } from "../../internal/head.ts";
 import { collectOffers } from "../../requester/collect-offers.ts";
 import type { RequesterContext } from "../../requester/context.ts";
 import type { ReceivedOffer } from "../../requester/examine-offer.ts";
-import { Gathering } from "../../requester/gathering.ts";
+import { Batcher } from "../../requester/gathering.ts";
 import { type OpenedJob, openSelectedJob } from "../../requester/open-selected-job.ts";
 import { openTogether, type SelectedJob } from "../../requester/open-together.ts";
 import { resumeJob } from "../../requester/resume-job.ts";
@@ -61,7 +61,7 @@ export class BatchOpener {
   readonly #opening = new Mutex();
   /** The number of running jobs per provider. */
   readonly #busy = new Map<string, number>();
-  readonly #offered = new Gathering<OfferedJob>((group) => this.#openGroup(group), GATHER_MS);
+  readonly #offered = new Batcher<OfferedJob>((group) => this.#openGroup(group), GATHER_MS);
 
   constructor(context: RequesterContext, options: Options) {
     this.#context = context;
@@ -98,7 +98,7 @@ export class BatchOpener {
     // After a crash, only another job's record may have the transaction that opens both. So a panel is kept while the
     // market takes it.
     if (record?.selection !== undefined && (timeLeft > 0 || resumed?.stage === "opening")) {
-      const opened = await open(record.jobId).catch(unlessRefused);
+      const opened = await open(record.jobId).catch(ignoreRefusal);
       if (opened !== undefined) return opened;
     }
     let requested = timeLeft >= MIN_TIME_LEFT ? record?.jobId : undefined;
@@ -130,7 +130,7 @@ export class BatchOpener {
     for (let attempt = 1; ; attempt += 1) {
       const { jobId, select } = await this.#offered.add(() => asking.run(ask, signal));
       const trying = open(jobId, await select());
-      const opened = await (attempt < MAX_PANELS ? trying.catch(unlessRefused) : trying);
+      const opened = await (attempt < MAX_PANELS ? trying.catch(ignoreRefusal) : trying);
       if (opened !== undefined) return opened;
     }
   }
@@ -170,6 +170,6 @@ export class BatchOpener {
   }
 }
 
-function unlessRefused(error: unknown): undefined {
+function ignoreRefusal(error: unknown): undefined {
   if (!REFUSALS.some((code) => isQuorateError(error, code))) throw error;
 }

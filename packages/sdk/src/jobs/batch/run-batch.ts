@@ -1,7 +1,7 @@
 import { FatalError, MAX_TASKS, RetryableError, utf8 } from "@quorate/core";
 import { sha256 } from "viem";
-import { filesOf } from "../../internal/files-of.ts";
-import { MOST_PER_JOB } from "../../tasks/trial.ts";
+import { encodeFiles } from "../../internal/files-of.ts";
+import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { requireDistinctFiles } from "./files.ts";
@@ -23,7 +23,7 @@ export async function runBatch(
   parameters: BatchParameters,
   options: BatchOptions = {},
 ): Promise<BatchOutput> {
-  const { perJob = MOST_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE } = parameters;
+  const { perJob = DEFAULT_TASKS_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE } = parameters;
   const { concurrency = 1 } = options;
   if (
     !(
@@ -62,7 +62,7 @@ export async function runBatch(
 /** The engine's version is left out, so that an update doesn't pay for an interrupted batch again. */
 function hashWork({ package: { manifest, files }, tasks }: BatchParameters): string {
   const hashFiles = (own: typeof files): unknown =>
-    Object.fromEntries([...filesOf(own)].map(([name, bytes]) => [name, sha256(bytes)]));
+    Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
   return hashJson([
     { ...manifest, engine: manifest.engine.name },
     hashFiles(files),

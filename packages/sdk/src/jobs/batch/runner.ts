@@ -12,7 +12,7 @@ import { type Address, type Hex, hexToBytes, sha256 } from "viem";
 import type { RequesterContext } from "../../requester/context.ts";
 import { createContext } from "../../requester/create-requester.ts";
 import type { JobView } from "../../requester/job-view.ts";
-import { findStoppers } from "../../tasks/find-stoppers.ts";
+import { findPoisonTasks } from "../../tasks/find-stoppers.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../tasks/job-tasks.ts";
 import { getMaxJobCost } from "../budget.ts";
 import type { JobClient } from "../client.ts";
@@ -96,7 +96,7 @@ export class BatchRunner {
     await this.#save();
     for (;;) {
       await this.#checkSample();
-      await this.#leaveOutStoppers();
+      await this.#leaveOutPoisonTasks();
       const dishonest = getDishonest(batch);
       for (const number of this.#results.keys()) {
         const attempt = getCurrent(batch, number);
@@ -295,7 +295,7 @@ export class BatchRunner {
    * Runs a job locally if providers couldn't finish it. If poison tasks are the cause, it's requested again without
    * them.
    */
-  async #leaveOutStoppers(): Promise<void> {
+  async #leaveOutPoisonTasks(): Promise<void> {
     const batch = this.#batch;
     const { signal } = this.#options;
     for (const number of batch.parts.keys()) {
@@ -303,12 +303,14 @@ export class BatchRunner {
       if (attempt?.end?.outcome !== "reported" || attempt.isDiagnosed) continue;
       this.#emit({ type: "localRun", number, jobId: attempt.jobId, purpose: "diagnose" });
       const work = { ...this.#parameters.package, ...this.#getSplit() };
-      const stoppers = await findStoppers(work, number * batch.perJob, (pkg) => runLocally(this.#client, pkg, signal));
+      const poisonTasks = await findPoisonTasks(work, number * batch.perJob, (pkg) =>
+        runLocally(this.#client, pkg, signal),
+      );
       signal?.throwIfAborted();
-      for (const [task, reason] of stoppers) batch.leftOut[task] = reason;
-      Object.assign(attempt, { isDiagnosed: true, isReplaced: stoppers.size > 0 });
+      for (const [task, reason] of poisonTasks) batch.leftOut[task] = reason;
+      Object.assign(attempt, { isDiagnosed: true, isReplaced: poisonTasks.size > 0 });
       await this.#save();
-      for (const [task, reason] of stoppers) this.#emit({ type: "leftOut", task, reason });
+      for (const [task, reason] of poisonTasks) this.#emit({ type: "leftOut", task, reason });
     }
   }
 
