@@ -77,9 +77,9 @@ export { parseDrawName } from "./draws/draw-name.ts";
 export type * from "./draws/draw-options.ts";
 export * from "./draws/draw-seed.ts";
 export * from "./draws/fix-draw.ts";
-export { fixedDrawOf, toFixedDraw } from "./draws/fixed-draw-of.ts";
 export * from "./draws/read-draw.ts";
 export { DRAW_REGISTRY } from "./draws/registry.ts";
+export { fixedDrawOf, toFixedDraw } from "./draws/to-fixed-draw.ts";
 export * from "./draws/verify-draw.ts";
 export {
   type ContractErrorArguments,
@@ -92,8 +92,8 @@ export {
   toContractError,
 } from "./errors.ts";
 export * from "./ethers.ts";
-export type { ProviderSigner } from "./internal/judge-signer.ts";
 export { canBatchCalls } from "./internal/send-batch.ts";
+export type { ProviderSigner } from "./internal/verify-signer.ts";
 export { isContractAccount } from "./is-contract-account.ts";
 export * from "./network.ts";
 export { findPrograms, publishProgram } from "./programs/program-relays.ts";
@@ -150,7 +150,7 @@ export type { WatchJobOptions } from "./requester/watch-job.ts";
 export * from "./rewards/check-reward-job.ts";
 export * from "./rewards/preview-reward-claim.ts";
 export { memorySendingStore, type SendingStore } from "./sending-store.ts";
-export type { MapTask } from "./tasks/package-of-tasks.ts";
+export type { MapTask } from "./tasks/package-tasks.ts";
 export * from "./trust/history.ts";
 export * from "./trust/judge-offer.ts";
 export * from "./trust/plan-replication.ts";

@@ -15,8 +15,8 @@ export {
   laterSettingsOf,
   withDrawnSeed,
   withNumber,
-} from "./load/rehearsal.ts";
-export * from "./load/table-doubts.ts";
+} from "./load/seed-placeholders.ts";
+export * from "./load/table-ambiguities.ts";
 export type * from "./load/types.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";
 export { type FileQueryStoreOptions, fileQueryStore } from "./queries/file-query-store.ts";

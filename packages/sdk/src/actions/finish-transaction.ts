@@ -1,6 +1,6 @@
 import { silentLogger, systemClock } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { resolveTransaction } from "../internal/finish-sent.ts";
+import { resolveTransaction } from "../internal/resolve-pending.ts";
 import type { SendProgress } from "../internal/send-journal.ts";
 import type { ReadErrorType, SignedTransaction, WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 

@@ -1,8 +1,8 @@
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
-import { walletUnresponsive } from "../internal/finish-sent.ts";
 import { getApprovalCalls } from "../internal/pay-and-send.ts";
 import { read } from "../internal/read.ts";
+import { walletUnresponsive } from "../internal/resolve-pending.ts";
 import { awaitBatch, batchFailed, canBatchCalls, newBatchId, sendBatch } from "../internal/send-batch.ts";
 import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";

@@ -3,9 +3,9 @@ import { getAddress, type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "../requester/context.ts";
 import { fetchRecordPackage, packageGone } from "../requester/fetch-package.ts";
 import { fetchResult } from "../requester/fetch-result.ts";
-import { requireRecord } from "../requester/find-again.ts";
 import { findJobLog } from "../requester/job-logs.ts";
 import type { JobRecord } from "../requester/record.ts";
+import { requireRecord } from "../requester/recover-job.ts";
 import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
 
 // Loaded on demand, because it imports every ready program.

@@ -9,7 +9,7 @@ import {
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
-import { toFixedDraw } from "../draws/fixed-draw-of.ts";
+import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import { type PackageRunner, previewPackage } from "../requester/preview-package.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";

@@ -2,7 +2,7 @@ import { FatalError, type Package, readProgramResult, type TaskResult } from "@q
 import type { BatchOutput } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { requireSuccess, runLocally } from "../jobs/local-run.ts";
-import type { MapTask } from "../tasks/package-of-tasks.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
 import { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "../tasks/trial.ts";
 
 /** A task's result. `text` is its standard output, decoded as UTF-8. */

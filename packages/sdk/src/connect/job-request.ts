@@ -4,7 +4,7 @@ import type { JobOptions } from "../jobs/options.ts";
 import type { SeriesParameters } from "../jobs/run-series.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { ProgramSource } from "../load/types.ts";
-import type { MapTask } from "../tasks/package-of-tasks.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
 import type { Amount } from "./amounts.ts";
 
 /** A program, its inputs, and what you're willing to pay. */

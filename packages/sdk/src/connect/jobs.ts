@@ -2,7 +2,7 @@ import { isLocalChain } from "@quorate/chain";
 import { FatalError, type Package, programHashOf } from "@quorate/core";
 import { numberFromElsewhere, programOfHash } from "@quorate/programs";
 import { drawSeed } from "../draws/draw-seed.ts";
-import { toFixedDraw } from "../draws/fixed-draw-of.ts";
+import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
 import { runBatch } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
@@ -15,7 +15,7 @@ import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { findSandboxWarnings } from "../load/package-files.ts";
-import { getSeedSettings, withDrawnSeed } from "../load/rehearsal.ts";
+import { getSeedSettings, withDrawnSeed } from "../load/seed-placeholders.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits, withFormattedAmounts } from "./amounts.ts";

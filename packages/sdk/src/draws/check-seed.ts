@@ -3,7 +3,7 @@ import { programOfHash } from "@quorate/programs";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { checkDraw, drawnByBlock } from "./check-draw.ts";
-import { toFixedDraw } from "./fixed-draw-of.ts";
+import { toFixedDraw } from "./to-fixed-draw.ts";
 import { verifyDraw } from "./verify-draw.ts";
 
 /**

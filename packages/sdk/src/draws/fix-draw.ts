@@ -5,13 +5,13 @@ import * as z from "zod";
 import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { findReceipt } from "../internal/find-receipt.ts";
-import { resolvePending } from "../internal/finish-sent.ts";
 import { findMinedByNonce } from "../internal/is-replaced.ts";
+import { locateJournal } from "../internal/nonce-lock.ts";
 import { sendJournaled } from "../internal/pay-and-send.ts";
 import { read } from "../internal/read.ts";
+import { resolvePending } from "../internal/resolve-pending.ts";
 import { NOTE_ADDRESS, requireAccount } from "../internal/send-call.ts";
 import type { SendProgress } from "../internal/send-journal.ts";
-import { locateJournal } from "../internal/turn.ts";
 import { untilMined } from "../internal/until-mined.ts";
 import type { SendingStore } from "../sending-store.ts";
 

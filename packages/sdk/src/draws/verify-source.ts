@@ -2,7 +2,7 @@ import { type DrawSource, type SeedSource, settingsOf } from "@quorate/programs"
 import type { Address, PublicClient } from "viem";
 import { checkCommitment, checkSignature } from "./check-commitment.ts";
 import { checkDraw } from "./check-draw.ts";
-import { type DrawFacts, describeBlockMaker, describeCommitted } from "./draw-words.ts";
+import { type DrawFacts, describeBlockMaker, describeCommitted } from "./describe-draw.ts";
 
 /** A draw whose settings are all known to its program, and each given once. Hashes are in hex without `0x`. */
 type Draw = {

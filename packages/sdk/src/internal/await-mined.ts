@@ -3,11 +3,11 @@ import { type Address, type Hex, keccak256, type LocalAccount, type TransactionR
 import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
+import { bumpFee } from "./bump-fee.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { bumpFee } from "./outbid.ts";
-import { findRevertReason } from "./revert-of.ts";
-import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./turn.ts";
+import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./nonce-lock.ts";
+import { findRevertReason } from "./revert-reason.ts";
 
 /** The default for `timeoutMs`. */
 export const RECEIPT_TIMEOUT_MS = 180_000;

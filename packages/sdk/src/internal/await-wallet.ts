@@ -5,7 +5,7 @@ import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { findRevertReason } from "./revert-of.ts";
+import { findRevertReason } from "./revert-reason.ts";
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const MAX_POLLS = 5;

@@ -6,15 +6,15 @@ import { encodeDepositWithPermit } from "../actions/deposit-with-permit.ts";
 import { getAccount } from "../actions/get-account.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { drain, withBalanceLock } from "./counting-turn.ts";
+import { drain, withBalanceLock } from "./balance-lock.ts";
 import { encodeMulticall } from "./encode-multicall.ts";
-import { resolveBatch, walletUnresponsive } from "./finish-sent.ts";
+import type { NonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
+import { resolveBatch, walletUnresponsive } from "./resolve-pending.ts";
 import { batchFailed, canBatchCalls, newBatchId, sendBatch } from "./send-batch.ts";
 import { type LaunchedCall, launchCall, requireAccount, type SendOptions, simulateCall } from "./send-call.ts";
 import { appendTransaction, createNonceOptions, getWriteOptions, type JournaledSender } from "./send-journal.ts";
 import { withPermit } from "./send-with-permit.ts";
-import type { NonceLock } from "./turn.ts";
 
 /** How a shortfall is deposited. */
 export type Funding = "auto" | "permit" | "deposit" | "none";

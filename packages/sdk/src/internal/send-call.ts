@@ -18,8 +18,8 @@ import { awaitMined } from "./await-mined.ts";
 import { awaitWallet, type NonceOptions } from "./await-wallet.ts";
 import { broadcast } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
+import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
-import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./turn.ts";
 import {
   isCausedBy,
   requireWalletChain,

@@ -3,7 +3,7 @@ import type { Address } from "viem";
 import { type Permit, signPermit } from "../actions/sign-permit.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { drain, withBalanceLock } from "./counting-turn.ts";
+import { drain, withBalanceLock } from "./balance-lock.ts";
 import { acceptsPermit, permitUnsupported, readPermitNonce } from "./permits.ts";
 import { read } from "./read.ts";
 import { launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";

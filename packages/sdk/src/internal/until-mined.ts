@@ -1,7 +1,7 @@
 import { pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
-import { hasPendingTransaction } from "./counting-turn.ts";
+import { hasPendingTransaction } from "./balance-lock.ts";
 
 /** Waits until the account has no pending transaction, or until the receipt timeout. */
 export async function untilMined(

@@ -1,6 +1,6 @@
 import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
-import { encodeFiles } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
 import { compareTerms, type PlannedJob, type TermsComparison } from "../requester/compare-terms.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";

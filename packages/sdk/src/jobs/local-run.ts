@@ -10,7 +10,7 @@ import {
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
-import { describeFailure } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/describe-failure.ts";
 import { previewPackage } from "../requester/preview-package.ts";
 import type { JobRecord } from "../requester/record.ts";
 import type { JobClient } from "./client.ts";

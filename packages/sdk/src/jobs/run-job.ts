@@ -1,6 +1,6 @@
 import { encodePackage, FatalError, type Package, RetryableError, systemClock, utf8 } from "@quorate/core";
 import { bytesToHex, type Hex, sha256 } from "viem";
-import { encodeFiles } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
 import { requireAccount } from "../internal/send-call.ts";
 import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
 import { makePackage, type PreparedPackage } from "../requester/make-package.ts";

@@ -6,7 +6,7 @@ import { withExtraFiles } from "./extra-files.ts";
 import { withConvertedCopies } from "./own-tables.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
-import { PLACEHOLDERS } from "./rehearsal.ts";
+import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";

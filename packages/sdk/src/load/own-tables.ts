@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, ownFiles, utf8 } from "@quorate/core";
 import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
-import { resolveAmbiguities } from "./table-doubts.ts";
+import { resolveAmbiguities } from "./table-ambiguities.ts";
 import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
 import { TEXT, WORKBOOK } from "./warnings.ts";
 

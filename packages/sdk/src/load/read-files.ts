@@ -10,7 +10,7 @@ import {
   shellWord,
 } from "@quorate/core";
 import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
-import { encodeFiles } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling, ProgramSource } from "./types.ts";
 

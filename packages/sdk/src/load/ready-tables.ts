@@ -3,7 +3,7 @@ import { FatalError, type Package } from "@quorate/core";
 import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
 import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import { type AmbiguityOptions, resolveAmbiguities } from "./table-doubts.ts";
+import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
 
 const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>

@@ -3,7 +3,7 @@ import { describeStatement, parseStatement } from "@quorate/proofs";
 import type { Hex } from "viem";
 import { readQuestion } from "../actions/read-question.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { markObserved, readAfterObserved } from "../internal/witness.ts";
+import { markObserved, readAfterObserved } from "../internal/observed.ts";
 import { awaitAskTransaction, notAsked, requireQuote } from "./ask-query.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
 import { findQuote } from "./find-quote.ts";

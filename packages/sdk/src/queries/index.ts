@@ -4,7 +4,7 @@ export * from "./build-statement.ts";
 export { getAsker, getTrustedProofs } from "./client.ts";
 export * from "./create-asker.ts";
 export * from "./create-subject.ts";
-export { parseEnrollmentCode, readEnrolmentCode } from "./enrolment-code.ts";
+export { parseEnrollmentCode, readEnrolmentCode } from "./enrollment-code.ts";
 export {
   type FetchDatasetParameters,
   type FetchedDataset,

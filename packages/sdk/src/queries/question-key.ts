@@ -2,7 +2,7 @@ import { addresses } from "@quorate/abi";
 import { questionKeyDigest } from "@quorate/core";
 import type { SignedQuestionKey } from "@quorate/wire";
 import { getMarketDomain, type MarketClient } from "../client.ts";
-import { verifySigner } from "../internal/judge-signer.ts";
+import { verifySigner } from "../internal/verify-signer.ts";
 import type { FetchedDataset } from "./fetch-dataset.ts";
 
 /**

@@ -7,7 +7,7 @@ import {
   resultHashOf,
 } from "@quorate/core";
 import type { Hex } from "viem";
-import { describeFailure } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/describe-failure.ts";
 
 /** The limit to raise for each cause of failure. */
 const LIMITS: Readonly<Partial<Record<FailureCause, string>>> = {

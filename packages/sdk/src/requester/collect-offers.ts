@@ -1,12 +1,12 @@
 import { type Hex, type Request, RetryableError } from "@quorate/core";
 import { getAccount } from "../actions/get-account.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { describeClockSkew } from "./clock-problem.ts";
+import { describeClockSkew } from "./clock-skew.ts";
 import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "./compare-terms.ts";
 import type { RequesterContext } from "./context.ts";
 import { judgeReceived, type ReceivedOffer, readOffer } from "./examine-offer.ts";
-import { requireRecord } from "./find-again.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** Options of {@link collectOffers}. */
 export type CollectOffersOptions = {

@@ -1,7 +1,7 @@
 import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client.ts";
-import { quorumRead } from "../internal/read-surely.ts";
+import { quorumRead } from "../internal/quorum-read.ts";
 import { buildHistory, getProviderHistory } from "../trust/history.ts";
 import type { RequesterContext } from "./context.ts";
 import { findJobLog, findOpening } from "./job-logs.ts";

@@ -13,6 +13,7 @@ import { planReplication, type ReplicationPlan } from "../trust/plan-replication
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import { getMaxEscrow } from "./build-request.ts";
+import { cacheHead } from "./cache-head.ts";
 import {
   type CollectOffersOptions,
   collectOffers,
@@ -25,7 +26,6 @@ import type { JobResult } from "./deliveries.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
 import { fetchPackage } from "./fetch-package.ts";
 import { type FetchResultOptions, fetchResult } from "./fetch-result.ts";
-import { recoverJobs, requireRecord } from "./find-again.ts";
 import type { JobView } from "./job-view.ts";
 import type { RequesterKeyStore } from "./key-store.ts";
 import { makePackage, type PackageMaker, type PreparedPackage } from "./make-package.ts";
@@ -34,10 +34,10 @@ import { type OpenedResult, openResult, type SealedResult } from "./open-result.
 import { type OpenedJob, type OpenSelectedJobOptions, openSelectedJob } from "./open-selected-job.ts";
 import type { PublishVia } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
+import { recoverJobs, requireRecord } from "./recover-job.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request-job.ts";
 import { type ResumedJob, resumeJob } from "./resume-job.ts";
 import { type SelectOffersOptions, selectPanel } from "./select-panel.ts";
-import { cacheHead } from "./share-head.ts";
 import { type WatchJobOptions, watchJob } from "./watch-job.ts";
 
 /** Options of {@link createRequester}. */

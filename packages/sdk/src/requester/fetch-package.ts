@@ -9,8 +9,8 @@ import {
 } from "@quorate/core";
 import { type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "./context.ts";
-import { requireRecord } from "./find-again.ts";
 import type { JobRecord } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** A package fetched from relays. */
 export type FetchedPackage = {

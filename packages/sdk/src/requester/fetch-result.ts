@@ -11,11 +11,11 @@ import {
 import { type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/get-job.ts";
-import { quorumRead } from "../internal/read-surely.ts";
-import { hasObserved, readAfterObserved } from "../internal/witness.ts";
+import { hasObserved, readAfterObserved } from "../internal/observed.ts";
+import { quorumRead } from "../internal/quorum-read.ts";
 import { agreedFailure } from "./agreed-failure.ts";
 import { agreedReport } from "./agreed-report.ts";
-import { describeClockSkew } from "./clock-problem.ts";
+import { describeClockSkew } from "./clock-skew.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import {
   type DeliveryProblem,
@@ -25,9 +25,9 @@ import {
   type SettledPanel,
   tryDeliveries,
 } from "./deliveries.ts";
-import { requireRecord } from "./find-again.ts";
 import { findJobLog } from "./job-logs.ts";
 import type { JobRecord } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** Options of {@link fetchResult}. */
 export type FetchResultOptions = {

@@ -14,7 +14,7 @@ import {
   shareFile,
 } from "@quorate/core";
 import type { Hex } from "viem";
-import { encodeFiles } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
 
 /** Parameters of {@link makePackage}. */
 export type MakePackageParameters = {

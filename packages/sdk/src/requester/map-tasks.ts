@@ -1,7 +1,7 @@
 import type { Hex, TaskResult } from "@quorate/core";
 import { BatchOpener } from "../jobs/batch/opener.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
-import type { MapTask } from "../tasks/package-of-tasks.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
 import type { JobWishes } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";

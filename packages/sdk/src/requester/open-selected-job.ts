@@ -15,16 +15,16 @@ import { getJob } from "../actions/get-job.ts";
 import { encodeOpenJob } from "../actions/open-job.ts";
 import { replacedInWallet } from "../internal/await-wallet.ts";
 import { findReceipt } from "../internal/find-receipt.ts";
-import { resolvePending } from "../internal/finish-sent.ts";
 import { type Funding, type Payment, payAndSend } from "../internal/pay-and-send.ts";
-import { findRevertReason } from "../internal/revert-of.ts";
+import { resolvePending } from "../internal/resolve-pending.ts";
+import { findRevertReason } from "../internal/revert-reason.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
 import { findBackingProblem, offerFaultReason } from "../trust/judge-offer.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
 import { readBacking, readFaults } from "./examine-offer.ts";
-import { requireRecord } from "./find-again.ts";
 import type { JobRecord, SentTransaction, StoredSelection } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
 import { sealKeyWraps } from "./seal-key-wraps.ts";
 
 /** Options of {@link openSelectedJob}. */

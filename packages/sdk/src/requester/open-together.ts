@@ -5,8 +5,8 @@ import { type Payment, payAndSend } from "../internal/pay-and-send.ts";
 import { requireAccount } from "../internal/send-call.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
-import { requireRecord } from "./find-again.ts";
 import { createSender, prepareOpening } from "./open-selected-job.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** A job and its panel. */
 export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };

@@ -15,10 +15,10 @@ import { requireAccount } from "../internal/send-call.ts";
 import { buildRequest, getMaxEscrow, type JobWishes } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
-import { requireRecord } from "./find-again.ts";
 import type { PreparedPackage } from "./make-package.ts";
 import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** Parameters of {@link requestJob}. */
 export type RequestJobParameters = {

@@ -2,8 +2,8 @@ import type { Hex } from "viem";
 import { type GetJobReturnType, getJob } from "../actions/get-job.ts";
 import { getJobStage, type JobStage } from "../jobs/status.ts";
 import type { RequesterContext } from "./context.ts";
-import { requireRecord } from "./find-again.ts";
 import type { JobRecord } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** A job's state for its requester after a restart. */
 export type ResumedJob = {

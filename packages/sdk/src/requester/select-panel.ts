@@ -2,7 +2,7 @@ import type { Address, Hex } from "viem";
 import { type Selection, selectOffers } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
 import { judgeReceived, type ReceivedOffer } from "./examine-offer.ts";
-import { requireRecord } from "./find-again.ts";
+import { requireRecord } from "./recover-job.ts";
 
 /** Options of `Requester.selectOffers`. */
 export type SelectOffersOptions = {

@@ -5,7 +5,7 @@ import { getAuthorization } from "../actions/get-authorization.ts";
 import { promoteSpares } from "../actions/promote-spares.ts";
 import { revealJob } from "../actions/reveal-job.ts";
 import { settleJob } from "../actions/settle-job.ts";
-import { markObserved } from "../internal/witness.ts";
+import { markObserved } from "../internal/observed.ts";
 import { explain, type KeeperFallback, type RequesterContext } from "./context.ts";
 import { followJob, type JobUpdate } from "./follow-job.ts";
 import { findJobBlock } from "./job-logs.ts";
@@ -18,7 +18,7 @@ import {
 } from "./job-messages.ts";
 import { buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
 import { openSelectedJob } from "./open-selected-job.ts";
-import { type KeeperPlan, planKeeperAction } from "./plan-help.ts";
+import { type KeeperPlan, planKeeperAction } from "./plan-keeper-action.ts";
 
 /** Options of {@link watchJob}. */
 export type WatchJobOptions = {

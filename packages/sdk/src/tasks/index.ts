@@ -1,5 +1,5 @@
-export { findPoisonTasks, findStoppers } from "./find-stoppers.ts";
-export { packageOfTasks, packageTasks } from "./package-of-tasks.ts";
+export { findPoisonTasks, findStoppers } from "./find-poison-tasks.ts";
+export { packageOfTasks, packageTasks } from "./package-tasks.ts";
 export * from "./read-tasks.ts";
 export * from "./task-table.ts";
 export * from "./trial.ts";

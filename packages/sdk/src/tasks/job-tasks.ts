@@ -1,7 +1,7 @@
 import { FatalError, type Package, readTaskResults, type TaskResult } from "@quorate/core";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 import { MAX_LABEL } from "../requester/record.ts";
-import { type MapTask, packageTasks } from "./package-of-tasks.ts";
+import { type MapTask, packageTasks } from "./package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB } from "./trial.ts";
 
 /** The tasks of one job. Undefined stands for one that is left out. */

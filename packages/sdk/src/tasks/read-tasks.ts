@@ -1,5 +1,5 @@
 import { FatalError, safeFileNames } from "@quorate/core";
-import type { MapTask } from "./package-of-tasks.ts";
+import type { MapTask } from "./package-tasks.ts";
 
 /** What identifies a task to the user: the cells of its row, or its file. */
 export type TaskRow = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
-import { describeFailure } from "../internal/failure-words.ts";
+import { describeFailure } from "../internal/describe-failure.ts";
 import type { TaskRow } from "./read-tasks.ts";
 
 /** By default, longer texts go into separate files. */

@@ -9,8 +9,8 @@ import {
   type TaskResult,
 } from "@quorate/core";
 import type { RunResult, Usage } from "@quorate/sandbox";
-import { encodeFiles } from "../internal/files-of.ts";
-import { type MapTask, packageTasks } from "./package-of-tasks.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
+import { type MapTask, packageTasks } from "./package-tasks.ts";
 
 /** The default maximum of tasks per job. Each additional task saves less, and makes a failed job cost more. */
 export const DEFAULT_TASKS_PER_JOB = 100;

@@ -1,9 +1,9 @@
 import { type Hex, isQuorateError, Mutex } from "@quorate/core";
 import { getBlockHead } from "../../internal/head.ts";
+import { Batcher } from "../../requester/batcher.ts";
 import { collectOffers } from "../../requester/collect-offers.ts";
 import type { RequesterContext } from "../../requester/context.ts";
 import type { ReceivedOffer } from "../../requester/examine-offer.ts";
-import { Batcher } from "../../requester/gathering.ts";
 import { type OpenedJob, openSelectedJob } from "../../requester/open-selected-job.ts";
 import { openTogether, type SelectedJob } from "../../requester/open-together.ts";
 import { resumeJob } from "../../requester/resume-job.ts";

@@ -1,6 +1,6 @@
 import { FatalError, MAX_TASKS, RetryableError, utf8 } from "@quorate/core";
 import { sha256 } from "viem";
-import { encodeFiles } from "../../internal/files-of.ts";
+import { encodeFiles } from "../../internal/encode-files.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { agreeOnBatch } from "./agree.ts";

@@ -12,7 +12,7 @@ import { type Address, type Hex, hexToBytes, sha256 } from "viem";
 import type { RequesterContext } from "../../requester/context.ts";
 import { createContext } from "../../requester/create-requester.ts";
 import type { JobView } from "../../requester/job-view.ts";
-import { findPoisonTasks } from "../../tasks/find-stoppers.ts";
+import { findPoisonTasks } from "../../tasks/find-poison-tasks.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../tasks/job-tasks.ts";
 import { getMaxJobCost } from "../budget.ts";
 import type { JobClient } from "../client.ts";

@@ -4,7 +4,7 @@ import { Flag, type JobFacts, JobStatus, type Opening, termsOf, ZERO_HASH } from
 import { buildPlaces, buildRequest, testHash } from "@quorate/testkit";
 import type { KeeperFallback } from "./context.ts";
 import { buildJobView, isSameView } from "./job-view.ts";
-import { planKeeperAction } from "./plan-help.ts";
+import { planKeeperAction } from "./plan-keeper-action.ts";
 
 const OPENED = 1_000;
 const noMessages = { offers: 0, commitments: [], openings: [], deliveries: [] };

@@ -12,7 +12,7 @@ import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
 import { getFeeLimit, getMinTip, getReasonableTip } from "./fee-limit.ts";
-import type { NonceLock, PendingTransaction } from "./turn.ts";
+import type { NonceLock, PendingTransaction } from "./nonce-lock.ts";
 import { isCausedBy, requireWalletChain, walletDeclined, walletNoResponse } from "./wallet-errors.ts";
 
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);

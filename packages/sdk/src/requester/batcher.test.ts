@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as tick } from "node:timers/promises";
-import { Batcher } from "./gathering.ts";
+import { Batcher } from "./batcher.ts";
 
 test("waits for pending items, but not for one that is stuck or fails", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

@@ -21,8 +21,8 @@ import { getAuthorization } from "../actions/get-authorization.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 import { findLog } from "./find-log.ts";
+import { quorumRead } from "./quorum-read.ts";
 import { read } from "./read.ts";
-import { quorumRead } from "./read-surely.ts";
 
 /** A provider's signature, to be verified by the market's rules. */
 export type ProviderSignature = {

@@ -1,5 +1,5 @@
 import type { Package, Task } from "@quorate/core";
-import { encodeFiles } from "../internal/files-of.ts";
+import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 
 /** A task of `Requester.map`, with files that only it needs. */

@@ -5,9 +5,10 @@ import { ContractRefused } from "../errors.ts";
 import { awaitMined, RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { awaitReceipt, awaitWallet } from "./await-wallet.ts";
 import { broadcast, isKnown } from "./broadcast.ts";
+import { bumpFeeInWallet } from "./bump-fee.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
-import { bumpFeeInWallet } from "./outbid.ts";
+import { type NonceLock, withNonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
 import { awaitBatch } from "./send-batch.ts";
 import { requireAccount } from "./send-call.ts";
@@ -19,7 +20,6 @@ import {
   type JournaledSender,
   type SentTransaction,
 } from "./send-journal.ts";
-import { type NonceLock, withNonceLock } from "./turn.ts";
 
 /** No RPC endpoint takes this long to index a receipt. */
 const RECEIPT_LAG_MS = 600_000;

@@ -3,9 +3,9 @@ import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { ContractRefused } from "../errors.ts";
 import { awaitMined } from "./await-mined.ts";
+import { type NonceLock, withNonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
 import { requireAccount } from "./send-call.ts";
-import { type NonceLock, withNonceLock } from "./turn.ts";
 
 /** How often to try a payment whose balances changed before it was sent. */
 const MAX_ATTEMPTS = 4;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BlockSource } from "@quorate/chain";
-import { cacheHead } from "./share-head.ts";
+import { cacheHead } from "./cache-head.ts";
 
 class CountingSource {
   readonly name = "node";

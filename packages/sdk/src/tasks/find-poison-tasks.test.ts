@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPackage } from "@quorate/sandbox";
 import { scriptPackage } from "../testing/script-package.ts";
-import { findPoisonTasks } from "./find-stoppers.ts";
+import { findPoisonTasks } from "./find-poison-tasks.ts";
 
 test("finds poison tasks, but not tasks that merely fail or belong to another job", async () => {
   const source = `export default ({ args }) => {

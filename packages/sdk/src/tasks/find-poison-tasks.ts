@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { type MapTask, packageTasks } from "./package-of-tasks.ts";
+import { type MapTask, packageTasks } from "./package-tasks.ts";
 
 /** How a local run ended. A report has a `detail`. */
 type Ended = { readonly kind: string; readonly detail?: string };
